@@ -2,7 +2,7 @@ import { type Common, createCustomCommon, Mainnet } from '@ethereumjs/common';
 import { createEVM, type EVM, EVMMockBlockchain, type EVMResult, type EVMRunCallOpts } from '@ethereumjs/evm';
 import { paramsTx } from '@ethereumjs/tx';
 import { hexToBytes } from '@ethereumjs/util';
-import { createVM, type VM } from '@ethereumjs/vm';
+import { paramsVM, type VM } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type Fork, isAtLeast } from './forks.js';
@@ -48,7 +48,6 @@ export class Engine {
   private constructor(
     fork: Fork,
     private readonly evm: EVM,
-    private readonly vm: VM,
     /** The chain rules for creating transactions, with and without the per-transaction gas cap (EIP-7825). */
     readonly rules: Readonly<Record<'limited' | 'unlimited', Common>>,
   ) {
@@ -60,22 +59,18 @@ export class Engine {
   }
 
   static async of(fork: Fork, chainId: number): Promise<Engine> {
-    const build = async (params: typeof paramsTx): Promise<VM> => {
-      const common = rulesOf(fork, chainId);
-      common.updateParams(params);
-      const evm = await createEVM({ common });
-      return createVM({ common, evm, stateManager: evm.stateManager });
-    };
+    const common = rulesOf(fork, chainId);
+    common.updateParams(paramsTx);
+    const evm = await createEVM({ common });
+    common.updateParams(paramsVM);
     // Disable copy() and updateParams(): ethereumjs would otherwise copy and rebuild the chain configuration (Common)
     // for every transaction.
-    const frozenRules = ({ common }: VM, params: typeof paramsTx): Common => {
+    const frozenRules = (params: typeof paramsTx): Common => {
       const rules = common.copy();
       rules.updateParams(params);
       return Object.assign(rules, { copy: () => rules, updateParams: ignore });
     };
-    const vm = await build(paramsTx);
-    const rules = { unlimited: frozenRules(vm, WITHOUT_GAS_LIMIT), limited: frozenRules(vm, paramsTx) };
-    return new Engine(fork, vm.evm as EVM, vm, rules);
+    return new Engine(fork, evm, { unlimited: frozenRules(WITHOUT_GAS_LIMIT), limited: frozenRules(paramsTx) });
   }
 
   newEvm({ state, meter, hashOf, watch, around = (_, run) => run() }: EvmOptions): EVM {
@@ -113,8 +108,11 @@ export class Engine {
     return evm;
   }
 
+  /** Returns all that runTx uses of a VM. The class VM would bring an unused Merkle trie into every bundle. */
   newVm(evm: EVM): VM {
-    return copyOf(this.vm, { evm, stateManager: evm.stateManager });
+    const { common, stateManager } = evm;
+    const errorStr = (): string => `vm hf=${common.hardfork()}`;
+    return { common, evm, stateManager, errorStr, _emit: ignore, _opts: {} } as unknown as VM;
   }
 }
 
