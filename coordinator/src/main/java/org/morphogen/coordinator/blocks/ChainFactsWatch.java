@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.morphogen.coordinator.feed.probe.BlockSupply;
 import org.morphogen.coordinator.feed.probe.ChainFacts;
 import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
@@ -17,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the party's execution clients what views pass on to wallets: the safe and the finalized block, the blob schedule, and whether
- * they supply blocks and receipts. Every coordinator does, so a new leader knows at once. What was known last holds during an
- * outage. Thread-safe.
+ * Asks the party's execution clients what views pass on to wallets: the chain id, the safe and the finalized block, the
+ * blob schedule, and whether they supply blocks and receipts. Every coordinator does, so a new leader knows at once.
+ * What was known last holds during an outage. Thread-safe.
  */
 public final class ChainFactsWatch implements AutoCloseable {
     /** These facts alone cause at most one new view in this time. */
@@ -53,6 +54,7 @@ public final class ChainFactsWatch implements AutoCloseable {
         if (clients.isEmpty()) {
             return;
         }
+        view.setChainId(chainId(before.getChainId()));
         ChainFacts known = facts.orElseGet(() -> statedIn(before));
         known.safeBlock().ifPresent(view::setSafeBlock);
         known.finalizedBlock().ifPresent(view::setFinalizedBlock);
@@ -61,6 +63,20 @@ public final class ChainFactsWatch implements AutoCloseable {
                 clients.stream().flatMap(client -> client.supply.stream()).toList();
         view.setServesBlocks(supplies.stream().anyMatch(BlockSupply::hasNewest)
                 || (supplies.size() < clients.size() && before.getServesBlocks()));
+    }
+
+    /**
+     * Wallets refuse a party with a wrong id. So a stated id changes only if all clients tell the same new one, and a
+     * spare client on another chain causes no outage.
+     */
+    private long chainId(long before) {
+        List<Long> told = toldChainIds();
+        boolean isUnanimous = Set.copyOf(told).size() == 1 && (before == 0 || told.size() == clients.size());
+        return isUnanimous ? told.getFirst() : before;
+    }
+
+    private List<Long> toldChainIds() {
+        return clients.stream().flatMap(client -> client.chainId.stream()).toList();
     }
 
     private static ChainFacts statedIn(ClusterView view) {
@@ -90,9 +106,11 @@ public final class ChainFactsWatch implements AutoCloseable {
 
     /** Asks all clients. One thread calls this. */
     public void poll() throws InterruptedException {
+        List<Long> idsBefore = toldChainIds();
         List<ChainFacts> told = new ArrayList<>();
         for (Watched client : clients) {
             try {
+                client.probe.chainId().ifPresent(id -> client.chainId = Optional.of(id));
                 told.add(client.probe.chainFacts());
                 client.trySupply();
             } catch (MorphogenException e) {
@@ -101,6 +119,10 @@ public final class ChainFactsWatch implements AutoCloseable {
         }
         if (!told.isEmpty()) {
             facts = Optional.of(newest(told));
+        }
+        List<Long> ids = toldChainIds();
+        if (!ids.equals(idsBefore) && Set.copyOf(ids).size() > 1) {
+            LOG.warn("The execution clients tell different chain ids, {}. Name only clients of one chain.", ids);
         }
         asked = true;
     }
@@ -125,6 +147,7 @@ public final class ChainFactsWatch implements AutoCloseable {
     private static final class Watched {
         private final ExecutionClientProbe probe;
         private volatile Optional<BlockSupply> supply = Optional.empty();
+        private volatile Optional<Long> chainId = Optional.empty();
         private int pollsToSkip;
         private int failures;
 

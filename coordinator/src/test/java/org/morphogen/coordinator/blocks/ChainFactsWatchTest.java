@@ -21,7 +21,7 @@ import org.morphogen.rlp.Rlp;
 
 class ChainFactsWatchTest {
     private static final ClusterView EARLIER =
-            ClusterView.newBuilder().setServesBlocks(true).setSafeBlock(3).build();
+            ClusterView.newBuilder().setServesBlocks(true).setSafeBlock(3).setChainId(5).build();
 
     private final RawChain chain = new RawChain(20, 10);
     private JsonRpcServer node;
@@ -44,6 +44,7 @@ class ChainFactsWatchTest {
         chain.tag("finalized", 0);
         watch.poll();
         ClusterView told = ClusterView.newBuilder()
+                .setChainId(1337)
                 .setFinalizedBlock(0)
                 .setBlobSchedule(BlobSchedule.newBuilder()
                         .setSince(77)
@@ -65,6 +66,30 @@ class ChainFactsWatchTest {
     void aNewLeaderKeepsWhatItDoesNotKnowYetUnlessItHasNoClient() {
         assertThat(stated(watch, EARLIER)).isEqualTo(EARLIER);
         assertThat(stated(new ChainFactsWatch(List.of()), EARLIER)).isEqualTo(ClusterView.getDefaultInstance());
+    }
+
+    @Test
+    void aClientThatIsAwayAtARestartLeavesTheChainId() throws InterruptedException {
+        node.close();
+        watch.poll();
+
+        assertThat(stated(watch, EARLIER)).isEqualTo(EARLIER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0x539, 1337, 1337", "0x1, 5, 0", "0x0, 5, 1337", "main, 5, 1337"})
+    void aStatedChainIdChangesOnlyIfAllClientsTellTheNewOne(String ofSpare, long afterFive, long afterNone)
+            throws IOException, InterruptedException {
+        RawChain other = new RawChain(20, 10);
+        other.tellsChainId(ofSpare);
+        try (JsonRpcServer spare = new JsonRpcServer(other);
+                ChainFactsWatch both = new ChainFactsWatch(List.of(
+                        new ExecutionClientProbe(spare.url(), true), new ExecutionClientProbe(node.url(), true)))) {
+            both.poll();
+
+            assertThat(stated(both, EARLIER).getChainId()).isEqualTo(afterFive);
+            assertThat(stated(both, ClusterView.getDefaultInstance()).getChainId()).isEqualTo(afterNone);
+        }
     }
 
     @ParameterizedTest

@@ -141,7 +141,7 @@ final class ViewPublisher {
                 .setParty(store.view().getParty())
                 .setClusterId(store.cluster().hex())
                 .setMaxCodeBytes(codeLimit.after(store.view()));
-        chainFacts.state(view, store.view());
+        chainFacts.state(view, lastView());
         if (store.served().isEmpty() && hasServed()) {
             return Optional.of(view.setPaused(store.staging().isPresent() ? REPLACING : LOST)
                     .build());
@@ -209,6 +209,14 @@ final class ViewPublisher {
         return built.setHeadSince(headSince(built))
                 .addAllChangeLists(changeLists.digests(built.getWindowList(), store.view()))
                 .build();
+    }
+
+    /** Returns the cluster's last view. After ZooKeeper has lost its records, only the view file may have it. */
+    private ClusterView lastView() {
+        return served.known()
+                .filter(known -> known.getClusterId().equals(store.cluster().hex())
+                        && known.getVersion() > store.view().getVersion())
+                .orElseGet(store::view);
     }
 
     private boolean hasServed() {

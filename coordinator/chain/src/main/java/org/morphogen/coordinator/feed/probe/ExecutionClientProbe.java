@@ -94,6 +94,16 @@ public final class ExecutionClientProbe implements AutoCloseable {
         return ChainFacts.of(node, call("eth_config"));
     }
 
+    /** Returns the id of the client's chain; empty if it tells none. Fails with UNAVAILABLE. */
+    public Optional<Long> chainId() throws InterruptedException {
+        String told = call("eth_chainId").map(JsonNode::asText).orElse("");
+        try {
+            return Optional.of(JsonHex.number("chainId", told)).filter(id -> id > 0);
+        } catch (InvalidJsonException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Tries whether the client supplies blocks and receipts. Fails with UNAVAILABLE. */
     public BlockSupply blockSupply() throws InterruptedException {
         return BlockSupply.of(node, newest());
