@@ -26,6 +26,7 @@ import org.morphogen.transport.SocksProxy;
  * @param maxCodeBytes length of the longest code that the chain allows. The client always fetches that much, so that
  *     nobody can tell one code from another by its length
  * @param proxy takes every connection, and resolves every name. Time limits are then three times as long
+ * @param anyOrder whether the parties may be the other way round; each then states its number when the client connects
  */
 public record ClientSettings(
         PartySettings party0,
@@ -58,7 +59,10 @@ public record ClientSettings(
         @Setting(
                 "SOCKS5 proxy for every connection, such as socks5h://127.0.0.1:9050 for Tor. Time limits are then three times as"
                         + " long.")
-        Optional<SocksProxy> proxy) {
+        Optional<SocksProxy> proxy,
+
+        @Setting(value = "Accept party0 and party1 in either order, by the numbers they state.", byDefault = "false")
+        boolean anyOrder) {
     public ClientSettings {
         if (connectTimeout.isNegative()
                 || connectTimeout.isZero()
@@ -74,6 +78,30 @@ public record ClientSettings(
                             + (both.isLoopback() ? " (all loopback addresses count as one, so use another port)" : "")
                             + "; a process that serves both parties learns what is looked up");
                 });
+    }
+
+    /** Creates settings for parties whose numbers are known. */
+    public ClientSettings(
+            PartySettings party0,
+            PartySettings party1,
+            Duration connectTimeout,
+            Duration lookupDeadline,
+            int maxAttempts,
+            int maxKeysPerMessage,
+            Duration roundPause,
+            int maxCodeBytes,
+            Optional<SocksProxy> proxy) {
+        this(
+                party0,
+                party1,
+                connectTimeout,
+                lookupDeadline,
+                maxAttempts,
+                maxKeysPerMessage,
+                roundPause,
+                maxCodeBytes,
+                proxy,
+                false);
     }
 
     /** Creates settings without a proxy. */
@@ -104,8 +132,27 @@ public record ClientSettings(
                 party0, party1, Duration.ofSeconds(10), Duration.ofSeconds(30), 3, 256, Duration.ofMillis(20), 24_576);
     }
 
+    /**
+     * Returns settings for two parties in either order, named as {@link PartySettings#named} describes.
+     *
+     * @throws IllegalArgumentException if a name is malformed, or both are the same
+     */
+    public static ClientSettings named(String one, String other) {
+        PartySettings first = PartySettings.named(one);
+        PartySettings second = PartySettings.named(other);
+        PartySeparationCheck.shared(first.coordinators(), second.coordinators()).ifPresent(both -> {
+            throw new IllegalArgumentException("both names lead to " + both
+                    + ", which would learn what is looked up. Name the parties of two operators");
+        });
+        return of(first, second).with(Optional.empty(), true);
+    }
+
     /** Returns the same settings with this proxy. */
     public ClientSettings withProxy(SocksProxy socks) {
+        return with(Optional.of(socks), anyOrder);
+    }
+
+    private ClientSettings with(Optional<SocksProxy> socks, boolean inAnyOrder) {
         return new ClientSettings(
                 party0,
                 party1,
@@ -115,7 +162,8 @@ public record ClientSettings(
                 maxKeysPerMessage,
                 roundPause,
                 maxCodeBytes,
-                Optional.of(socks));
+                socks,
+                inAnyOrder);
     }
 
     Duration effectiveConnectTimeout() {

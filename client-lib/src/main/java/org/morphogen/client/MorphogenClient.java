@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -139,9 +140,9 @@ public final class MorphogenClient implements AutoCloseable {
      * Connects to both parties: reads their cluster views and the public files of their snapshot. Blocks until that is
      * done or {@code connectTimeout} has passed.
      *
-     * @throws MorphogenException PARTIES_DISAGREE if the parties serve different snapshots; PARTY_LAGS if one is so far
-     *     behind that they have no block in common; NOT_SERVING if one serves nothing yet; PARTY_MISBEHAVES if one
-     *     contradicts itself; UNAVAILABLE or DEADLINE_PASSED if one cannot be reached
+     * @throws MorphogenException PARTIES_DISAGREE if the parties serve different chains or snapshots; PARTY_LAGS if one
+     *     is so far behind that they have no block in common; NOT_SERVING if one serves nothing yet; PARTY_MISBEHAVES
+     *     if one contradicts itself, or both state one number; UNAVAILABLE or DEADLINE_PASSED if one cannot be reached
      */
     public static MorphogenClient connect(ClientSettings settings) {
         return connect(settings, Optional.empty(), Choices.usual(settings), QueryObserver.NONE);
@@ -193,8 +194,8 @@ public final class MorphogenClient implements AutoCloseable {
         // has no threads while it has no tasks.
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
         CommonViewFollower views = CommonViewFollower.connect(
-                coordinators(0, settings.party0(), settings.proxy(), executor),
-                coordinators(1, settings.party1(), settings.proxy(), executor),
+                coordinators(0, settings.party0(), settings, executor),
+                coordinators(1, settings.party1(), settings, executor),
                 Deadline.after(settings.effectiveConnectTimeout().toNanos(), TimeUnit.NANOSECONDS));
         return new MorphogenClient(settings, views, executor, headers, choices, observer);
     }
@@ -251,6 +252,16 @@ public final class MorphogenClient implements AutoCloseable {
      */
     public List<BlockHeader> ancestors(BlockHeader child, int count) {
         return blockParts.ancestors(child, count);
+    }
+
+    /** Returns the chain id if both parties state it. Parties up to release 0.5.0 state none. Asks nobody. */
+    public OptionalLong chainId() {
+        return view().chainId();
+    }
+
+    /** Returns the chain id that party 0 stated last, and party 1's, even while they disagree. Asks nobody. */
+    public List<OptionalLong> statedChainIds() {
+        return views.chainIds();
     }
 
     /** Returns what the parties state of the chain beside its blocks, such as which one is finalized. Asks nobody. */
@@ -391,7 +402,7 @@ public final class MorphogenClient implements AutoCloseable {
             throw FailureReason.REQUEST_INVALID.because("secret: must be " + SECRET_BYTES + " bytes.");
         }
         byte[] own = secret.clone();
-        BothParties parties = new BothParties(partyRounds(0, settings.party0()), partyRounds(1, settings.party1()));
+        BothParties parties = new BothParties(partyRounds(0), partyRounds(1));
         return new Rounds(
                 parties,
                 round -> new OpenRound(round, own, parties, streams, executor, settings.effectiveLookupDeadline()));
@@ -402,8 +413,11 @@ public final class MorphogenClient implements AutoCloseable {
         return rounds(new byte[SECRET_BYTES]);
     }
 
-    private PartyRounds partyRounds(int party, PartySettings of) {
-        return new PartyRounds(views.parties().get(party), of.roundToken(), settings.effectiveLookupDeadline());
+    private PartyRounds partyRounds(int party) {
+        Coordinators coordinators = views.parties().get(party);
+        boolean isFirst = coordinators.endpoints().equals(settings.party0().coordinators());
+        PartySettings of = isFirst ? settings.party0() : settings.party1();
+        return new PartyRounds(coordinators, of.roundToken(), settings.effectiveLookupDeadline());
     }
 
     /**
@@ -419,7 +433,11 @@ public final class MorphogenClient implements AutoCloseable {
     }
 
     private static Coordinators coordinators(
-            int party, PartySettings settings, Optional<SocksProxy> proxy, ExecutorService executor) {
-        return new Coordinators(party, settings.coordinators(), PartyDialer.isolated(settings.tls(), proxy), executor);
+            int place, PartySettings party, ClientSettings all, ExecutorService executor) {
+        return new Coordinators(
+                all.anyOrder() ? Coordinators.UNNUMBERED : place,
+                party.coordinators(),
+                PartyDialer.isolated(party.tls(), all.proxy()),
+                executor);
     }
 }

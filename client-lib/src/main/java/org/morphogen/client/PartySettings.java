@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.settings.Setting;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyName;
 import org.morphogen.transport.TrustSettings;
 
 /**
@@ -31,6 +32,17 @@ public record PartySettings(
     /** Returns the settings for a party whose processes all run on this machine. */
     public static PartySettings onLoopback(List<Endpoint> coordinators) {
         return new PartySettings(coordinators, TrustSettings.NONE, Optional.empty());
+    }
+
+    /**
+     * Returns the settings for a party such as {@code pir.a.example}, which means TLS with public trust at port 443, or
+     * {@code https://pir.a.example:8443}. Without a scheme, loopback and onion services mean plain text.
+     *
+     * @throws IllegalArgumentException if the name is malformed
+     */
+    public static PartySettings named(String name) {
+        PartyName parsed = PartyName.parse(name);
+        return new PartySettings(List.of(parsed.endpoint()), parsed.trust(), Optional.empty());
     }
 
     /** Omits the token. */

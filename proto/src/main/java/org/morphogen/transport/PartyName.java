@@ -31,8 +31,8 @@ public record PartyName(Endpoint endpoint, boolean tls) {
     }
 
     /**
-     * Parses {@code [https://]HOST[:PORT]}. Without a scheme, loopback and onion services mean plain text, and all other
-     * hosts TLS. The default port is 443 with TLS, and 80 without.
+     * Parses {@code [https://]HOST[:PORT]}. Without a scheme, loopback and onion services mean plain text, and all
+     * other hosts TLS. The default port is 443 with TLS, and 80 without.
      *
      * @throws IllegalArgumentException with a text for the user
      */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
@@ -35,8 +36,10 @@ public record AgreedGenerations(GenerationView party0, GenerationView party1) {
      * Returns the generations of both parties that a client can query. Fails with PARTIES_DISAGREE if no two
      * generations began with the same snapshot; the message and the facts list all differences between the served
      * generations. Fails like {@link CommonEpochs#newest} if generations of the same snapshot have no epoch in common.
+     * Parties that state different chain ids disagree too.
      */
     static AgreedGenerations of(PartyView party0, PartyView party1) {
+        requireOneChain(party0.chainId(), party1.chainId());
         List<AgreedGenerations> sameSnapshot = pairs(party0.answered(), party1.answered()).stream()
                 .filter(AgreedGenerations::haveSameSnapshot)
                 .toList();
@@ -47,6 +50,17 @@ public record AgreedGenerations(GenerationView party0, GenerationView party1) {
                 .filter(pair -> pair.epochs().anyInCommon())
                 .findFirst()
                 .orElseThrow(() -> sameSnapshot.getFirst().epochs().noneInCommon());
+    }
+
+    private static void requireOneChain(OptionalLong zero, OptionalLong one) {
+        if (zero.isPresent() && one.isPresent() && !zero.equals(one)) {
+            throw FailureReason.PARTIES_DISAGREE
+                    .because("The parties state different chain ids, " + zero.getAsLong() + " and " + one.getAsLong()
+                            + ".")
+                    .with("party 0 chain id", Long.toString(zero.getAsLong()))
+                    .with("party 1 chain id", Long.toString(one.getAsLong()))
+                    .advising("Name two parties of one chain.");
+        }
     }
 
     /** Returns the generation of this party that a client queries. */

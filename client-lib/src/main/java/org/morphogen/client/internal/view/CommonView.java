@@ -2,6 +2,7 @@ package org.morphogen.client.internal.view;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.PartyHead;
@@ -62,6 +63,12 @@ public record CommonView(List<PartyView> parties, AgreedGenerations agreement, P
     /** Returns what counts of the two parties' statements about the chain. */
     public StatedChain chain() {
         return parties.getFirst().chain().and(parties.getLast().chain());
+    }
+
+    /** Returns the chain id if both parties state it. */
+    public OptionalLong chainId() {
+        OptionalLong stated = parties.getFirst().chainId();
+        return stated.equals(parties.getLast().chainId()) ? stated : OptionalLong.empty();
     }
 
     /** Returns the digest that party 0 states for a block's change list, and the one that party 1 does. */

@@ -5,12 +5,14 @@ import io.grpc.ManagedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.morphogen.client.internal.view.ViewFollower.Timeouts;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.transport.Endpoint;
@@ -41,20 +43,22 @@ public final class CommonViewFollower implements AutoCloseable {
 
     /**
      * Reads both parties' cluster views and the public files of their snapshot. Tries all coordinators until the
-     * deadline.
+     * deadline. Parties without numbers may come in either order.
      *
      * @throws MorphogenException NOT_SERVING, PARTIES_DISAGREE, PARTY_LAGS, PARTY_MISBEHAVES or SNAPSHOT_INVALID;
      *     UNAVAILABLE or a similar reason if no coordinator of a party answers
      */
-    public static CommonViewFollower connect(Coordinators party0, Coordinators party1, Deadline deadline) {
-        List<Coordinators> parties = List.of(party0, party1);
-        List<PartyView> views =
-                parties.stream().map(party -> read(party, deadline)).toList();
+    public static CommonViewFollower connect(Coordinators first, Coordinators second, Deadline deadline) {
+        List<PartyNumbers.Claim> claims = PartyNumbers.inOrder(claim(first, deadline), claim(second, deadline));
+        List<Coordinators> parties = claims.stream().map(PartyNumbers.Claim::party).toList();
+        List<PartyView> views = claims.stream()
+                .map(claim -> ViewDecoder.decode(claim.party().party(), claim.view()))
+                .toList();
         if (AgreeingViews.among(views.subList(0, 1), views.subList(1, 2)).isEmpty()) {
             // Perhaps the parties only seem to disagree, because one coordinator is cut off from its party or belongs
             // to another cluster. So ask all coordinators.
-            List<PartyView> zero = all(party0, deadline);
-            List<PartyView> one = all(party1, deadline);
+            List<PartyView> zero = all(parties.get(0), deadline);
+            List<PartyView> one = all(parties.get(1), deadline);
             views = AgreeingViews.among(zero, one)
                     .map(AgreeingViews::both)
                     .orElseGet(() -> List.of(zero.getFirst(), one.getFirst()));
@@ -121,6 +125,11 @@ public final class CommonViewFollower implements AutoCloseable {
         return last.served(party).lacksNode();
     }
 
+    /** Returns the chain id in each party's newest valid view. */
+    public List<OptionalLong> chainIds() {
+        return followers.stream().map(ViewFollower::chainId).toList();
+    }
+
     /** Returns the coordinators of party 0 and of party 1. */
     public List<Coordinators> parties() {
         return parties;
@@ -160,6 +169,10 @@ public final class CommonViewFollower implements AutoCloseable {
         throw FailureReason.DEADLINE_PASSED.because("The public files of the newest snapshot did not arrive in time.");
     }
 
+    private static PartyNumbers.Claim claim(Coordinators party, Deadline deadline) {
+        return new PartyNumbers.Claim(party, party.askSideBySide(deadline, CommonViewFollower::get));
+    }
+
     private static PartyView read(Coordinators party, Deadline deadline) {
         return party.askSideBySide(deadline, (channel, tryUntil) -> read(party, channel, tryUntil));
     }
@@ -179,11 +192,13 @@ public final class CommonViewFollower implements AutoCloseable {
     }
 
     private static PartyView read(Coordinators party, ManagedChannel channel, Deadline until) {
-        return ViewDecoder.decode(
-                party.party(),
-                ClusterViewServiceGrpc.newBlockingStub(channel)
-                        .withDeadline(until)
-                        .get(GetViewRequest.getDefaultInstance()));
+        return ViewDecoder.decode(party.party(), get(channel, until));
+    }
+
+    private static ClusterView get(ManagedChannel channel, Deadline until) {
+        return ClusterViewServiceGrpc.newBlockingStub(channel)
+                .withDeadline(until)
+                .get(GetViewRequest.getDefaultInstance());
     }
 
     /**

@@ -23,6 +23,9 @@ import org.morphogen.transport.Route;
 
 /** The coordinators of one party, any of which may be asked. Thread-safe. */
 public final class Coordinators {
+    /** Stands for the number of a party that has yet to state it. */
+    public static final int UNNUMBERED = -1;
+
     static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final long SHORTEST_TRY_MILLIS = 100;
     /** Without an answer for so long, the next coordinator is asked too. */
@@ -40,7 +43,7 @@ public final class Coordinators {
     /**
      * Creates the object, without connecting.
      *
-     * @param party 0 or 1
+     * @param party 0, 1 or {@link #UNNUMBERED}
      * @param endpoints at least one
      * @param executor runs gRPC's callbacks, and must start each task at once in a thread that may block
      */
@@ -52,6 +55,13 @@ public final class Coordinators {
         this.endpoints = List.copyOf(endpoints);
         this.dialer = dialer;
         this.executor = executor;
+    }
+
+    /** Returns the same coordinators as those of this party. */
+    Coordinators numbered(int number) {
+        Coordinators numbered = new Coordinators(number, endpoints, dialer, executor);
+        numbered.quickest = quickest;
+        return numbered;
     }
 
     public int party() {
@@ -185,12 +195,12 @@ public final class Coordinators {
 
     private MorphogenException interrupted() {
         Thread.currentThread().interrupt();
-        return FailureReason.UNAVAILABLE.because("Party " + party + ": asking its coordinators was interrupted.");
+        return FailureReason.UNAVAILABLE.because(name(inTurn(0)) + ": asking it was interrupted.");
     }
 
     /** Returns the coordinator's name for logs and error messages. */
     public String name(Endpoint coordinator) {
-        return "Party " + party + ", coordinator " + coordinator;
+        return party == UNNUMBERED ? "Party " + coordinator : "Party " + party + ", coordinator " + coordinator;
     }
 
     MorphogenException misbehaves(String what) {

@@ -2,6 +2,7 @@ package org.morphogen.client.internal.view;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.failure.FailureReason;
@@ -17,6 +18,7 @@ import org.morphogen.failure.FailureReason;
  * @param serving the served generation; empty while the party serves nothing
  * @param earlier generations that were served before and are still answered, newest first
  * @param maxCodeBytes length of the longest code on the chain, as the party states it; 0 if it does not
+ * @param chainId empty if the party states none
  * @param chain what else the party states of the chain
  */
 public record PartyView(
@@ -27,6 +29,7 @@ public record PartyView(
         Optional<GenerationView> serving,
         List<GenerationView> earlier,
         int maxCodeBytes,
+        OptionalLong chainId,
         StatedChain chain) {
     /** Maximum number of earlier generations in a cluster view. */
     static final int MAX_EARLIER = 16;

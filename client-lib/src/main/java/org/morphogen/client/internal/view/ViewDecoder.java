@@ -30,6 +30,9 @@ final class ViewDecoder {
     /** The end of the year 9999. Later times in a cluster view are reduced to it, so that any time can be printed. */
     private static final long LATEST_SECOND = 253_402_300_799L;
 
+    /** Wallets hold a chain id as a number of JavaScript. */
+    private static final long MAX_CHAIN_ID = (1L << 53) - 1;
+
     private ViewDecoder() {}
 
     /** Decodes a cluster view; fails if it is not that of {@code party}. */
@@ -51,10 +54,15 @@ final class ViewDecoder {
                     view.hasServing() ? Optional.of(served(view.getServing())) : Optional.empty(),
                     view.getEarlierList().stream().map(ViewDecoder::served).toList(),
                     view.getMaxCodeBytes(),
+                    chainId(view.getChainId()),
                     chain(view));
         } catch (IllegalArgumentException | MorphogenException e) {
             throw misbehaves(party, "its cluster view is invalid: " + e.getMessage(), Map.of());
         }
+    }
+
+    private static OptionalLong chainId(long stated) {
+        return stated > 0 && stated <= MAX_CHAIN_ID ? OptionalLong.of(stated) : OptionalLong.empty();
     }
 
     private static StatedChain chain(ClusterView view) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -109,6 +110,10 @@ final class ViewFollower implements AutoCloseable {
                     .causedBy(broken);
         }
         return now.newest();
+    }
+
+    OptionalLong chainId() {
+        return latest.newest().chainId();
     }
 
     /** Returns whether every coordinator has failed since one last sent a view. */
