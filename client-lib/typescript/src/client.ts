@@ -12,6 +12,7 @@ import { BlockPartFetcher } from './transport/block-part-fetcher.js';
 import { Nodes } from './transport/nodes.js';
 import { Overflows } from './pir/overflows.js';
 import { Party } from './transport/party.js';
+import { type PartyNames, urlsOf } from './transport/party-name.js';
 import { PAUSE_MILLIS } from './read/pause.js';
 import { askForAccounts, askForCode, type Wanted } from './read/question.js';
 import { rehearse } from './read/rehearsal.js';
@@ -23,11 +24,14 @@ import { warnOnce } from './warning.js';
 import { type ProvenWave, type Wave, WaveRead } from './read/wave.js';
 
 export interface Settings {
-  /** The URLs of party 0's coordinators, and of party 1's: `[['https://a.example'], ['https://b.example']]`. */
-  readonly parties: readonly (readonly string[])[];
+  /**
+   * The two parties in either order: `['pir.a.example', 'https://pir.b.example:8443']`. Or the URLs of party 0's
+   * coordinators, and of party 1's: `[['https://a.example'], ['https://b.example']]`.
+   */
+  readonly parties: PartyNames;
   /** Which state roots to trust. Without this, both parties together could lie. */
   readonly headers?: Headers | undefined;
-  /** What the operators of party 0 and party 1 have given to this client, if they want to know who asks. */
+  /** What the operators have given to this client, if they want to know who asks; in the order of `parties`. */
   readonly tokens?: readonly [string, string] | undefined;
   /** For programs outside of browsers, e.g. the class of the package `ws`; or one class for each party. */
   readonly webSocket?: WebSocketClass | readonly [WebSocketClass, WebSocketClass] | undefined;
@@ -101,7 +105,7 @@ export class Client implements Reader {
 
   /** Use `connect`. */
   constructor(settings: Settings) {
-    const coordinators = settings.parties.map((urls) => urls.map(webSocketUrl)) as [string[], string[]];
+    const coordinators = urlsOf(settings.parties).map((urls) => urls.map(webSocketUrl)) as [string[], string[]];
     if (coordinators.length !== 2 || coordinators.some((urls) => urls.length === 0)) {
       throw new MorphogenError('REQUEST_INVALID', 'parties: name a coordinator of each party.');
     }
@@ -132,6 +136,34 @@ export class Client implements Reader {
     this.views = new CommonViews(this.parties, coordinators);
     this.lookups = new Lookups(this.views, this.nodes, new Overflows(this.nodes), undefined, roundPause);
     this.corruption = new CorruptionLimit(settings.notes ?? usualNotes());
+  }
+
+  /**
+   * Returns whether each party states the other's number, and fails if both state the same. A liar gains nothing by its
+   * claim: either key of a pair is pseudorandom alone, and the honest party's number leaves it only the other one.
+   *
+   * @internal
+   */
+  async areSwapped(): Promise<boolean> {
+    const [first, second] = await Promise.all(this.parties.map((party) => party.statedNumber()));
+    if (first === second) {
+      throw new MorphogenError(
+        'PARTY_MISBEHAVES',
+        `The parties are both party ${first}. Name two parties that work together.`,
+      );
+    }
+    return first === 1;
+  }
+
+  /** Returns the chain id if both parties state the same. Parties up to release 0.5.0 state none. */
+  chainId(): number | undefined {
+    const [zero, one] = this.statedChainIds();
+    return zero === one ? zero : undefined;
+  }
+
+  /** Returns the chain id that party 0 stated last, and party 1's, even while they disagree. */
+  statedChainIds(): (number | undefined)[] {
+    return this.parties.map(({ chainId }) => chainId);
   }
 
   /** Finds out what both parties serve, and connects to the nodes that answer for it. `connect` does this. */
@@ -313,14 +345,37 @@ export class Client implements Reader {
 
 /** Returns a client that has found out what both parties serve. */
 export async function connect(settings: Settings): Promise<Client> {
-  const client = new Client(settings);
+  const { parties } = settings;
+  const areNames = parties.every((party) => typeof party === 'string');
+  // A party sees a wrong guess. So all users guess alike, and the order of their names does not tell them apart.
+  const guess = areNames && parties[0] > parties[1] ? swapped(settings) : settings;
+  let client = new Client(guess);
   try {
+    if (await client.areSwapped()) {
+      if (!areNames) {
+        throw new MorphogenError('PARTY_MISBEHAVES', 'The parties are swapped: name party 0 first.', { party: '0' });
+      }
+      client.close();
+      client = new Client(swapped(guess));
+    }
     await client.prepare();
     return client;
   } catch (error) {
     client.close();
     throw error;
   }
+}
+
+/** A token and a Tor circuit stay with the name for which they were given. */
+function swapped(settings: Settings): Settings {
+  const reversed = <T>(pair: T): T => (Array.isArray(pair) ? ([...pair].reverse() as T) : pair);
+  const { parties, tokens, webSocket } = settings;
+  return {
+    ...settings,
+    parties: reversed(parties),
+    tokens: tokens && [tokens[1], tokens[0]],
+    webSocket: reversed(webSocket),
+  };
 }
 
 function blockOf({ number, hash, stateRoot }: BlockInfo): Block {

@@ -73,6 +73,6 @@ export function asFailure(error: unknown): MorphogenError {
 }
 
 /** Returns the failure of a party that contradicts itself or the protocol. */
-export function misbehaves(party: number, what: string): MorphogenError {
-  return new MorphogenError('PARTY_MISBEHAVES', `Party ${party}: ${what}.`, { party: `${party}` });
+export function misbehaves(party: number, what: string, facts: Record<string, string> = {}): MorphogenError {
+  return new MorphogenError('PARTY_MISBEHAVES', `Party ${party}: ${what}.`, { ...facts, party: `${party}` });
 }

@@ -4,6 +4,7 @@ import type { Requests } from './view/headers.js';
 import { HeaderChain } from './wallet/blocks/header-chain.js';
 import { SYSTEM_CLOCK } from './wallet/clock.js';
 import { ChainHead } from './wallet/head/chain-head.js';
+import { ChainId } from './wallet/head/chain-id.js';
 import { HeaderTrust } from './wallet/head/header-trust.js';
 import { partiesOf } from './wallet/head/party-connection.js';
 import { blockNameOf } from './wallet/rpc/block-name.js';
@@ -16,7 +17,7 @@ import { warnOnce } from './warning.js';
 const MAX_ATTEMPTS = 3;
 
 export interface ProviderSettings {
-  /** The chain that the parties follow; 1, mainnet, unless you say otherwise. */
+  /** The chain id to report. Default: the one that both parties state, or else 1 (mainnet). */
   readonly chainId?: number | undefined;
   /** Refuses a latest block that is older: 120 unless you say otherwise. 0, no limit, is for test chains. */
   readonly maxAgeSeconds?: number | undefined;
@@ -37,7 +38,9 @@ export interface Events {
  * answers from the client neither party learns. `connectProvider` of `@morphogen/client/evm` answers all that a node does.
  */
 export function provider(client: Client, settings: ProviderSettings = {}): Requests & Events {
-  const { chainId = 1, contracts, fallback } = settings;
+  const { contracts, fallback } = settings;
+  const parties = partiesOf(client);
+  const chainId = new ChainId(settings.chainId, parties);
   const run =
     (method: string): Method =>
     async (params) => {
@@ -56,8 +59,9 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     };
   const trust = new HeaderTrust(client.vouching.source);
   const limits = { maxAgeSeconds: settings.maxAgeSeconds, timeoutMillis: 0 };
-  const head = new ChainHead(partiesOf(client), trust, new HeaderChain(undefined, trust), limits, SYSTEM_CLOCK);
+  const head = new ChainHead(parties, trust, new HeaderChain(undefined, trust), limits, SYSTEM_CLOCK);
   const at = async <T>(given: unknown, read: (reader: Reader) => Promise<T>): Promise<T> => {
+    chainId.requireSameChain();
     const block = blockNameOf(given);
     if (block === 'safe' || block === 'finalized') {
       throw invalid("block: must be 'latest', or the number or hash of one of the newest blocks.");
@@ -93,7 +97,10 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
       code: async (block, address) => (await at(block, (reader) => reader.code(address))).code,
       proof: (block, { address, slots }) => at(block, (reader) => reader.storage(address, slots)),
     }),
-    eth_chainId: async () => quantity(chainId),
+    eth_chainId: async () => {
+      warnOnce(chainId.warning());
+      return quantity(chainId.value);
+    },
     eth_blockNumber: async () => quantity((await head.latest()).number),
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),
@@ -119,6 +126,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
             "connectProvider() of '@morphogen/client/evm' does not.",
         );
       }
+      await chainId.requireMayForward(method, fallback);
       return fallback.request({ method, params });
     },
     // Accounts and chains are the wallet's, and so are the events about them.

@@ -2,9 +2,9 @@
 const MAX_WARNINGS = 64;
 const warned = new Set<string>();
 
-/** Tells the developer of a page or program something once. */
-export function warnOnce(text: string): void {
-  if (!warned.has(text) && warned.size < MAX_WARNINGS) {
+/** Tells the developer of a page or program something once, if there is anything. */
+export function warnOnce(text: string | undefined): void {
+  if (text && !warned.has(text) && warned.size < MAX_WARNINGS) {
     warned.add(text);
     console.warn(`@morphogen/client: ${text}`);
   }

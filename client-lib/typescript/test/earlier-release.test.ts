@@ -7,6 +7,7 @@ for (const [release, name] of [
   ['0.4.0', 'earlier-release'],
   ['0.5.0', 'earlier-release'],
   ['0.5.0', 'earlier-public-code'],
+  ['0.5.0', 'earlier-default-id'],
 ]) {
   test(`the notes of ${release} tell what was read and sent: ${name}`, () => {
     const { provider: record } = vectors(`../releases/${release}-wallets.json`);

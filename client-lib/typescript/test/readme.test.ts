@@ -35,7 +35,7 @@ compile('.');
 /** Compiles an example against the package's own exports, runs it, and returns what it prints. */
 async function printedBy(t: TestContext, index: number, given: object = {}): Promise<unknown[]> {
   const parties = both.parties.map(({ url }) => [url]);
-  const example = EXAMPLES[index].replace(/https:\/\/coordinator.party-(\d).example:8443/g, (_, i) => parties[i][0]);
+  const example = EXAMPLES[index].replace(/pir\.([ab])\.example/g, (_, name) => parties['ab'.indexOf(name)][0]);
   const compilerOptions = { strict: true, module: 'nodenext', target: 'es2022', skipLibCheck: true, rootDir: '.' };
   mkdirSync(FOLDER, { recursive: true });
   writeFileSync(`${FOLDER}/given.d.ts`, GIVEN);

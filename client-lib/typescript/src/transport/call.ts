@@ -112,7 +112,9 @@ export class Call {
     // An empty text makes this throw.
     const { party } = JSON.parse(typeof first === 'string' ? first : '');
     if (party !== this.door.party) {
-      throw misbehaves(this.door.party, `${this.url} speaks for another party`);
+      throw misbehaves(this.door.party, `${this.url} speaks for another party`, {
+        found: party === 0 || party === 1 ? `${party}` : 'none',
+      });
     }
     this.state = 'open';
     this.waiting.forEach((message) => this.send(message));

@@ -69,6 +69,24 @@ export class Party {
     return this.newest!;
   }
 
+  /** Returns the number that the party states. Only one that states the expected number is followed. */
+  async statedNumber(): Promise<number> {
+    try {
+      return (await this.view()).party;
+    } catch (error) {
+      const other = 1 - this.door.party;
+      if (asFailure(error).facts.found !== `${other}`) {
+        throw error;
+      }
+      return other;
+    }
+  }
+
+  /** The chain id in the party's newest view. */
+  get chainId(): number | undefined {
+    return this.newest?.chainId;
+  }
+
   /** Returns the views of all coordinators that answer. */
   async allViews(): Promise<PartyView[]> {
     const asked = await Promise.allSettled(this.coordinators.map((url) => this.get(url)));

@@ -15,6 +15,7 @@ export interface Agreement {
  * random bytes. Fails with NOT_SERVING, PARTIES_DISAGREE or PARTY_LAGS if there are none.
  */
 export function agreementOf(views: readonly [PartyView, PartyView]): Agreement {
+  requireOneChain(views);
   const [zero, one] = views.map(answered);
   const pairs = zero
     .flatMap((first, i) => one.map((second, j) => ({ generations: [first, second] as const, age: i + j })))
@@ -59,6 +60,16 @@ export function epochOf({ generations, epochs }: Agreement, choice: BlockChoice)
     `Not both parties answer for block ${choice}. Blocks ${first} to ${last} can be looked up.`,
     { 'first block': first, 'last block': last },
   );
+}
+
+function requireOneChain([{ chainId: zero }, { chainId: one }]: readonly [PartyView, PartyView]): void {
+  if (zero && one && zero !== one) {
+    throw new MorphogenError(
+      'PARTIES_DISAGREE',
+      `The parties state different chain ids, ${zero} and ${one}. Name two parties of one chain.`,
+      { 'party 0 chain id': `${zero}`, 'party 1 chain id': `${one}` },
+    );
+  }
 }
 
 function answered({ party, paused, generations }: PartyView): readonly Generation[] {

@@ -67,6 +67,7 @@ export interface PartyView {
   readonly paused: string;
   /** Length of the longest code on the chain, as the party states it; 0 if it does not. */
   readonly maxCodeBytes: number;
+  readonly chainId?: number | undefined;
   readonly chain: StatedChain;
   /** Newest first. */
   readonly generations: readonly Generation[];
@@ -91,6 +92,7 @@ export function readView(party: number, encoded: Uint8Array): PartyView {
       cluster: view.clusterId,
       paused: view.paused.slice(0, 1000).replace(/[^ -~]/g, ' '),
       maxCodeBytes: view.maxCodeBytes,
+      chainId: view.chainId > 0 && view.chainId <= Number.MAX_SAFE_INTEGER ? Number(view.chainId) : undefined,
       chain: statedBy(view),
       generations: serving === undefined ? [] : [serving, ...earlier].map(readGeneration),
     };

@@ -7,6 +7,7 @@ import type { Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
 import { Evm } from './evm/evm.js';
+import { ChainId } from './head/chain-id.js';
 import { partiesOf } from './head/party-connection.js';
 import { requestsOf } from './rpc/node-requests.js';
 import { requireValid, type WalletSettings } from './settings.js';
@@ -49,7 +50,7 @@ const TIMEOUT_MILLIS = 12_000;
  * RPC endpoint, which supplies old blocks, is not trusted.
  *
  * @example
- * const ethereum = await connectProvider({ parties: [['https://a.example'], ['https://b.example']] });
+ * const ethereum = await connectProvider({ parties: ['pir.a.example', 'pir.b.example'] });
  * const balance = await createPublicClient({ transport: custom(ethereum) }).getBalance({ address });
  */
 export async function connectProvider(settings: WalletSettings): Promise<WalletProvider> {
@@ -83,15 +84,18 @@ class Provider implements WalletProvider {
     settings: WalletSettings,
   ) {
     this.fallback = requestsOf(settings.fallback);
+    const parties: Peers['parties'] = { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) };
+    const chainId = new ChainId(settings.chainId, parties);
     const peers: Peers = {
-      parties: { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) },
+      parties,
+      chainId,
       headers: settings.headers,
       // Cover traffic hides when the wallet is active. An upstream RPC provider would learn those times from requests
       // for old blocks, so cover traffic disables the upstream.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
       fallback: this.fallback,
       evm: new Evm({
-        chainId: settings.chainId ?? 1,
+        chainId: chainId.value,
         fork: settings.fork,
         sendsCover: settings.coverSeconds !== undefined,
       }),
@@ -109,10 +113,14 @@ class Provider implements WalletProvider {
       { ...settings, timeoutMillis: stretched(TIMEOUT_MILLIS, settings) },
       SYSTEM_CLOCK,
     );
-    this.timer = setInterval(() => void this.node.tick(), TICK_MILLIS);
+    const tick = (): void => {
+      warnOnce(chainId.warning());
+      void this.node.tick();
+    };
+    this.timer = setInterval(tick, TICK_MILLIS);
     // In Node.js, the timer must not keep the process alive.
     (this.timer as unknown as { unref?: () => void }).unref?.();
-    void this.node.tick();
+    tick();
   }
 
   // An arrow function, like `on` and `removeListener`, because client libraries call these unbound.

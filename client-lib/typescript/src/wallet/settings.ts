@@ -1,17 +1,22 @@
 import type { Settings } from '../client.js';
 import { MorphogenError } from '../failure.js';
 import type { Events } from '../provider.js';
+import { urlsOf } from '../transport/party-name.js';
 import { isExposed } from '../transport/separation.js';
 import { bypassesTor, requireReachable } from '../transport/tor.js';
 import type { Requests } from '../view/headers.js';
 import { contractListOf, type PublicContracts } from './contracts/contract-list.js';
+import { UNKNOWN_CHAIN } from './contracts/list-entries.js';
 import type { Fork } from './evm/forks.js';
 import { logContractsOf } from './history/log-contract.js';
 
 const MAX_COVER_SECONDS = 60;
 
 export interface WalletSettings extends Settings {
-  /** The id of the chain that the PIR servers follow. Default: 1 (mainnet). */
+  /**
+   * The chain id to report. Nothing is sent while a PIR server or `fallback` states another. Default: the one that both
+   * PIR servers state, or else 1 (mainnet).
+   */
   readonly chainId?: number | undefined;
   /**
    * Handles the methods for accounts, signing and sending transactions. Give a wallet, an execution client, or an
@@ -83,8 +88,9 @@ export function requireValid(settings: WalletSettings): void {
       requireUsableThroughTor(name, node);
     }
   }
-  requireReachable(parties.flat(), tor);
-  if (parties.flat().some((url) => isExposed(url, tor))) {
+  const urls = urlsOf(parties).flat();
+  requireReachable(urls, tor);
+  if (urls.some((url) => isExposed(url, tor))) {
     throw new MorphogenError(
       'REQUEST_INVALID',
       'parties: use https://. Who reads both connections in plain text learns what is looked up.',
@@ -95,7 +101,7 @@ export function requireValid(settings: WalletSettings): void {
       throw new MorphogenError('REQUEST_INVALID', `${name}: must be a whole number above 0.`);
     }
   }
-  contractListOf(settings.publicContracts, chainId);
+  contractListOf(settings.publicContracts, settings.chainId ?? UNKNOWN_CHAIN);
 }
 
 /**

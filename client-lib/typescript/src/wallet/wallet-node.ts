@@ -8,6 +8,7 @@ import type { Clock } from './clock.js';
 import { contractListOf } from './contracts/contract-list.js';
 import type { Evm } from './evm/evm.js';
 import { ChainHead, type HeadSettings } from './head/chain-head.js';
+import type { ChainId } from './head/chain-id.js';
 import { HeaderTrust } from './head/header-trust.js';
 import { NamedBlocks } from './head/named-blocks.js';
 import type { PartiesWithPlainReads } from './head/parties.js';
@@ -36,6 +37,7 @@ const SENDING = /^eth_send(Raw)?Transaction$/;
 /** The wallet's external dependencies (PIR servers, Ethereum nodes, EVM and storage), and its event callbacks. */
 export interface Peers {
   readonly parties: PartiesWithPlainReads;
+  readonly chainId: ChainId;
   readonly headers: Headers | undefined;
   readonly upstream: Requests | undefined;
   readonly fallback: Requests | undefined;
@@ -68,10 +70,11 @@ export class WalletNode {
 
   constructor(
     private readonly peers: Peers,
-    private readonly settings: Omit<WalletSettings, 'parties'> & HeadSettings,
+    private readonly settings: Omit<WalletSettings, 'parties' | 'chainId'> & HeadSettings,
     clock: Clock,
   ) {
-    const { chainId = 1, remember = true, roundPause = PAUSE_MILLIS, coverSeconds } = settings;
+    const { value: chainId, configured } = peers.chainId;
+    const { remember = true, roundPause = PAUSE_MILLIS, coverSeconds } = settings;
     const isCovered = coverSeconds !== undefined;
     const { searchBlocks = 256, historyBlocks = 8192, nullReceipts = false } = settings;
     const { parties, notes, fallback } = peers;
@@ -83,6 +86,9 @@ export class WalletNode {
     const names = new NamedBlocks(head, trust, chain, parties, upstream);
     const usage = (this.usage = new Usage(clock, isCovered));
     const sent = new SentStore(notes, `morphogen-sent-${chainId}`);
+    if (chainId !== configured) {
+      sent.adopt(new SentStore(notes, `morphogen-sent-${configured}`), chainId);
+    }
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);
@@ -90,7 +96,7 @@ export class WalletNode {
     // timer started these fetches, a request could fetch a block before the timer did. The PIR servers would then learn
     // that the user needed that block.
     head.onPolled = () => this.followParties();
-    const kept = { notes, chainId, remembers: remember };
+    const kept = { notes, chainId: configured, remembers: remember };
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
     const calls = new EvmCalls(peers.evm, names);
     const list = { contracts: contractListOf(settings.publicContracts, chainId), runner: calls, tell: peers.tell };
@@ -122,6 +128,7 @@ export class WalletNode {
   async request(method: string, params: unknown, signal?: AbortSignal): Promise<unknown> {
     if (Object.hasOwn(this.methods, method) ? !Object.hasOwn(this.ownMethods, method) : SENDING.test(method)) {
       this.noteUse();
+      this.peers.chainId.requireSameChain();
     }
     if (!Object.hasOwn(this.methods, method)) {
       return this.forward(method, params ?? []);
@@ -147,7 +154,7 @@ export class WalletNode {
     await this.head.poll();
     const { unheld } = this.head;
     void this.state.follow();
-    if (unheld !== undefined && !this.isFollowingBlocks) {
+    if (unheld !== undefined && !this.isFollowingBlocks && !this.peers.chainId.hasMoved) {
       this.isFollowingBlocks = true;
       // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
       // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.
@@ -205,6 +212,7 @@ export class WalletNode {
       }
       throw refused(method, "it needs a wallet or a node. Set 'fallback'.");
     }
+    await this.peers.chainId.requireMayForward(method, fallback);
     if (method === 'eth_sendRawTransaction') {
       return this.relay.sendRaw(bytesOf('transaction', listOf('params', params)[0]));
     }

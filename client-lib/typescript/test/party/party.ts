@@ -48,6 +48,7 @@ export interface Behaviour {
   version?: number;
   /** The length of the longest code, as the view states it. */
   maxCodeBytes?: number;
+  chainId?: bigint;
   /** Sent in place of the blocks' headers. */
   headers?: string[];
   /** Sent for any block's access list. */
@@ -240,6 +241,7 @@ export class FakeParty {
         window,
       },
       maxCodeBytes: this.behaviour.maxCodeBytes ?? 0,
+      chainId: this.behaviour.chainId ?? 0n,
       clusterId: `${this.party}`.repeat(32),
     });
   }

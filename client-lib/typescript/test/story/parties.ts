@@ -82,6 +82,10 @@ export class StoryParties implements Parties {
     return this.behaviour.withoutNode ?? [];
   }
 
+  chainIds() {
+    return [0, 1].map((party) => this.behaviour.chainIds?.[party] ?? undefined);
+  }
+
   chain() {
     const { finalized } = this.behaviour;
     return { safe: finalized, finalized, servesBlocks: this.serve };

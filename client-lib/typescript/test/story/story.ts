@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { Clock } from '../../src/wallet/clock.js';
+import { ChainId } from '../../src/wallet/head/chain-id.js';
 import { quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
@@ -28,6 +29,9 @@ export class Story {
   private settings: any = {};
   private source = 'honest';
   private relayError: unknown;
+  private relayChain: unknown = null;
+  private relayed = 0;
+  private chainId!: ChainId;
   private millis = 0;
   private addresses = 0;
   private client = new AbortController();
@@ -89,11 +93,13 @@ export class Story {
       this.upstreamAsked.push(`${method} ${params}`);
       return this.upstream.call(method, params);
     };
+    this.chainId = new ChainId(settings.chainId, this.parties);
     const peers = {
+      chainId: this.chainId,
       parties: this.parties,
       headers: headers === 'function' ? stateRootOf : headers && { request: askSource },
       upstream: upstream && { request: askUpstream },
-      fallback: { request: () => (this.relayError ? Promise.reject(this.relayError) : Promise.resolve('0x')) },
+      fallback: { request: ({ method }: any) => this.askRelay(method) },
       evm: STORY_EVM,
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
@@ -111,6 +117,14 @@ export class Story {
       },
       clock,
     );
+  }
+
+  private async askRelay(method: string): Promise<unknown> {
+    if (method === 'eth_chainId') {
+      return this.relayChain ?? Promise.reject(new Error('It only sends.'));
+    }
+    this.relayed++;
+    return this.relayError ? Promise.reject(this.relayError) : '0x';
   }
 
   private async play(given: any): Promise<void> {
@@ -135,6 +149,13 @@ export class Story {
       case 'relay':
         this.relayError = value;
         return;
+      case 'relayChain':
+        this.relayChain = value;
+        return;
+      case 'relayed':
+        return assert.equal(this.relayed, value);
+      case 'chainWarning':
+        return assert.equal((this.chainId.warning() ?? 'none').slice(0, value.length), value);
       case 'serving':
         this.parties.serve = value;
         return this.pass(4);

@@ -15,9 +15,9 @@ const code = /## Through Tor[^]*?```js\n([^]*?)```/
   .replace(/from '(.*)'/g, (_, name) =>
     name.startsWith('@morphogen') ? "from './provider.mjs'" : `from '${import.meta.resolve(name)}'`,
   );
-const given = JSON.stringify({ parties: [[party0], [party1]], chainId: localhost.id, relayUrl });
+const given = JSON.stringify({ parties: [party1, party0], relayUrl });
 const script = join(folder, 'readme.mjs');
-await writeFile(script, `const { parties, chainId, relayUrl } = ${given};\n${code}\nexport { ethereum };`);
+await writeFile(script, `const { parties, relayUrl } = ${given};\n${code}\nexport { ethereum };`);
 const { ethereum } = await import(script);
 
 const options = { chain: localhost, transport: custom(ethereum), pollingInterval: 500 };

@@ -14,6 +14,9 @@ const CHAIN = /^(?:(?:eip155:)?(\d{1,20})(?:\.0+)?|(0x[0-9a-fA-F]{1,16}))$/;
 /** Pseudo-addresses that token lists use for native ether. */
 const PLACEHOLDER = /^0x(?:0+|e+)$/;
 
+/** In place of a chain id: finds a list's faults that do not depend on the chain. */
+export const UNKNOWN_CHAIN = -1;
+
 export function isAddress(text: string): boolean {
   return /^(?:0x)?[0-9a-f]{40}$/i.test(text);
 }
@@ -82,7 +85,7 @@ export class ListEntries {
 
   /** Returns the collected addresses; throws if there are none. */
   addresses(): Hex[] {
-    if (this.contracts.size === 0) {
+    if (this.contracts.size === 0 && !(this.hasOtherChains && this.chainId === UNKNOWN_CHAIN)) {
       throw this.refusal(
         this.hasOtherChains
           ? `has no contract of chain ${this.chainId}. Check the chain id, or take this chain's list.`

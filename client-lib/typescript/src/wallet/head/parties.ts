@@ -27,6 +27,8 @@ export interface Parties extends PartyHistory {
   changeList(block: Block): Promise<Uint8Array | undefined>;
   /** Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing. */
   wave(block: Block, wave: Wave): Promise<ProvenWave>;
+  /** Returns the chain id that each PIR server stated last, even while they disagree. Makes no network request. */
+  chainIds(): readonly (number | undefined)[];
   /** Returns the parties that say that they have no node ready for a part of the state. Sends no request. */
   withoutNode(): readonly number[];
 }

@@ -17,6 +17,7 @@ export function partiesOf(client: Client): Parties {
       return statedWindow(last.agreement);
     },
     chain: () => (last === undefined ? {} : statedByBoth(last.views[0].chain, last.views[1].chain)),
+    chainIds: () => client.statedChainIds(),
     headers: (blocks) => client.headers(blocks),
     ancestors: (child, count) => client.blockParts.ancestors(child, count),
     fetchBlocks: (headers, tryAccept) => client.blockParts.blocks(headers, tryAccept),

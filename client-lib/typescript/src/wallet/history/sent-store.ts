@@ -47,6 +47,21 @@ export class SentStore {
     return this.parsed;
   }
 
+  /**
+   * Copies a chain's transactions from the store of the default id, where a wallet keeps them while it does not know
+   * its chain. Those that name no chain are copied only into an empty store.
+   */
+  adopt(other: SentStore, chainId: number): void {
+    const own = this.all();
+    const missing = other.all().filter(({ hash, pending, outcome }) => {
+      const named = (pending ?? outcome?.transaction)?.chainId;
+      return !this.find(hash) && (named ? Number(named) === chainId : own.length === 0);
+    });
+    if (missing.length > 0) {
+      this.save([...missing, ...own].slice(-MAX_TRANSACTIONS));
+    }
+  }
+
   find(hash: Hex): SentTransaction | undefined {
     return this.all().find((one) => one.hash === hash);
   }

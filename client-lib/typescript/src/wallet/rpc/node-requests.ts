@@ -10,7 +10,7 @@ const MAX_BYTES = 64 << 20;
  * takes several times this size.
  */
 const MAX_EXPECTED_BYTES = 256 << 20;
-/** Maximum size of a node's reply to a submitted transaction. The reply holds only a hash or an error. */
+/** Maximum size of a node's reply as a relay. The reply holds only a hash, a chain id or an error. */
 const MAX_RELAY_BYTES = 32 << 10;
 const SENDING = /^eth_send(Raw)?Transaction$/;
 /** URL path or query segments shorter than this, such as "v2", are not treated as API keys. */
@@ -60,7 +60,10 @@ class HttpNode implements Requests {
     });
     const { status, headers } = response;
     const maxBytes = Math.min(Math.max(expectedBytes, MAX_BYTES), MAX_EXPECTED_BYTES);
-    const reply = await boundedJson(response, SENDING.test(method) ? MAX_RELAY_BYTES : maxBytes);
+    const reply = await boundedJson(
+      response,
+      SENDING.test(method) || method === 'eth_chainId' ? MAX_RELAY_BYTES : maxBytes,
+    );
     const { result, error } = (reply ?? {}) as { result?: unknown; error?: ProviderError | string };
     if (!error && typeof reply === 'object' && reply !== null && (result !== undefined || response.ok)) {
       return result;

@@ -26,6 +26,7 @@ import { Waves } from './waves.js';
  */
 export interface StateNotes {
   readonly notes: Notes;
+  /** The configured one. A party that had a say in it could hide the history. */
   readonly chainId: number;
   /**
    * Whether cached bytecode and the record of what the user read persist across page loads. If false, stored copies are

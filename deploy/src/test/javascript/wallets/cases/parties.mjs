@@ -49,6 +49,14 @@ async function watching(c, endpoint) {
 }
 
 export const alone = {
+  async 'two-names-tell-the-chain'(c) {
+    const { options } = await c.parties({ view: (view) => void (view.chainId = 5n) });
+    const { url } = await c.another({ ...options, areNamesSwapped: true });
+    expect('the chain id', await rpc(url, 'eth_chainId'), '0x5');
+    await c.settled(url);
+    await c.sameAt(url, 'eth_getBalance', PAYEE, 'latest');
+    expectError('sending', await ask(url, 'eth_sendRawTransaction', '0x00'), /The relay states chain id 1, but 5/);
+  },
   async 'lists-falsified'(c) {
     if (c.stack.fork !== 'osaka') return;
     const { options, lies } = await c.parties();

@@ -1,7 +1,7 @@
 // Starts what is under test: the gateway as users do, or the provider behind a server for the libraries that need a URL.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -31,7 +31,7 @@ function listFile(folder, list) {
 
 /**
  * Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. With `isStepped`, either
- * endpoint has a `cover` as in stepped-cover.mjs.
+ * endpoint has a `cover` as in stepped-cover.mjs. With `areNamesSwapped`, it gets two names, party 1's first.
  */
 async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   const { upstream, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
@@ -48,11 +48,16 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
     'public-contracts': listFile(folder, options.publicContracts),
   };
   const all = Object.entries(named).filter(([, value]) => value !== undefined && value !== null);
+  const settings = options.clientSettings ?? stack.clientSettings;
   const child = spawn(
     stack.launcher,
     [
       'gateway',
-      `--config=${options.clientSettings ?? stack.clientSettings}`,
+      ...(options.areNamesSwapped
+        ? readFileSync(settings, 'utf8')
+            .match(/127\.0\.0\.1:\d+/g)
+            .toReversed()
+        : [`--config=${settings}`]),
       `--listen=127.0.0.1:${port}`,
       `--folder=${folder}`,
       `--exit-with=${process.pid}`,
@@ -69,7 +74,7 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   const ended = once(child, 'close');
   let hasEnded = false;
   void ended.then(() => (hasEnded = true));
-  await until('the gateway', () => hasEnded || /Answers rest on/.test(printed));
+  await until('the gateway', () => hasEnded || /Answers rest on|The chain is unknown/.test(printed));
   if (hasEnded) throw new Error(`the gateway has ended: ${printed}`);
   const [, url] = /RPC URL for wallets: (\S+)/.exec(printed);
   return {
@@ -96,12 +101,14 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   };
 }
 
-/** Returns a wallet that only sends. */
+/** Returns a wallet that only sends, and tells its chain. */
 function onlySending(relay) {
   return {
     async request({ method, params }) {
       const refusal = { error: { code: 4200, message: 'The wallet does not support this method.' } };
-      const { result, error } = method === 'eth_sendRawTransaction' ? await ask(relay, method, ...params) : refusal;
+      const { result, error } = /^eth_(sendRawTransaction|chainId)$/.test(method)
+        ? await ask(relay, method, ...params)
+        : refusal;
       if (error) throw Object.assign(new Error(error.message), error);
       return result;
     },
@@ -128,8 +135,9 @@ async function provider(stack, options, kept = new Map(), port = 0) {
       super.send(message);
     }
   }
+  const parties = options.parties ?? stack.parties;
   const ethereum = await connectProvider({
-    parties: options.parties ?? stack.parties,
+    parties: options.areNamesSwapped ? parties.map(([url]) => new URL(url).host).toReversed() : parties,
     webSocket: Recorded,
     notes: { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value) },
     headers: options.headers && { request },

@@ -27,6 +27,7 @@ export function asReleased(view) {
     finalizedBlock: undefined,
     blobSchedule: undefined,
     servesBlocks: false,
+    chainId: 0n,
   });
   if (view.serving) view.serving.changeLists = [];
 }

@@ -22,6 +22,7 @@ import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.morphogen.client.ClientMetrics;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.http.AccessPolicy;
 import org.morphogen.gateway.http.BrowserPages;
 import org.morphogen.gateway.http.GatewayStatus;
@@ -90,30 +91,32 @@ public final class Gateway implements AutoCloseable {
             throws InterruptedException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Release.measure(registry);
-        WalletService wallet = new WalletService(
-                () -> {
-                    MorphogenClient client = connect.get();
-                    new ClientMetrics(client).bindTo(registry);
-                    return client;
-                },
-                settings);
+        PartyConnection parties = new PartyConnection(() -> {
+            MorphogenClient client = connect.get();
+            new ClientMetrics(client).bindTo(registry);
+            return client;
+        });
+        WalletStarter wallet = new WalletStarter(parties, settings);
         Gauge.builder(
                         "morphogen.gateway.asking",
                         wallet,
-                        asked -> asked.node().state().isAsking() ? 1 : 0)
+                        asked -> asked.node().filter(node -> node.state().isAsking()).isPresent() ? 1 : 0)
                 .description("1 while a burst of reads, or a wave of cover traffic, is sent to the parties.")
                 .register(registry);
         for (StateDiffOutcome outcome : StateDiffOutcome.values()) {
             FunctionCounter.builder(
                             "morphogen.gateway.lists",
                             wallet,
-                            of -> of.node().state().stateDiffs().count(outcome))
+                            of -> of.node().map(node -> node.state().stateDiffs().count(outcome)).orElse(0L))
                     .description("Blocks whose access list or change list was wanted, by what came of it.")
                     .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                     .register(registry);
         }
         Gateway gateway = start(
-                new Services(wallet.node().methods(), wallet.node()::subscribe, wallet, wallet::close),
+                new Services(wallet.methods(), parameters -> wallet.awaitNode().subscribe(parameters), wallet, () -> {
+                    wallet.close();
+                    parties.close();
+                }),
                 registry,
                 settings.listen(),
                 settings.secret(),
@@ -121,7 +124,7 @@ public final class Gateway implements AutoCloseable {
         try {
             wallet.start();
             return gateway;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | InterruptedException e) {
             gateway.close();
             throw e;
         }

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongFunction;
 import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.ethereum.NodeProxy;
@@ -22,20 +24,20 @@ import org.morphogen.transport.Endpoint;
  * @param listen the host and port to listen on
  * @param secret a secret URL path that callers must know, if any
  * @param origins the web origins that may call (CORS)
- * @param chainId the id of the chain that the two PIR servers follow
+ * @param chainId the chain id that the user has given; empty to take it from the two PIR servers
  * @param peers the Ethereum nodes to use besides the PIR servers
  * @param evm how to start the local EVM; empty disables eth_call and related methods
  * @param folder the data directory, for relayed transactions, the EVM and the Helios light client
  * @param remembers whether to also persist contract code and a list of the accounts and slots that the wallet read
  * @param roundPause the PIR client's pause after each round trip; the gap between batches of lookups is a multiple of
  *     this pause
- * @param publicContracts the well-known contracts that are read without PIR
+ * @param publicContracts the well-known contracts that are read without PIR, by chain id
  */
 public record GatewaySettings(
         Endpoint listen,
         Optional<String> secret,
         Set<WebOrigin> origins,
-        long chainId,
+        OptionalLong chainId,
         Peers peers,
         Optional<Evm> evm,
         Path folder,
@@ -43,7 +45,7 @@ public record GatewaySettings(
         Duration roundPause,
         HeadSettings head,
         HistoryLimits limits,
-        ContractList publicContracts) {
+        LongFunction<ContractList> publicContracts) {
     private static final Duration DEFAULT_ROUND_PAUSE = Duration.ofMillis(20);
 
     /**
@@ -86,7 +88,7 @@ public record GatewaySettings(
                 listen,
                 Optional.empty(),
                 Set.of(),
-                chainId,
+                OptionalLong.of(chainId),
                 peers,
                 Optional.of(new Evm(launcher, Optional.empty())),
                 folder,
@@ -94,12 +96,12 @@ public record GatewaySettings(
                 DEFAULT_ROUND_PAUSE,
                 new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false, Optional.empty()),
                 HistoryLimits.USUAL,
-                ContractList.NONE);
+                _ -> ContractList.NONE);
     }
 
     public GatewaySettings withPublicContracts(ContractList list) {
         return new GatewaySettings(
-                listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, list);
+                listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, _ -> list);
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.morphogen.gateway;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.head.HeadChanges;
 import org.morphogen.gateway.head.HeaderTrust;
@@ -46,6 +48,7 @@ final class WalletNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletNode.class);
 
     private final Optional<Upstream> upstream;
+    private final ChainId chainId;
     private final HeaderTrust trust;
     private final ChainHead head;
     private final PrivateState state;
@@ -67,18 +70,19 @@ final class WalletNode implements AutoCloseable {
             Optional<Evm> evm) {}
 
     WalletNode(Peers peers, WalletSettings settings, MonotonicClock clock, InstantSource wallClock) {
+        this.chainId = settings.chainId();
         this.upstream =
-                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId(), clock));
+                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), chainId.value(), clock));
         this.trust = new HeaderTrust(peers.sources());
         Optional<Duration> cover = settings.head().cover();
         HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust, cover.isPresent());
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
         this.usage = new Usage(clock, cover.isPresent());
-        SentStore sent = new SentStore(settings.folder().resolve("private/sent-" + settings.chainId()));
+        SentStore sent = sentStore(settings.folder(), chainId);
         Optional<Relay> relay = peers.relay().map(node -> new Relay(node, sent, head::last));
-        this.history = new History(names, sent, settings.limits(), settings.chainId(), usage, clock);
-        StateFiles files = new StateFiles(settings.folder(), settings.chainId(), settings.remembers());
+        this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);
+        StateFiles files = new StateFiles(settings.folder(), chainId.configured(), settings.remembers());
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
         PublicContracts.Setup list = new PublicContracts.Setup(
@@ -103,10 +107,32 @@ final class WalletNode implements AutoCloseable {
                 calls,
                 relay,
                 DeadlineMethods.around(new ChainMethods(names, history, relay, filters), upstream));
-        this.methods = new NodeMethods(settings.chainId(), head, (method, parameters) -> {
+        this.methods = new NodeMethods(chainId::value, head::latest, head::last, (method, parameters) -> {
             usage.note();
+            requireSameChain();
+            if (method.equals("eth_sendRawTransaction")) {
+                peers.relay().ifPresent(node -> chainId.requireMaySend(() -> node.reply("eth_chainId")));
+            }
             return ofChain.answer(method, parameters);
         });
+    }
+
+    private static SentStore sentStore(Path folder, ChainId chainId) {
+        SentStore sent = new SentStore(folder.resolve("private/sent-" + chainId.value()));
+        if (chainId.value() != chainId.configured()) {
+            sent.adopt(new SentStore(folder.resolve("private/sent-" + chainId.configured())), chainId.value());
+        }
+        return sent;
+    }
+
+    private void requireSameChain() {
+        chainId.problem().ifPresent(why -> {
+            throw RpcError.failed(why);
+        });
+    }
+
+    ChainId chainId() {
+        return chainId;
     }
 
     /**
@@ -191,6 +217,9 @@ final class WalletNode implements AutoCloseable {
      * transactions. Call from one thread only.
      */
     void followBlocks(BlockInfo latest) throws InterruptedException {
+        if (chainId.problem().isPresent()) {
+            return;
+        }
         try {
             history.follow(latest);
         } catch (RpcError e) {
@@ -201,11 +230,12 @@ final class WalletNode implements AutoCloseable {
     /** Opens the event feed for an eth_subscribe request. */
     Subscriptions.Changes subscribe(Parameters parameters) throws InterruptedException {
         usage.note();
+        requireSameChain();
         Filter filter = filters.ofSubscription(parameters);
         HeadChanges changes = new HeadChanges(head, ChainHead::last);
         return () -> {
             usage.note();
-            return changes.await().isEmpty() ? List.of() : filter.changes(head);
+            return changes.await().isEmpty() || chainId.problem().isPresent() ? List.of() : filter.changes(head);
         };
     }
 

@@ -1,36 +1,29 @@
 package org.morphogen.gateway;
 
-import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.morphogen.client.MorphogenClient;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.gateway.blocks.Upstream;
-import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
 import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.HeadChanges;
 import org.morphogen.gateway.head.HeaderTrust;
-import org.morphogen.gateway.head.PartyConnection;
-import org.morphogen.gateway.head.TrustedNode;
+import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.helios.Helios;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.LogContract;
-import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.http.GatewayStatus;
 import org.morphogen.gateway.npm.Npm;
 import org.morphogen.gateway.state.BurstStream;
@@ -43,68 +36,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link WalletNode}: owns its connections, its subprocesses, and the threads that follow the chain.
- * Thread-safe.
+ * Runs a {@link WalletNode}: owns its subprocesses, and the threads that follow the chain. Thread-safe.
  */
 final class WalletService implements GatewayStatus, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
     private static final Duration HEAD_POLL = Duration.ofMillis(50);
     private static final Duration SOURCE_POLL = Duration.ofSeconds(4);
     private static final Duration HEALTH_POLL = Duration.ofSeconds(1);
-    private static final Map<Long, String> CHAINS =
-            Map.of(1L, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
 
     private final ClosingStack parts =
             new ClosingStack(e -> LOG.error("A part of the gateway could not be stopped", e));
     private final GatewaySettings settings;
-    private final PartyConnection parties;
+    private final Parties parties;
     private final Optional<EvmProcess> evm;
     private final WalletNode node;
 
-    /** @param connect opens a client to both PIR servers; throws if it cannot */
-    WalletService(Supplier<MorphogenClient> connect, GatewaySettings settings) throws InterruptedException {
+    /** Starts the subprocesses. Unless the settings have a chain id, the parties must have answered. */
+    WalletService(Parties parties, NodeConnections nodes, GatewaySettings settings) throws InterruptedException {
         this.settings = settings;
+        this.parties = parties;
+        ChainId chainId = new ChainId(settings.chainId(), parties);
+        WalletSettings ofWallet = WalletSettings.of(settings, chainId);
         try {
-            this.parties = parts.add(new PartyConnection(connect));
-            Optional<Upstream.Node> upstream =
-                    client(settings.peers().upstream()).map(Upstream.Node.class::cast);
-            Optional<Relay.Node> relay = settings.peers().relay().map(this::relay);
-            List<TrustedSource> sources = sources();
+            List<TrustedSource> sources = sources(nodes, chainId.value());
             this.evm = settings.evm()
                     .map(of -> parts.add(new EvmProcess(
                             () -> EvmBundle.find(of.launcher(), settings.folder(), packages()),
-                            settings.chainId(),
+                            chainId.value(),
                             of.fork())));
             this.node = parts.add(new WalletNode(
-                    new WalletNode.Peers(parties, sources, upstream, relay, evm.map(Evm.class::cast)),
-                    WalletSettings.of(settings),
+                    new WalletNode.Peers(parties, sources, nodes.upstream(), nodes.relay(), evm.map(Evm.class::cast)),
+                    ofWallet,
                     MonotonicClock.SYSTEM,
                     InstantSource.system()));
         } catch (RuntimeException | InterruptedException e) {
             parts.close();
             throw e;
         }
-    }
-
-    private Optional<EthereumNodeClient> client(Optional<URI> url) {
-        return url.map(one -> parts.add(new EthereumNodeClient(one, proxy())));
-    }
-
-    /**
-     * Creates the client that broadcasts transactions. Behind a proxy, each transaction gets a fresh HTTP client, so
-     * that the receiving node cannot link two transactions by their Tor circuit or TLS session.
-     */
-    private Relay.Node relay(URI url) {
-        if (!proxy().covers(url)) {
-            return parts.add(new EthereumNodeClient(url))::reply;
-        }
-        // Create a throwaway client, so that a bad URL fails at startup instead of at the first transaction.
-        new EthereumNodeClient(url, proxy()).close();
-        return (method, parameters) -> {
-            try (EthereumNodeClient client = new EthereumNodeClient(url, proxy())) {
-                return client.reply(method, parameters);
-            }
-        };
     }
 
     private NodeProxy proxy() {
@@ -115,36 +83,28 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         return proxy().proxy().isPresent() ? Npm.Source.CACHE : Npm.Source.REGISTRY;
     }
 
-    private List<TrustedSource> sources() throws InterruptedException {
+    private List<TrustedSource> sources(NodeConnections nodes, long chainId) throws InterruptedException {
         List<TrustedSource> sources = new ArrayList<>();
-        client(settings.peers().headers()).ifPresent(client -> sources.add(new TrustedNode(client)));
+        nodes.headers().ifPresent(sources::add);
         if (settings.peers().helios().isPresent()) {
             HeliosSettings helios = settings.peers().helios().get();
-            if (proxy().covers(helios.consensus())) {
-                throw FailureReason.SETTINGS_INVALID.because(
-                        "--consensus: Helios cannot use the proxy. If the consensus"
-                                + " client is your own, name it in --proxy-except; else use --headers instead.");
-            }
-            sources.add(parts.add(
-                    Helios.start(helios, settings.chainId(), settings.folder().resolve("helios"), packages())));
+            sources.add(parts.add(Helios.start(helios, chainId, settings.folder().resolve("helios"), packages())));
         }
         return sources;
     }
 
-    /** Tries once to reach the PIR servers, then starts the background tasks. Throws only for invalid settings. */
+    /** Starts the background tasks. */
     void start() {
-        try {
-            var _ = parties.blocks();
-        } catch (MorphogenException e) {
-            if (e.reason() == FailureReason.SETTINGS_INVALID) {
-                throw e;
+        // Whoever starts the gateway shows the description, which has the first warning.
+        AtomicReference<Optional<String>> warned = new AtomicReference<>(node.chainId().warning());
+        repeat("chain-id", HEALTH_POLL, () -> {
+            Optional<String> warning = node.chainId().warning();
+            if (!warned.getAndSet(warning).equals(warning)) {
+                warning.ifPresent(text -> LOG.warn("{}", text));
             }
-            LOG.warn("Waiting for the parties. {}", e.explain());
-        }
-        ProblemLog log = new ProblemLog(InstantSource.system());
+        });
         repeat("chain-head", HEAD_POLL, node.head()::poll);
         repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
-        repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
         // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
         // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.
@@ -211,12 +171,11 @@ final class WalletService implements GatewayStatus, AutoCloseable {
 
     @Override
     public List<String> description() {
-        long id = settings.chainId();
-        String chain = CHAINS.containsKey(id) ? CHAINS.get(id) + " (id " + id + ")" : "the one with id " + id;
         HeaderTrust trust = node.trust();
         return Stream.of(
-                        List.of("By --chain-id, the chain is " + chain + ". Answers rest on the word of "
+                        List.of(node.chainId().description() + " Answers rest on the word of "
                                 + trust.describeSources() + "."),
+                        node.chainId().warning().stream().toList(),
                         trust.caveats(),
                         List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
@@ -248,6 +207,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     @Override
     public SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = node.head().problems();
+        node.chainId().problem().ifPresent(why -> problems.put("the chain", why));
         evm.flatMap(EvmProcess::problem).ifPresent(why -> problems.put("the EVM", why));
         node.state().problem().ifPresent(why -> problems.put("the parties' answers", why));
         return problems;

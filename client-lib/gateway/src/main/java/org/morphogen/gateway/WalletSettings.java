@@ -3,6 +3,7 @@ package org.morphogen.gateway;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 
@@ -11,21 +12,21 @@ import org.morphogen.gateway.history.HistoryLimits;
  * TypeScript has the same settings.
  */
 record WalletSettings(
-        long chainId,
+        ChainId chainId,
         Path folder,
         boolean remembers,
         Duration roundPause,
         HeadSettings head,
         HistoryLimits limits,
         ContractList publicContracts) {
-    static WalletSettings of(GatewaySettings all) {
+    static WalletSettings of(GatewaySettings all, ChainId chainId) {
         return new WalletSettings(
-                all.chainId(),
+                chainId,
                 all.folder(),
                 all.remembers(),
                 all.roundPause(),
                 all.head(),
                 all.limits(),
-                all.publicContracts());
+                all.publicContracts().apply(chainId.value()));
     }
 }

@@ -35,6 +35,7 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.history.HistoryLimits;
@@ -67,6 +68,7 @@ final class Story implements AutoCloseable {
     private final StoryUpstream storyUpstream;
     private final AtomicLong millis = new AtomicLong();
     private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get());
+    private final AtomicInteger relayed = new AtomicInteger();
     private final AtomicInteger addresses = new AtomicInteger();
     private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
     private final ObjectNode settings = JSON.createObjectNode();
@@ -74,6 +76,7 @@ final class Story implements AutoCloseable {
     private final List<Thread> flights = new ArrayList<>();
     private volatile String source = "honest";
     private volatile JsonNode relayReply = JSON.createObjectNode().put("result", "0x");
+    private volatile JsonNode relayChain = JSON.nullNode();
     private volatile WalletNode wallet;
     private volatile Cancellation client = new Cancellation();
     private long startedAt;
@@ -129,10 +132,10 @@ final class Story implements AutoCloseable {
                 parties,
                 settings.has("headers") ? List.of(new TrustedNode(this::askSource)) : List.of(),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),
-                Optional.of((_, _) -> relayReply),
+                Optional.of((method, _) -> askRelay(method)),
                 Optional.of(new StoryEvm()));
         WalletSettings of = new WalletSettings(
-                1,
+                new ChainId(StoryParties.chainId(settings.path("chainId")), parties),
                 folder,
                 settings.path("remember").asBoolean(true),
                 Duration.ofMillis(20),
@@ -187,6 +190,17 @@ final class Story implements AutoCloseable {
         }
     }
 
+    private JsonNode askRelay(String method) {
+        if (!method.equals("eth_chainId")) {
+            relayed.incrementAndGet();
+            return relayReply;
+        }
+        if (relayChain.isNull()) {
+            throw FailureReason.UNAVAILABLE.because("It only sends.");
+        }
+        return JSON.createObjectNode().set("result", relayChain);
+    }
+
     private JsonNode askSource(String method, Object... parameters) {
         if (source.equals("away")) {
             throw FailureReason.UNAVAILABLE.because("Away.");
@@ -216,6 +230,9 @@ final class Story implements AutoCloseable {
                 pass(4);
             }
             case "relay" -> relayReply = JSON.createObjectNode().set("error", value);
+            case "relayChain" -> relayChain = value;
+            case "relayed" -> assertThat(relayed).hasValue(value.asInt());
+            case "chainWarning" -> assertThat(wallet.chainId().warning().orElse("none")).startsWith(value.asText());
             case "serving" -> {
                 parties.serve = value.asBoolean();
                 pass(4);

@@ -145,6 +145,16 @@ final class StoryParties implements Parties {
     }
 
     @Override
+    public List<OptionalLong> chainIds() {
+        JsonNode stated = behaviour.path("chainIds");
+        return List.of(chainId(stated.path(0)), chainId(stated.path(1)));
+    }
+
+    static OptionalLong chainId(JsonNode id) {
+        return id.isNumber() ? OptionalLong.of(id.asLong()) : OptionalLong.empty();
+    }
+
+    @Override
     public StatedChain chain() {
         OptionalLong finalized = behaviour.has("finalized")
                 ? OptionalLong.of(behaviour.path("finalized").asLong())

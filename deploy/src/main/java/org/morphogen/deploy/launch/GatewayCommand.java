@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,11 @@ import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Route;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen gateway}: a private RPC endpoint for wallets. */
@@ -45,13 +46,13 @@ import picocli.CommandLine.Spec;
             "Contracts run on this machine, which needs Node.js 20 or newer."
         },
         customSynopsis = {
-            "morphogen gateway --config=FILE [OPTION...]",
-            "       morphogen gateway --party0=HOST:PORT --party1=HOST:PORT [OPTION...]"
+            "morphogen gateway PARTY PARTY [OPTION...]",
+            "       morphogen gateway --config=FILE [OPTION...]"
         },
         footer = {
             "",
             "Example:",
-            "  morphogen gateway --config client.yaml --relay https://rpc.example",
+            "  morphogen gateway pir.a.example pir.b.example --relay https://rpc.example",
             "Then give your wallet the RPC URL http://127.0.0.1:8545."
         },
         mixinStandardHelpOptions = true)
@@ -85,8 +86,11 @@ final class GatewayCommand implements Callable<Integer> {
             Group.of("Contracts", "--public-contracts", "--fork", "--no-evm"),
             Group.of("Local storage", "--folder", "--no-remember"));
 
-    @ArgGroup(multiplicity = "1")
-    private QueryCommand.Parties parties = new QueryCommand.Parties();
+    @Parameters(paramLabel = "PARTY", description = ClientOptions.NAMES)
+    private List<String> names = new ArrayList<>();
+
+    @Mixin
+    private ClientOptions parties = new ClientOptions();
 
     @Option(
             names = "--listen",
@@ -98,10 +102,10 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--chain-id",
-            defaultValue = "1",
             paramLabel = "N",
-            description = "Id of the chain that the parties follow; 1 is mainnet. Default: ${DEFAULT-VALUE}.")
-    private long chainId;
+            description = "Chain id to tell wallets. Nothing is sent while a party or the relay states another."
+                    + " Default: the one that both parties state, or else 1, mainnet.")
+    private @Nullable Long chainId;
 
     @Option(
             names = "--headers",
@@ -257,7 +261,7 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ClientSettings settings = proxy.applyTo(parties.settings());
+        ClientSettings settings = proxy.applyTo(parties.settings(names));
         Gateway gateway = Gateway.start(() -> MorphogenClient.connect(settings), gatewaySettings(settings));
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
         gateway.description().forEach(spec.commandLine().getOut()::println);
@@ -268,7 +272,7 @@ final class GatewayCommand implements Callable<Integer> {
     }
 
     private GatewaySettings gatewaySettings(ClientSettings client) {
-        require(chainId > 0 && chainId <= MAX_CHAIN_ID, "--chain-id: must be from 1 to 2^53 - 1.");
+        require(chainId == null || (chainId > 0 && chainId <= MAX_CHAIN_ID), "--chain-id: must be from 1 to 2^53 - 1.");
         require(
                 maxAge >= 0 && maxAge <= Integer.MAX_VALUE,
                 "--max-age: must be a number of seconds, or 0 for no limit.");
@@ -300,7 +304,7 @@ final class GatewayCommand implements Callable<Integer> {
                 Endpoint.parse(listen),
                 secretUrl ? Optional.of(UrlSecret.in(folder)) : Optional.empty(),
                 origins.stream().map(WebOrigin::new).collect(Collectors.toUnmodifiableSet()),
-                chainId,
+                chainId == null ? OptionalLong.empty() : OptionalLong.of(chainId),
                 new GatewaySettings.Peers(
                         Optional.ofNullable(upstream),
                         Optional.ofNullable(relay),
@@ -320,7 +324,7 @@ final class GatewayCommand implements Callable<Integer> {
                         trustsChangeLists,
                         Optional.ofNullable(cover).map(Duration::ofSeconds)),
                 new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)),
-                ContractList.read(publicContracts, chainId));
+                ContractList.load(publicContracts));
     }
 
     private static void require(boolean condition, String otherwise) {

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,11 +21,12 @@ import org.morphogen.server.metrics.MonitoringServer;
 import org.morphogen.server.metrics.ProcessMetrics;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
-import picocli.CommandLine.ArgGroup;
+import org.morphogen.transport.SocksProxy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen probe}: finds out from outside what wallets get. picocli sets the fields. */
@@ -35,6 +37,7 @@ import picocli.CommandLine.Spec;
             "The probe reads a random account with its proof, as a new client does. Run it outside"
                     + " both parties' networks."
         },
+        customSynopsis = {"morphogen probe PARTY PARTY [OPTION...]", "       morphogen probe --config=FILE [OPTION...]"},
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:the read succeeded, and its block is new enough",
@@ -45,8 +48,17 @@ import picocli.CommandLine.Spec;
         footer = "JSON: success, message, seconds, blockNumber, blockAgeSeconds; the last two are null if unknown.",
         mixinStandardHelpOptions = true)
 final class ProbeCommand implements Callable<Integer> {
-    @ArgGroup(multiplicity = "1")
-    private QueryCommand.Parties parties = new QueryCommand.Parties();
+    @Parameters(paramLabel = "PARTY", description = ClientOptions.NAMES)
+    private List<String> names = new ArrayList<>();
+
+    @Mixin
+    private ClientOptions parties = new ClientOptions();
+
+    @Option(
+            names = "--proxy",
+            paramLabel = "URL",
+            description = "Connect through this SOCKS5 proxy, such as Tor's socks5h://127.0.0.1:9050.")
+    private @Nullable String proxy;
 
     @Option(
             names = "--max-age",
@@ -86,7 +98,8 @@ final class ProbeCommand implements Callable<Integer> {
         if (maxAgeSeconds < 0 || everySeconds < 1) {
             throw FailureReason.SETTINGS_INVALID.because("--max-age must be 0 or more, and --every at least 1.");
         }
-        ClientSettings settings = parties.settings();
+        ClientSettings named = parties.settings(names);
+        ClientSettings settings = proxy == null ? named : named.withProxy(SocksProxy.parse(proxy));
         GrpcChannels.checkClient(settings.party0().tls());
         GrpcChannels.checkClient(settings.party1().tls());
         if (listen != null) {

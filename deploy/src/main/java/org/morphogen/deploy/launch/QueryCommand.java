@@ -1,13 +1,12 @@
 package org.morphogen.deploy.launch;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
-import org.morphogen.client.PartySettings;
 import org.morphogen.client.lookup.Answers;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.LookupOutcome;
@@ -18,8 +17,6 @@ import org.morphogen.coordinator.cli.OutputFormat;
 import org.morphogen.coordinator.cli.TextTable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.row.RowSchema;
-import org.morphogen.settings.SettingsFile;
-import org.morphogen.transport.Endpoint;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,10 +36,18 @@ import picocli.CommandLine.Spec;
             "Exit code 6 means that a party corrupted its answer for some key. Do not repeat the query because of it:",
             "that would reveal to the party what was asked."
         },
+        customSynopsis = {
+            "morphogen query PARTY PARTY [OPTION...] KEY...",
+            "       morphogen query --config=FILE [OPTION...] KEY..."
+        },
+        footer = {"", "PARTY: " + ClientOptions.NAMES},
         mixinStandardHelpOptions = true)
 final class QueryCommand implements Callable<Integer> {
-    @ArgGroup(multiplicity = "1")
-    private Parties parties = new Parties();
+    /** Has a dot or a colon, as no key does, and does not begin like an address. */
+    private static final Pattern NAME = Pattern.compile("(?i)(?!(0x)?[0-9a-f]{40}).*[.:].*");
+
+    @Mixin
+    private ClientOptions parties = new ClientOptions();
 
     @ArgGroup(exclusive = false, heading = "Accounts with proofs:%n")
     private StateQuery state = new StateQuery();
@@ -70,7 +75,7 @@ final class QueryCommand implements Callable<Integer> {
                 "Addresses; with --table, hex bytes for a table of bytes.",
                 "- reads them from standard input: one per line, or a CSV table with a column 'address'. Other users of this machine can see arguments."
             })
-    private List<String> keys = new ArrayList<>();
+    private List<String> arguments = new ArrayList<>();
 
     @Mixin
     private ProxyOptions proxy = new ProxyOptions();
@@ -81,19 +86,35 @@ final class QueryCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         BlockChoice choice = block == null || block.equals("latest") ? BlockChoice.LATEST : BlockChoice.parse(block);
-        List<TypedKey> wanted = KeyList.HEX.of(keys, System.in);
-        return table == null ? askForAccounts(choice, wanted) : askTable(table, choice, wanted);
+        List<String> names = names();
+        ClientSettings settings = proxy.applyTo(parties.settings(names));
+        List<TypedKey> wanted = KeyList.HEX.of(arguments.subList(names.size(), arguments.size()), System.in);
+        return table == null ? askForAccounts(settings, choice, wanted) : askTable(settings, table, choice, wanted);
     }
 
-    private int askForAccounts(BlockChoice choice, List<TypedKey> addresses) {
-        StateReport report = state.ask(proxy.applyTo(parties.settings()), proxy, choice, addresses);
+    /** Returns the parties' names. A key in the place of a forgotten name must reach neither DNS nor a message. */
+    private List<String> names() {
+        if (!parties.isEmpty()) {
+            return List.of();
+        }
+        if (arguments.size() <= 2 || !arguments.stream().limit(2).allMatch(NAME.asMatchPredicate())) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("Two parties and at least one key are needed.")
+                    .advising("Write: morphogen query pir.a.example pir.b.example KEY. A name without a dot needs its"
+                            + " port. --config, or --party0 and --party1, replace the names.");
+        }
+        return arguments.subList(0, 2);
+    }
+
+    private int askForAccounts(ClientSettings settings, BlockChoice choice, List<TypedKey> addresses) {
+        StateReport report = state.ask(settings, proxy, choice, addresses);
         new CommandOutput(spec.commandLine().getOut(), output).print(report, found -> found.text(state.showsProofs()));
         return report.hasUnreadable() ? ExitCode.UNREADABLE : ExitCode.OK;
     }
 
-    private int askTable(String name, BlockChoice choice, List<TypedKey> wanted) {
+    private int askTable(ClientSettings settings, String name, BlockChoice choice, List<TypedKey> wanted) {
         Answers answers;
-        try (MorphogenClient client = MorphogenClient.connect(proxy.applyTo(parties.settings()))) {
+        try (MorphogenClient client = MorphogenClient.connect(settings)) {
             RowSchema schema = client.schema(name);
             answers = client.atBlock(choice)
                     .ask(name, wanted.stream().map(key -> key.in(schema)).toList());
@@ -126,52 +147,6 @@ final class QueryCommand implements Callable<Integer> {
         TextTable lines = new TextTable("key", "found", "value");
         report.lookups().forEach(line -> lines.row(line.key(), line.outcome(), line.text()));
         return lines + System.lineSeparator() + "block " + report.blockNumber() + " " + report.blockHash();
-    }
-
-    /** The options that name the parties' coordinators: a settings file, or one endpoint for each party. */
-    static final class Parties {
-        @Option(
-                names = "--config",
-                required = true,
-                paramLabel = "FILE",
-                description = "Settings, YAML; see 'morphogen settings client'.")
-        private @Nullable Path config;
-
-        @ArgGroup(exclusive = false)
-        private @Nullable Coordinators coordinators;
-
-        ClientSettings settings() {
-            if (config != null) {
-                return SettingsFile.load(ServerProcess.requireFile(config), ClientSettings.class);
-            }
-            if (coordinators == null) {
-                throw FailureReason.SETTINGS_INVALID.because("Give --config, or --party0 and --party1.");
-            }
-            try {
-                return ClientSettings.of(
-                        PartySettings.onLoopback(List.of(Endpoint.parse(coordinators.party0))),
-                        PartySettings.onLoopback(List.of(Endpoint.parse(coordinators.party1))));
-            } catch (IllegalArgumentException e) {
-                throw FailureReason.SETTINGS_INVALID.because("--party0, --party1: " + e.getMessage() + ".");
-            }
-        }
-    }
-
-    /** The options that name one coordinator of each party, on loopback. */
-    static final class Coordinators {
-        @Option(
-                names = "--party0",
-                required = true,
-                paramLabel = "HOST:PORT",
-                description = "A coordinator of party 0, on loopback.")
-        private String party0 = "";
-
-        @Option(
-                names = "--party1",
-                required = true,
-                paramLabel = "HOST:PORT",
-                description = "A coordinator of party 1, on loopback.")
-        private String party1 = "";
     }
 
     /** The result of a query, as {@code --output json} prints it. */

@@ -102,7 +102,6 @@ final class ProxiedWallet {
                 with(
                         morphogen(
                                 "gateway",
-                                "--chain-id=" + Geth.CHAIN_ID,
                                 "--max-age=0",
                                 "--folder=" + folder.resolve("gateway")),
                         options));

@@ -61,8 +61,8 @@ class TorIT implements ClosedNetwork.Scenario {
         Endpoint headers = new Endpoint("127.0.0.1", ProxiedWallet.GETH_PORT);
         try (Firewall relay = new Firewall(headers)) {
             wallet.startGateway(
-                    "--party0=" + onions.get(0) + ":7400",
-                    "--party1=" + onions.get(1) + ":7400",
+                    onions.get(1) + ":7400",
+                    onions.get(0) + ":7400",
                     "--proxy=" + TorNetwork.PROXY,
                     "--headers=http://" + headers,
                     "--relay=http://" + relay.endpoint());
@@ -73,7 +73,7 @@ class TorIT implements ClosedNetwork.Scenario {
                     "http://" + onions.get(1) + ":7401",
                     "http://" + relay.endpoint());
             List<String> relayed = circuits(streams, relay.endpoint().toString());
-            assertThat(relayed).as("a circuit for each transaction").hasSize(3);
+            assertThat(relayed).as("a circuit for each transaction, and for the eth_chainId before it").hasSize(6);
             List<String> all = new ArrayList<>(relayed);
             for (String peer : List.of(onions.get(0), onions.get(1), headers.toString())) {
                 assertThat(circuits(streams, peer)).as(peer).isNotEmpty();

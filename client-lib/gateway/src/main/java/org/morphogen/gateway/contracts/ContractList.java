@@ -1,9 +1,9 @@
 package org.morphogen.gateway.contracts;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.rpc.Hex;
@@ -33,31 +33,35 @@ public record ContractList(List<Address> addresses) {
     }
 
     /**
-     * Loads the contracts given by --public-contracts, whose values are file names, "default" or "none". Fails with
-     * SETTINGS_INVALID for bad input.
+     * Loads the contracts given by --public-contracts, whose values are file names, "default" or "none". The result
+     * picks those of a chain id. Both steps fail with SETTINGS_INVALID for bad input.
      */
-    public static ContractList read(List<String> values, long chainId) {
+    public static LongFunction<ContractList> load(List<String> values) {
         if (values.contains("none")) {
             if (!values.stream().allMatch("none"::equals)) {
                 throw FailureReason.SETTINGS_INVALID.because(
                         FLAG + ": 'none' cannot be combined with a list. Leave one of them out.");
             }
-            return NONE;
+            return _ -> NONE;
         }
-        List<Address> all = new ArrayList<>();
-        for (String value : values.isEmpty() ? List.of("default") : values) {
-            if (!value.equals("default")) {
-                all.addAll(inFile(value, chainId));
-            } else if (chainId == MAINNET) {
-                all.addAll(MainnetContracts.addresses());
-            }
-        }
-        return new ContractList(all);
+        List<LongFunction<List<Address>>> lists = (values.isEmpty() ? List.of("default") : values)
+                .stream().map(ContractList::source).toList();
+        return chainId -> new ContractList(
+                lists.stream().flatMap(list -> list.apply(chainId).stream()).toList());
     }
 
-    private static List<Address> inFile(String name, long chainId) {
-        ListEntries entries = new ListEntries(FLAG + " " + name, chainId);
-        String text = ListFile.text(name, entries);
+    private static LongFunction<List<Address>> source(String value) {
+        if (value.equals("default")) {
+            return chainId -> chainId == MAINNET ? MainnetContracts.addresses() : List.of();
+        }
+        String name = FLAG + " " + value;
+        ListEntries trial = new ListEntries(name, ListEntries.UNKNOWN_CHAIN);
+        String text = ListFile.text(value, trial);
+        var _ = parse(text, trial);
+        return chainId -> parse(text, new ListEntries(name, chainId));
+    }
+
+    private static List<Address> parse(String text, ListEntries entries) {
         if (JsonList.begins(text)) {
             JsonList.read(text, entries);
         } else {

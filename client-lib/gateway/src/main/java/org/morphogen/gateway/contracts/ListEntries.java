@@ -26,6 +26,9 @@ final class ListEntries {
 
     static final List<String> CHAIN_FIELDS = List.of("chainid", "networkid", "chain", "network");
 
+    /** In place of a chain id: finds a list's faults that do not depend on the chain. */
+    static final long UNKNOWN_CHAIN = -1;
+
     private static final Pattern ADDRESS = Pattern.compile("(?:0[xX])?([0-9a-fA-F]{40})");
     private static final Pattern CHAIN = Pattern.compile("(?:eip155:)?(\\d{1,20})(?:\\.0+)?|0x([0-9a-fA-F]{1,16})");
     private static final Pattern NO_LETTER = Pattern.compile("[^a-z0-9]");
@@ -102,7 +105,7 @@ final class ListEntries {
 
     /** Returns the collected addresses; throws if there are none. */
     List<Address> addresses() {
-        if (addresses.isEmpty()) {
+        if (addresses.isEmpty() && !(hasOtherChains && chainId == UNKNOWN_CHAIN)) {
             throw refusal(
                     hasOtherChains
                             ? "has no contract of chain " + chainId + ". Check the chain id, or take this chain's list."

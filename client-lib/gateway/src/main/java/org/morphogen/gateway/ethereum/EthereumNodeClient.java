@@ -37,7 +37,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
     private static final long MAX_EXPECTED_BYTES = 512 << 20;
-    /** Maximum size of a node's reply to eth_sendRawTransaction. The reply holds only a hash or an error. */
+    /** Maximum size of a node's reply as a relay. The reply holds only a hash, a chain id or an error. */
     private static final long MAX_RELAY_BYTES = 32 << 10;
     /**
      * Maximum length of a node's error message when quoted in an exception. It is generous because the node may be a
@@ -111,7 +111,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
 
     /** Returns the node's whole reply, with a result or an error. Fails with UNAVAILABLE if the node does not reply. */
     public JsonNode reply(String method, Object... params) {
-        long maxBytes = method.equals(SEND) ? MAX_RELAY_BYTES : MAX_BYTES;
+        long maxBytes = method.equals(SEND) || method.equals("eth_chainId") ? MAX_RELAY_BYTES : MAX_BYTES;
         try (ReplyMemory memory = new ReplyMemory()) {
             return exchange(memory, Set.of(), maxBytes, method, params).json();
         }

@@ -2,6 +2,7 @@ package org.morphogen.gateway.head;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.PlainReader;
@@ -42,6 +43,9 @@ public interface Parties extends PartyHistory {
      * well-known contracts, which the wallet reads regardless of what the user does.
      */
     PlainReader inTheClear(BlockInfo block);
+
+    /** Returns the chain id that each PIR server stated last, even while they disagree. Makes no network request. */
+    List<OptionalLong> chainIds();
 
     /** Returns each PIR server's last reported chain head. Makes no network request. */
     List<PartyHead> heads();

@@ -1,7 +1,10 @@
 package org.morphogen.gateway.head;
 
+import com.google.common.primitives.Longs;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.morphogen.client.MorphogenClient;
@@ -12,6 +15,7 @@ import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -27,6 +31,9 @@ public final class PartyConnection implements Parties, AutoCloseable {
      */
     private volatile StatedChain chain = StatedChain.NOTHING;
 
+    /** Why the last attempt to connect failed. If the parties' chain ids differ, these facts have them. */
+    private volatile Map<String, String> refusal = Map.of();
+
     private boolean isClosed;
 
     public PartyConnection(Supplier<MorphogenClient> connect) {
@@ -41,7 +48,12 @@ public final class PartyConnection implements Parties, AutoCloseable {
     @Override
     public List<BlockInfo> blocks() {
         if (client.isEmpty()) {
-            keep(connect.get());
+            try {
+                keep(connect.get());
+            } catch (MorphogenException e) {
+                refusal = e.facts();
+                throw e;
+            }
         }
         chain = client().chain();
         return client().blocks();
@@ -97,6 +109,16 @@ public final class PartyConnection implements Parties, AutoCloseable {
     @Override
     public PlainReader inTheClear(BlockInfo block) {
         return client().atBlock(block.hash()).inTheClear();
+    }
+
+    @Override
+    public List<OptionalLong> chainIds() {
+        return client.map(MorphogenClient::statedChainIds).orElseGet(() -> List.of(refusedId(0), refusedId(1)));
+    }
+
+    private OptionalLong refusedId(int party) {
+        Long id = Longs.tryParse(refusal.getOrDefault("party " + party + " chain id", ""));
+        return id == null ? OptionalLong.empty() : OptionalLong.of(id);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.disk.Leftovers;
 import org.morphogen.gateway.disk.PrivateFolder;
+import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
@@ -81,6 +82,22 @@ public final class SentStore {
                     damaged,
                     folder);
         }
+    }
+
+    /**
+     * Copies a chain's transactions from the store of the default id, where a wallet keeps them while it does not know
+     * its chain. Those that name no chain are copied only into an empty store.
+     */
+    public synchronized void adopt(SentStore other, long chainId) {
+        String own = Hex.of(chainId);
+        String unnamed = all.isEmpty() ? own : "";
+        for (SentTransaction one : other.all()) {
+            if (!all.containsKey(one.transaction().hash())
+                    && one.transaction().json().path("chainId").asText(unnamed).equals(own)) {
+                put(one, true);
+            }
+        }
+        trim();
     }
 
     private static Optional<SentTransaction> read(Path file) {

@@ -2,7 +2,8 @@ package org.morphogen.gateway.methods;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import org.morphogen.gateway.head.ChainHead;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
@@ -13,15 +14,25 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * The JSON-RPC methods about the endpoint itself, such as eth_chainId. Other methods go to the next handler.
  * Thread-safe.
+ *
+ * @param last returns the latest block of any age, without waiting
  */
-public record NodeMethods(long chainId, ChainHead head, RpcMethods others) implements RpcMethods {
+public record NodeMethods(
+        Awaited<Long> chainId, Awaited<BlockInfo> latest, Supplier<Optional<BlockInfo>> last, RpcMethods others)
+        implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+    /** A value that a request may have to wait for. */
+    public interface Awaited<T> {
+        /** Returns the value, or throws an {@link RpcError} that says why there is none. */
+        T get() throws InterruptedException;
+    }
 
     @Override
     public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
         return switch (method) {
-            case "eth_chainId" -> JSON.textNode(Hex.of(chainId));
-            case "net_version" -> JSON.textNode(Long.toString(chainId));
+            case "eth_chainId" -> JSON.textNode(Hex.of(chainId.get()));
+            case "net_version" -> JSON.textNode(Long.toString(chainId.get()));
             case "net_listening" -> JSON.booleanNode(true);
             case "net_peerCount" -> JSON.textNode(Hex.of(2));
             case "web3_clientVersion" -> JSON.textNode("Morphogen");
@@ -30,17 +41,17 @@ public record NodeMethods(long chainId, ChainHead head, RpcMethods others) imple
                         Keccak256.of(Parameters.bytes("data", parameters.at(0))).toString());
             case "eth_accounts" -> JSON.arrayNode();
             case "eth_syncing" -> syncing();
-            case "eth_blockNumber" -> JSON.textNode(Hex.of(head.latest().number()));
+            case "eth_blockNumber" -> JSON.textNode(Hex.of(latest.get().number()));
             default -> others.answer(method, parameters);
         };
     }
 
     private JsonNode syncing() throws InterruptedException {
         try {
-            var _ = head.latest();
+            var _ = latest.get();
             return JSON.booleanNode(false);
         } catch (RpcError e) {
-            long current = head.last().map(BlockInfo::number).orElse(0L);
+            long current = last.get().map(BlockInfo::number).orElse(0L);
             return JSON.objectNode()
                     .put("startingBlock", Hex.of(current))
                     .put("currentBlock", Hex.of(current))

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
  * Locates the wallet's files: cached bytecode, the user's read history, and the back-off timer that suspends lookups
  * after a corrupt PIR answer.
  *
+ * @param chainId the configured one. A party that had a say in it could shake off the back-off, or hide the history
  * @param remembers whether cached code and the read history persist across restarts
  */
 public record StateFiles(Path folder, long chainId, boolean remembers) {

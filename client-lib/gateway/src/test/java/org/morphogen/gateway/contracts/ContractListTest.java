@@ -57,11 +57,11 @@ class ContractListTest {
         long chainId = vector.path("chainId").asLong(1);
         if (vector.has("error")) {
             assertThatExceptionOfType(MorphogenException.class)
-                    .isThrownBy(() -> ContractList.read(values, chainId))
+                    .isThrownBy(() -> ContractList.load(values).apply(chainId))
                     .withMessageContaining(vector.path("error").asText())
                     .withMessageNotContainingAny("b86991", "175474", "ababab");
         } else {
-            assertThat(hex(ContractList.read(values, chainId)))
+            assertThat(hex(ContractList.load(values).apply(chainId)))
                     .isEqualTo(vector.path("addresses")
                             .valueStream()
                             .map(JsonNode::asText)
@@ -132,7 +132,7 @@ class ContractListTest {
     }
 
     private static ContractList read(String... values) {
-        return ContractList.read(List.of(values), 1);
+        return ContractList.load(List.of(values)).apply(1);
     }
 
     private static ThrowableAssertAlternative<MorphogenException> refusalOf(String... values) {

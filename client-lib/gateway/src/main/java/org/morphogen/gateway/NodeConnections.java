@@ -1,0 +1,79 @@
+package org.morphogen.gateway;
+
+import java.net.URI;
+import java.util.Optional;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.head.TrustedNode;
+import org.morphogen.gateway.head.TrustedSource;
+import org.morphogen.gateway.helios.HeliosSettings;
+import org.morphogen.gateway.history.Relay;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The gateway's connections to execution clients. They need no chain id, so bad settings show at once. Thread-safe. */
+final class NodeConnections implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeConnections.class);
+
+    private final ClosingStack parts = new ClosingStack(e -> LOG.error("A connection could not be closed", e));
+    private final GatewaySettings.Peers peers;
+    private final Optional<Upstream.Node> upstream;
+    private final Optional<Relay.Node> relay;
+    private final Optional<TrustedSource> headers;
+
+    NodeConnections(GatewaySettings.Peers peers) {
+        this.peers = peers;
+        if (peers.helios().map(HeliosSettings::consensus).filter(peers.proxy()::covers).isPresent()) {
+            throw FailureReason.SETTINGS_INVALID.because("--consensus: Helios cannot use the proxy. If the consensus"
+                    + " client is your own, name it in --proxy-except; else use --headers instead.");
+        }
+        try {
+            this.upstream = client(peers.upstream()).map(Upstream.Node.class::cast);
+            this.relay = peers.relay().map(this::relayAt);
+            this.headers = client(peers.headers()).map(TrustedNode::new);
+        } catch (RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    Optional<Upstream.Node> upstream() {
+        return upstream;
+    }
+
+    Optional<Relay.Node> relay() {
+        return relay;
+    }
+
+    Optional<TrustedSource> headers() {
+        return headers;
+    }
+
+    private Optional<EthereumNodeClient> client(Optional<URI> url) {
+        return url.map(one -> parts.add(new EthereumNodeClient(one, peers.proxy())));
+    }
+
+    /**
+     * Creates the client that broadcasts transactions. Behind a proxy, each call gets a fresh HTTP client, so
+     * that the receiving node cannot link two transactions by their Tor circuit or TLS session.
+     */
+    private Relay.Node relayAt(URI url) {
+        if (!peers.proxy().covers(url)) {
+            return parts.add(new EthereumNodeClient(url))::reply;
+        }
+        // Create a throwaway client, so that a bad URL fails at startup instead of at the first transaction.
+        new EthereumNodeClient(url, peers.proxy()).close();
+        return (method, parameters) -> {
+            try (EthereumNodeClient client = new EthereumNodeClient(url, peers.proxy())) {
+                return client.reply(method, parameters);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,164 @@
+package org.morphogen.gateway;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.head.Parties;
+import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.gateway.methods.NodeMethods;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.rpc.RpcMethods;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a {@link WalletService} once the chain id is known, and answers in its place until then. So a gateway can
+ * start before its parties, and never tells a wallet an id that it would have to take back. Thread-safe.
+ */
+final class WalletStarter implements GatewayStatus, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(WalletStarter.class);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final String WAITING = "The chain is unknown until both parties answer.";
+
+    private final ClosingStack tasks = new ClosingStack(e -> LOG.error("A task could not be stopped", e));
+    private final CountDownLatch settled = new CountDownLatch(1);
+    private final Parties parties;
+    private final NodeConnections nodes;
+    private final GatewaySettings settings;
+    private volatile Optional<WalletService> service = Optional.empty();
+    private volatile String problem = WAITING;
+    private boolean isClosed;
+
+    WalletStarter(Parties parties, GatewaySettings settings) throws InterruptedException {
+        this.parties = parties;
+        this.settings = settings;
+        this.nodes = new NodeConnections(settings.peers());
+        try {
+            if (settings.chainId().isPresent()) {
+                service = Optional.of(new WalletService(parties, nodes, settings));
+            }
+        } catch (RuntimeException | InterruptedException e) {
+            nodes.close();
+            throw e;
+        }
+    }
+
+    /** Tries once to reach the parties, and goes on in the background. Throws only for invalid settings. */
+    void start() throws InterruptedException {
+        Optional<MorphogenException> failure = reachParties();
+        if (failure.isPresent() && failure.get().reason() == FailureReason.SETTINGS_INVALID) {
+            throw failure.get();
+        }
+        failure.ifPresent(e -> LOG.warn("Waiting for the parties. {}", e.explain()));
+        if (service.isPresent()) {
+            run(service.get());
+        } else if (failure.isEmpty()) {
+            run(new WalletService(parties, nodes, settings));
+        } else {
+            tasks.add(PeriodicTask.start("wallet-start", MonotonicClock.SYSTEM, POLL, this::retry));
+        }
+        ProblemLog log = new ProblemLog(InstantSource.system());
+        tasks.add(PeriodicTask.start("health", MonotonicClock.SYSTEM, POLL, () -> log.update(problems())));
+    }
+
+    private Optional<MorphogenException> reachParties() {
+        try {
+            var _ = parties.blocks();
+            return Optional.empty();
+        } catch (MorphogenException e) {
+            problem = e.explain();
+            return Optional.of(e);
+        }
+    }
+
+    private void retry() throws InterruptedException {
+        if (settled.getCount() == 0 || reachParties().isPresent()) {
+            return;
+        }
+        try {
+            run(new WalletService(parties, nodes, settings));
+            description().forEach(line -> LOG.info("{}", line));
+        } catch (MorphogenException e) {
+            problem = e.explain() + " Then restart the gateway.";
+            settled.countDown();
+        }
+    }
+
+    private synchronized void run(WalletService made) {
+        if (isClosed) {
+            made.close();
+            return;
+        }
+        service = Optional.of(made);
+        made.start();
+        settled.countDown();
+    }
+
+    Optional<WalletNode> node() {
+        return service.map(WalletService::node);
+    }
+
+    /** Returns the wallet. Waits for it as long as a request waits for a block, and then throws the reason. */
+    WalletNode awaitNode() throws InterruptedException {
+        if (service.isEmpty()) {
+            var _ = settled.await(settings.head().timeout().toNanos(), TimeUnit.NANOSECONDS);
+        }
+        return node().orElseThrow(() -> RpcError.failed(problem));
+    }
+
+    RpcMethods methods() {
+        RpcMethods waiting = new NodeMethods(
+                () -> awaitNode().chainId().value(),
+                () -> awaitNode().head().latest(),
+                Optional::empty,
+                (method, parameters) -> awaitNode().methods().answer(method, parameters));
+        return (method, parameters) -> node().map(WalletNode::methods).orElse(waiting).answer(method, parameters);
+    }
+
+    @Override
+    public List<String> description() {
+        return service.map(WalletService::description).orElse(List.of(WAITING));
+    }
+
+    @Override
+    public String progress() {
+        return service.map(WalletService::progress).orElse("");
+    }
+
+    @Override
+    public SequencedMap<String, String> problems() {
+        return service.map(WalletService::problems)
+                .orElseGet(() -> new LinkedHashMap<>(Map.of("the latest block", problem)));
+    }
+
+    @Override
+    public boolean isBackingOff() {
+        return service.filter(WalletService::isBackingOff).isPresent();
+    }
+
+    @Override
+    public void resume() {
+        service.ifPresent(WalletService::resume);
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+        synchronized (this) {
+            isClosed = true;
+            service.ifPresent(WalletService::close);
+        }
+        nodes.close();
+    }
+}

@@ -1,0 +1,113 @@
+package org.morphogen.gateway.head;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.RpcError;
+
+/**
+ * The chain id in use: the user's, else the one that both parties state, else mainnet's. It never changes, since
+ * wallets sign for it. One party cannot choose it: by stating none, it only brings about the default, and the other
+ * party's id then stops all sending. Thread-safe.
+ */
+public final class ChainId {
+    private static final long MAINNET = 1;
+    private static final int MAX_BITS = 53;
+    private static final Map<Long, String> NAMES =
+            Map.of(MAINNET, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
+    private static final Pattern NUMBER = Pattern.compile("0x[0-9a-fA-F]{1,64}|\\d{1,64}");
+
+    private final Parties parties;
+    private final OptionalLong given;
+    private final OptionalLong taken;
+
+    /** Chooses the id. Unless the user has given one, the parties must have answered. */
+    public ChainId(OptionalLong given, Parties parties) {
+        this.parties = parties;
+        this.given = given;
+        this.taken = given.isPresent() ? OptionalLong.empty() : agreed();
+    }
+
+    public long value() {
+        return taken.orElse(configured());
+    }
+
+    /** Returns the user's id, or else the default. No party has a say in it. */
+    public long configured() {
+        return given.orElse(MAINNET);
+    }
+
+    /** Returns a sentence that names the chain, and who says so. */
+    public String description() {
+        long id = value();
+        String source = given.isPresent() ? "--chain-id" : taken.isPresent() ? "the word of both parties" : "default";
+        String chain = NAMES.containsKey(id) ? NAMES.get(id) + " (id " + id + ")" : "the one with id " + id;
+        return "By " + source + ", the chain is " + chain + ".";
+    }
+
+    /** Returns a warning while a party contradicts the id, or the id is only assumed. */
+    public Optional<String> warning() {
+        boolean isAssumed = given.isEmpty() && taken.isEmpty() && agreed().isEmpty();
+        return contradiction()
+                .or(() -> Optional.of("Not both parties state a chain id, so 1 (mainnet) is assumed. Set --chain-id.")
+                        .filter(_ -> isAssumed));
+    }
+
+    /** Returns why nothing may be read: the id came from the parties, and both have moved to another chain. */
+    public Optional<String> problem() {
+        OptionalLong now = agreed();
+        return taken.isPresent() && now.isPresent() && !now.equals(taken)
+                ? Optional.of("The parties have moved from chain " + value() + " to chain " + now.getAsLong()
+                        + ". Restart the gateway to follow them.")
+                : Optional.empty();
+    }
+
+    /**
+     * Throws if a party or the relay states another id.
+     *
+     * @param askRelay returns the relay's whole reply to eth_chainId
+     */
+    public void requireMaySend(Supplier<JsonNode> askRelay) {
+        contradiction().or(() -> contradictionOf(askRelay)).ifPresent(why -> {
+            throw RpcError.failed(why);
+        });
+    }
+
+    private OptionalLong agreed() {
+        List<OptionalLong> stated = parties.chainIds();
+        return stated.getFirst().equals(stated.getLast()) ? stated.getFirst() : OptionalLong.empty();
+    }
+
+    private Optional<String> contradiction() {
+        List<OptionalLong> stated = parties.chainIds();
+        return IntStream.range(0, stated.size())
+                .filter(party -> stated.get(party).orElse(value()) != value())
+                .mapToObj(party -> refusal("Party " + party, stated.get(party).orElseThrow(), "--chain-id"))
+                .findFirst();
+    }
+
+    private Optional<String> contradictionOf(Supplier<JsonNode> askRelay) {
+        try {
+            return Optional.of(askRelay.get().path("result").asText())
+                    .filter(NUMBER.asMatchPredicate())
+                    .map(text -> text.startsWith("0x") ? new BigInteger(text.substring(2), 16) : new BigInteger(text))
+                    .filter(id -> id.signum() > 0 && id.bitLength() <= MAX_BITS && id.longValue() != value())
+                    .map(id -> refusal("The relay", id, "--relay and --chain-id"));
+        } catch (MorphogenException e) {
+            // Some relays take nothing but transactions.
+            return Optional.empty();
+        }
+    }
+
+    private String refusal(String who, Number id, String flags) {
+        return who + " states chain id " + id + ", but " + value() + " is in use, so nothing is sent. Check " + flags
+                + ".";
+    }
+}

@@ -1,0 +1,81 @@
+import type { Requests } from '../../view/headers.js';
+import { failed } from '../rpc/rpc-error.js';
+import type { Parties } from './parties.js';
+
+/** Matches the methods that send: eth_sendTransaction, eth_sendRawTransaction, wallet_sendCalls and the like. */
+const SENDS = /_send/;
+
+/**
+ * The chain id in use: the user's, else the one that both parties state, else mainnet's. It never changes, since
+ * wallets sign for it. One party cannot choose it: by stating none, it only brings about the default, and the other
+ * party's id then stops all sending.
+ */
+export class ChainId {
+  readonly value: number;
+  /** The user's id, or else the default. No party has a say in it. */
+  readonly configured: number;
+  private readonly taken: number | undefined;
+
+  constructor(
+    private readonly given: number | undefined,
+    private readonly parties: Parties,
+  ) {
+    this.configured = given ?? 1;
+    this.taken = given ? undefined : this.agreed();
+    this.value = this.taken ?? this.configured;
+  }
+
+  /** Returns a warning while a party contradicts the id, or the id is only assumed. */
+  warning(): string | undefined {
+    const isKnown = this.given ?? this.taken ?? this.agreed();
+    return (
+      this.contradiction() ??
+      (isKnown ? undefined : "Not both parties state a chain id, so 1 (mainnet) is assumed. Set 'chainId'.")
+    );
+  }
+
+  /** Whether the id came from the parties, and both have moved to another chain. */
+  get hasMoved(): boolean {
+    return this.taken !== undefined && (this.agreed() ?? this.taken) !== this.taken;
+  }
+
+  requireSameChain(): void {
+    if (this.hasMoved) {
+      throw failed(`The parties have moved from chain ${this.value} to chain ${this.agreed()}. Connect again.`);
+    }
+  }
+
+  /** Rejects a method that sends if a party or the relay states another id. A wallet may switch chains at any time. */
+  async requireMayForward(method: string, relay: Requests): Promise<void> {
+    const why = SENDS.test(method) && (this.contradiction() ?? (await this.contradictionOf(relay)));
+    if (why) {
+      throw failed(why);
+    }
+  }
+
+  private agreed(): number | undefined {
+    const [zero, one] = this.parties.chainIds();
+    return zero === one ? zero : undefined;
+  }
+
+  private contradiction(): string | undefined {
+    const [zero, one] = this.parties.chainIds().map((id, party) => this.refusal(`Party ${party}`, id, "'chainId'"));
+    return zero ?? one;
+  }
+
+  private async contradictionOf(relay: Requests): Promise<string | undefined> {
+    try {
+      const id = Number(await relay.request({ method: 'eth_chainId', params: [] }));
+      return this.refusal('The relay', id, "'fallback' and 'chainId'");
+    } catch {
+      // Some relays take nothing but transactions.
+      return undefined;
+    }
+  }
+
+  private refusal(who: string, id: number | undefined, settings: string): string | undefined {
+    return id && Number.isSafeInteger(id) && id !== this.value
+      ? `${who} states chain id ${id}, but ${this.value} is in use, so nothing is sent. Check ${settings}.`
+      : undefined;
+  }
+}
