@@ -110,6 +110,11 @@ final class BlockArchiving implements AutoCloseable {
         return archive.map(BlockArchiveEndpoint::new);
     }
 
+    /** Returns the first block from which the archive has no gap; empty if it has no block. */
+    OptionalLong oldest() {
+        return archive.map(BlockArchive::oldest).orElse(OptionalLong.empty());
+    }
+
     /** Registers how far the archive reaches, if there is one. */
     void measure(MeterRegistry registry) {
         archive.ifPresent(own -> {

@@ -110,6 +110,7 @@ public final class Coordinator implements AutoCloseable {
     private final PartyStateReader state;
     private final ProcessMetrics metrics;
     private final Maintenance maintenance;
+    private final Joining joining;
     private final PartyReport report;
     private final BlockArchiving archiving;
     private final Endpoint endpoint;
@@ -146,6 +147,7 @@ public final class Coordinator implements AutoCloseable {
                     chainFacts,
                     timings.clock(),
                     metrics.registry());
+            this.joining = new Joining(settings, state, library, maintenance, archiving);
             this.report = report(state, maintenance, settings.snapshots(), library);
             Listeners listeners =
                     Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);
@@ -271,6 +273,7 @@ public final class Coordinator implements AutoCloseable {
                 : NoRounds.service();
         open.add(PartyHeader.withParty(settings.party(), rounds));
         archiving.service().ifPresent(service -> open.add(PartyHeader.withParty(settings.party(), service)));
+        joining.service().ifPresent(open::add);
         return List.copyOf(open);
     }
 
@@ -333,6 +336,7 @@ public final class Coordinator implements AutoCloseable {
         archiving.start(interval.multipliedBy(ARCHIVING_POLLS));
         leader.start(context, roundContext());
         parts.add(maintenance).start();
+        parts.add(joining).start(timings.clock());
     }
 
     private void repeat(String name, Duration interval, PeriodicTask.Step step) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.backup.BackupSettings;
 import org.morphogen.coordinator.epoch.ChainSettings;
+import org.morphogen.coordinator.join.JoinRules;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.probe.ProbeSettings;
@@ -50,6 +51,7 @@ import org.morphogen.transport.TlsSettings;
  * @param accessLists whether blocks are read from their access lists, where they have one
  * @param blockFile recorded blocks to follow; with an Ethereum node too, for as long as the file has newer blocks
  * @param keepBlocks how long what blocks changed is kept, so that a party that was down can catch up; zero for never
+ * @param joinToken file with the token that permits a join
  * @param backups where the party is backed up, if it is
  * @param windowEpochs number of epochs that clients can query, the head included; at least 2
  * @param rounds whether the party takes rounds
@@ -156,6 +158,10 @@ public record CoordinatorSettings(
                 byDefault = "30d")
         Duration keepBlocks,
 
+        @Setting("File with the token that lets a new party fetch this one's rows; none can join if absent."
+                + " With it, generations are renewed even without otherParty.")
+        Optional<Path> joinToken,
+
         Optional<BackupSettings> backups,
 
         @Setting(
@@ -191,6 +197,10 @@ public record CoordinatorSettings(
                 !rounds.isOn() || rounds.token().isPresent() || (tls.isEmpty() && clients.isEmpty()),
                 "rounds.token: needed beyond plain-text loopback, or everybody could start and end rounds");
         require(keepBlocks.compareTo(LONGEST_KEPT) <= 0, "keepBlocks: must be at most " + LONGEST_KEPT.toDays() + "d");
+        require(
+                joinToken.isEmpty() || ethereumNode.isEmpty() || keepBlocks.compareTo(JoinRules.MIN_KEEP_BLOCKS) >= 0,
+                "keepBlocks: must be at least " + JoinRules.MIN_KEEP_BLOCKS.toDays()
+                        + "d with joinToken, since a party that joins catches up from these blocks");
         spareEthereumNodes = List.copyOf(spareEthereumNodes);
         new ChainSettings(ethereumNode, spareEthereumNodes, accessLists, blockFile, windowEpochs);
     }
@@ -213,6 +223,11 @@ public record CoordinatorSettings(
     /** Returns the folder in which this coordinator keeps change lists. */
     Path changeListFolder() {
         return snapshots.resolve(".change-lists-" + party + "-" + coordinatorId);
+    }
+
+    /** Returns the folder of the snapshot that this coordinator saves for a join. */
+    Path joinFolder() {
+        return snapshots.resolve(".join-" + party + "-" + coordinatorId);
     }
 
     /** Returns whether a coordinator with this id has stored something beside the snapshots. */

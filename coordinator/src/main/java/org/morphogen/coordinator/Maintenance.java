@@ -112,9 +112,10 @@ final class Maintenance implements AutoCloseable {
                 state::renewAt,
                 state::load,
                 followsChain,
-                followsChain ? settings.windowEpochs() / SETTLED_PART : 0,
+                settledAfter(),
                 // Without a look at the other party, the old generation could end before that party has the next one.
-                followsChain && settings.otherParty().isPresent(),
+                // But one that waits for a join must keep to the schedule by which the joining party will renew.
+                followsChain && (settings.otherParty().isPresent() || settings.joinToken().isPresent()),
                 library,
                 saver,
                 state::notLeader,
@@ -148,7 +149,12 @@ final class Maintenance implements AutoCloseable {
                         RandomGenerator.getDefault()));
     }
 
-    private boolean isCatchingUp() {
+    /** Returns the number of blocks that ordinary reorgs do not exceed. */
+    long settledAfter() {
+        return settings.chain().isFollowed() ? settings.windowEpochs() / SETTLED_PART : 0;
+    }
+
+    boolean isCatchingUp() {
         return settings.chain().isFollowed()
                 && cluster.view()
                         .known()

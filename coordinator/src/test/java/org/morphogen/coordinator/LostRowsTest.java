@@ -119,6 +119,7 @@ class LostRowsTest {
                         true,
                         Optional.of(folder.resolve("blocks.jsonl")),
                         usual.keepBlocks(),
+                        usual.joinToken(),
                         usual.backups(),
                         WINDOW,
                         usual.rounds(),

@@ -413,6 +413,7 @@ public final class TestParty implements AutoCloseable {
                 blockFile,
                 Duration.ZERO,
                 Optional.empty(),
+                Optional.empty(),
                 windowEpochs,
                 RoundSettings.NONE,
                 Optional.empty());

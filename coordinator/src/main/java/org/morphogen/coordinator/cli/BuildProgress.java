@@ -9,6 +9,7 @@ import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -116,6 +117,12 @@ final class BuildProgress implements BuildListener, AutoCloseable {
                         ? "The stopped build has read another export, or its files are gone; reading from the start."
                         : "Going on after entry " + entries
                                 + " of the state, where the stopped build was. A pipe or a compressed file is first read up to there.");
+    }
+
+    /** Prints a line in place of the progress bars. */
+    synchronized void notice(String line) {
+        close();
+        print(line);
     }
 
     private void print(String line) {

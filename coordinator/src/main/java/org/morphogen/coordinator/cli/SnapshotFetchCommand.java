@@ -2,10 +2,15 @@ package org.morphogen.coordinator.cli;
 
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.fetch.SnapshotFetch;
+import org.morphogen.coordinator.join.JoinClient;
+import org.morphogen.coordinator.join.JoinFetch;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.transport.PartyName;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -20,6 +25,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Fetch a snapshot from a web server, an S3 bucket or a folder, and check all files"
                     + " against its digest.",
+            "With --token-file, fetch the snapshot that a party offers for a join. Prove it with"
+                    + " 'snapshot verify --strict' before you publish it.",
             "A fetch that was stopped goes on where it was when the same command is given again."
         },
         exitCodeListHeading = "Exit codes:%n",
@@ -27,7 +34,8 @@ import picocli.CommandLine.Spec;
 final class SnapshotFetchCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "URL",
-            description = "Folder of the snapshot: an https://, http://, s3:// or file: URL, or a path.")
+            description = "Folder of the snapshot: an https://, http://, s3:// or file: URL, or a path. With"
+                    + " --token-file, the name of a party.")
     private String address = "";
 
     @Option(names = "--out", required = true, paramLabel = "DIR", description = "Folder to create; it must not exist.")
@@ -35,15 +43,20 @@ final class SnapshotFetchCommand implements Callable<Integer> {
 
     @Option(
             names = "--digest",
-            required = true,
             paramLabel = "HEX",
             description = "The snapshot's digest, as 'snapshot inspect' shows it to its maker.")
-    private String digest = "";
+    private Optional<String> digest = Optional.empty();
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "File with the party's join token, in place of --digest.")
+    private Optional<Path> tokenFile = Optional.empty();
 
     @Option(
             names = "--connections",
             paramLabel = "N",
-            description = "Files to fetch at a time. Default: ${DEFAULT-VALUE}.")
+            description = "Files to fetch at a time; from a party at most 2. Default: ${DEFAULT-VALUE}.")
     private int connections = 4;
 
     @Option(
@@ -57,14 +70,29 @@ final class SnapshotFetchCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() {
-        Bytes32 known = OptionCheck.of(() -> Bytes32.parse(digest.toLowerCase(Locale.ROOT)));
+    public Integer call() throws InterruptedException {
+        if (digest.isPresent() == tokenFile.isPresent()) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "Give either --digest, to fetch from a URL or a path, or --token-file, to fetch from a party.");
+        }
         SnapshotDirectory fetched;
         try (BuildProgress progress = BuildProgress.onConsole(spec.commandLine().getErr())) {
-            fetched = SnapshotFetch.fetch(address, known, out, connections, progress);
+            fetched = tokenFile.isPresent() ? fromParty(tokenFile.get(), progress) : byDigest(progress);
         }
         new CommandOutput(spec.commandLine().getOut(), output)
                 .print(SnapshotSummary.of(fetched), SnapshotSummary::text);
         return ExitCode.OK;
+    }
+
+    private SnapshotDirectory byDigest(BuildProgress progress) {
+        Bytes32 known = OptionCheck.of(() -> Bytes32.parse(digest.orElseThrow().toLowerCase(Locale.ROOT)));
+        return SnapshotFetch.fetch(address, known, out, connections, progress);
+    }
+
+    private SnapshotDirectory fromParty(Path token, BuildProgress progress) throws InterruptedException {
+        PartyName party = OptionCheck.of(() -> PartyName.parse(address));
+        try (JoinClient client = new JoinClient(party.endpoint(), party.trust(), token)) {
+            return new JoinFetch(client, out, progress, progress::notice).run(connections);
+        }
     }
 }

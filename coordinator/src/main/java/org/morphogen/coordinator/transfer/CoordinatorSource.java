@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.morphogen.coordinator.fetch.SnapshotSource;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureCodec;
@@ -20,30 +22,43 @@ import org.morphogen.protocol.v1.SnapshotServiceGrpc;
 import org.morphogen.transport.Endpoint;
 
 /**
- * A coordinator of the same party that has the snapshot.
+ * A coordinator that has the snapshot.
  *
  * @param coordinator its address, for messages
- * @param channel the connection to it, which whoever made it closes
  * @param snapshot names the snapshot
+ * @param fetch calls for a file, with a deadline
  */
-record CoordinatorSource(Endpoint coordinator, ManagedChannel channel, Bytes32 snapshot) implements SnapshotSource {
+public record CoordinatorSource(
+        Endpoint coordinator, Bytes32 snapshot, BiFunction<FetchRequest, Duration, Iterator<FilePiece>> fetch)
+        implements SnapshotSource {
     /** A file that takes longer is fetched with several calls. */
     private static final Duration LONGEST_CALL = Duration.ofMinutes(10);
+
+    /** Asking the same coordinator again does not help against these. */
+    private static final Set<FailureReason> REFUSALS =
+            Set.of(FailureReason.SNAPSHOT_UNKNOWN, FailureReason.SNAPSHOT_INVALID, FailureReason.NOT_ALLOWED);
+
+    /** Returns a coordinator of the same party. Whoever made the channel closes it. */
+    static CoordinatorSource ofParty(Endpoint coordinator, ManagedChannel channel, Bytes32 snapshot) {
+        return new CoordinatorSource(
+                coordinator,
+                snapshot,
+                (request, deadline) -> SnapshotServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                        .fetch(request));
+    }
 
     @Override
     public InputStream open(String file, long from) throws IOException {
         Context.CancellableContext call = Context.current().withCancellation();
         Context outer = call.attach();
         try {
-            return new Pieces(
-                    call,
-                    SnapshotServiceGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(LONGEST_CALL.toMillis(), TimeUnit.MILLISECONDS)
-                            .fetch(FetchRequest.newBuilder()
-                                    .setSnapshotDigest(DeltaCodec.bytes(snapshot))
-                                    .setFile(file)
-                                    .setOffset(from)
-                                    .build()));
+            FetchRequest request = FetchRequest.newBuilder()
+                    .setSnapshotDigest(DeltaCodec.bytes(snapshot))
+                    .setFile(file)
+                    .setOffset(from)
+                    .build();
+            return new Pieces(call, fetch.apply(request, LONGEST_CALL));
         } finally {
             call.detach(outer);
         }
@@ -89,7 +104,7 @@ record CoordinatorSource(Endpoint coordinator, ManagedChannel channel, Bytes32 s
                 return true;
             } catch (StatusRuntimeException e) {
                 MorphogenException failure = FailureCodec.fromStatus("The call", e);
-                if (failure.reason() == FailureReason.SNAPSHOT_UNKNOWN) {
+                if (REFUSALS.contains(failure.reason())) {
                     throw failure;
                 }
                 throw new IOException(failure.getMessage(), failure);

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A snapshot file from an offset to its end, as messages. There is at least one, since it states the file's length. */
-final class FilePieces implements Iterator<FilePiece>, AutoCloseable {
+public final class FilePieces implements Iterator<FilePiece>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FilePieces.class);
 
     private final FileChannel file;

@@ -89,6 +89,12 @@ public final class SnapshotEndpoint extends SnapshotServiceGrpc.SnapshotServiceI
         StreamSender.start(reply, StreamSender.sendingAll(pieces), pieces::close, done);
     }
 
+    /** Opens a file of this snapshot for an outside caller whose right to it has been checked. */
+    public static FilePieces publicPieces(SnapshotDirectory snapshot, FetchRequest request) {
+        FileChannel file = open(file(snapshot, request.getFile()), request);
+        return new FilePieces(file, request.getOffset(), PUBLIC_PIECE_BYTES);
+    }
+
     private Path path(FetchRequest request) {
         Bytes32 digest = DeltaCodec.snapshotDigest(request.getSnapshotDigest());
         if (request.getFile().equals(Manifest.FILE)) {

@@ -10,6 +10,7 @@ import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.backup.BackupSettings;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.coordinator.join.JoinToken;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -75,6 +76,7 @@ final class StartChecks {
             run(() -> RoundToken.check(
                     settings.rounds().token(), settings.rounds().readerToken()));
         }
+        settings.joinToken().ifPresent(file -> run(() -> JoinToken.check(file)));
         folder("snapshots", settings.snapshots());
         settings.backups().ifPresent(this::backups);
         settings.blockFile()

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.progress.BuildListener.Stage;
@@ -43,14 +44,14 @@ public final class SnapshotFetch {
 
     private final SnapshotSource source;
     private final Duration firstPause;
-    private final Path target;
+    private final FetchFolder out;
     private final Path folder;
 
     public SnapshotFetch(SnapshotSource source, Path out, Duration firstPause) {
         this.source = source;
         this.firstPause = firstPause;
-        this.target = out.toAbsolutePath().normalize();
-        this.folder = target.resolveSibling(target.getFileName() + UNFINISHED);
+        this.out = new FetchFolder(out);
+        this.folder = this.out.unfinished();
     }
 
     /**
@@ -68,18 +69,21 @@ public final class SnapshotFetch {
     }
 
     public SnapshotDirectory run(Bytes32 digest, int connections, BuildListener listener) {
-        if (Files.exists(target)) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    "out: " + target + " is there already and is never overwritten; name another folder.");
-        }
+        return run(digest, OptionalLong.empty(), connections, listener);
+    }
+
+    private SnapshotDirectory run(Bytes32 digest, OptionalLong offeredBytes, int connections, BuildListener listener) {
+        out.requireNew();
+        Path target = out.target();
         try (BuildWorkers workers = new BuildWorkers(connections)) {
             Files.createDirectories(folder.resolveSibling("."));
             try (WriteLock _ = WriteLock.take(folder.resolveSibling(folder.getFileName() + ".lock"), target)) {
-                Manifest manifest = manifest(digest);
+                Manifest manifest =
+                        offeredBytes.isPresent() ? offeredManifest(digest, offeredBytes.getAsLong()) : manifest(digest);
                 for (Map.Entry<String, Bytes32> small : manifest.smallFiles().entrySet()) {
                     fetchSmall(small.getKey(), small.getValue());
                 }
-                fetchChunks(manifest, workers, listener);
+                fetchChunks(manifest, offeredBytes.orElse(0) / 2, workers, listener);
                 DurableFile.moveTree(folder, target);
             }
             return SnapshotDirectory.open(target);
@@ -88,6 +92,24 @@ public final class SnapshotFetch {
         } catch (UncheckedIOException e) {
             throw failed(Objects.requireNonNull(e.getCause()));
         }
+    }
+
+    /**
+     * Fetches a snapshot that the source itself has chosen, in place of any other that was begun. It must have the
+     * stated size, and leave half as much disk free, which its verification needs.
+     */
+    public SnapshotDirectory runOffered(Bytes32 digest, long matrixBytes, int connections, BuildListener listener) {
+        return run(digest, OptionalLong.of(matrixBytes), connections, listener);
+    }
+
+    private Manifest offeredManifest(Bytes32 digest, long matrixBytes) throws IOException {
+        out.keepOnly(digest);
+        Manifest manifest = manifest(digest);
+        if (manifest.matrixBytes() != matrixBytes) {
+            throw FailureReason.PARTY_MISBEHAVES.because(source + Manifest.FILE + " lists " + manifest.matrixBytes()
+                    + " bytes of rows, but " + matrixBytes + " were offered.");
+        }
+        return manifest;
     }
 
     private MorphogenException failed(IOException e) {
@@ -140,7 +162,8 @@ public final class SnapshotFetch {
         }
     }
 
-    private void fetchChunks(Manifest manifest, BuildWorkers workers, BuildListener listener) throws IOException {
+    private void fetchChunks(Manifest manifest, long spareBytes, BuildWorkers workers, BuildListener listener)
+            throws IOException {
         AtomicLong arrived = new AtomicLong();
         AtomicLong missing = new AtomicLong();
         List<ChunkFetch> chunks = new ArrayList<>();
@@ -155,7 +178,7 @@ public final class SnapshotFetch {
                 missing.addAndGet(chunks.getLast().missing());
             }
         }
-        requireDisk(missing.get());
+        requireDisk(missing.get() + spareBytes);
         workers.forEach(chunks.size(), i -> {
             try {
                 chunks.get(i).run();
@@ -170,7 +193,8 @@ public final class SnapshotFetch {
         if (bytes > free) {
             throw FailureReason.CAPACITY_LACKING
                     .because("The snapshot takes " + (bytes >> 20) + " MiB more on the disk of " + folder
-                            + ", which has " + (free >> 20) + " MiB free. Make room, and give the same command again.")
+                            + ", which has " + (free >> 20) + " MiB free.")
+                    .advising("Make room, and give the same command again.")
                     .with("neededBytes", Long.toString(bytes));
         }
     }
