@@ -51,6 +51,11 @@ final class BlockCheck {
                 + " --ethereum-node with your own execution client, or --state-root";
     }
 
+    /** Whether the options say which state root is the true one. */
+    boolean knowsStateRoot() {
+        return node.isPresent() || stateRoot.isPresent();
+    }
+
     private static void requireOnChain(BlockInfo block, URI url) {
         try (StateLookup node = new StateLookup(url)) {
             BlockInfo found = node.block(block.number())

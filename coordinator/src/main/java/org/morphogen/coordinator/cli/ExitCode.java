@@ -9,7 +9,7 @@ public final class ExitCode {
     /** The command line or the settings are invalid. picocli uses the same code for invalid command lines. */
     public static final int USAGE = 2;
 
-    /** The command succeeded and found a problem: the party is degraded, or its replicas differ. */
+    /** The command succeeded and found a problem: the party is degraded, its replicas differ, or a snapshot is wrong. */
     public static final int DEGRADED = 3;
     /** The command succeeded and found that lookups fail: the party is down, or has published nothing. */
     public static final int DOWN = 4;

@@ -21,10 +21,14 @@ public final class FailureHandler implements CommandLine.IExecutionExceptionHand
         MorphogenException shown = failure instanceof MorphogenException known
                 ? known
                 : FailureReason.INTERNAL.because("Unexpected failure: " + failure + ".");
-        command.getErr().println(command.getColorScheme().errorText("error: " + shown.explain()));
-        command.getErr().flush();
+        print(shown, command);
         return shown.reason() == FailureReason.SETTINGS_INVALID
                 ? ExitCode.USAGE
                 : command.getCommandSpec().exitCodeOnExecutionException();
+    }
+
+    static void print(MorphogenException failure, CommandLine command) {
+        command.getErr().println(command.getColorScheme().errorText("error: " + failure.explain()));
+        command.getErr().flush();
     }
 }

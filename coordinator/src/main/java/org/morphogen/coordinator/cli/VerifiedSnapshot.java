@@ -1,9 +1,12 @@
 package org.morphogen.coordinator.cli;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.building.SnapshotVerifier;
 import org.morphogen.coordinator.building.readback.StateProof;
-import org.morphogen.hash.Bytes32;
+import org.morphogen.coordinator.building.state.StateTables;
+import org.morphogen.snapshot.Manifest;
 
 /**
  * What {@code morphogen snapshot verify} has found out.
@@ -13,6 +16,7 @@ import org.morphogen.hash.Bytes32;
  * @param state what leads to the state root; empty if the snapshot has no state
  * @param stateRoot the root that the manifest names
  * @param block what is known of the block
+ * @param unproved what a snapshot of a state has that its root does not cover
  */
 record VerifiedSnapshot(
         String digest,
@@ -22,9 +26,10 @@ record VerifiedSnapshot(
         long keys,
         Optional<StateProof.Proved> state,
         String stateRoot,
-        String block) {
+        String block,
+        List<String> unproved) {
     static VerifiedSnapshot of(
-            SnapshotVerifier.Result files, Optional<StateProof.Proved> state, Bytes32 stateRoot, String block) {
+            SnapshotVerifier.Result files, Optional<StateProof.Proved> state, Manifest manifest, String block) {
         return new VerifiedSnapshot(
                 files.digest(),
                 files.files(),
@@ -32,13 +37,26 @@ record VerifiedSnapshot(
                 files.rows(),
                 files.keys(),
                 state,
-                stateRoot.toString(),
-                block);
+                manifest.block().stateRoot().toString(),
+                block,
+                state.map(proved -> unproved(manifest, proved)).orElse(List.of()));
+    }
+
+    private static List<String> unproved(Manifest manifest, StateProof.Proved state) {
+        List<String> unproved = new ArrayList<>(List.of("the maker's choice of seeds, sizes, trie pieces and renewals"));
+        manifest.saved().ifPresent(saved -> unproved.add("the digest of epoch " + saved.epoch()));
+        if (state.unusedPages() > 0) {
+            unproved.add(state.unusedPages() + " pages of code that no account has");
+        }
+        manifest.tables().stream()
+                .filter(table -> !StateTables.ALL.contains(table.name()))
+                .forEach(table -> unproved.add("the table " + table.name()));
+        return List.copyOf(unproved);
     }
 
     /** Returns the findings as text for people to read. */
     String text() {
-        return String.join(
+        String lines = String.join(
                 System.lineSeparator(),
                 "files  sound: %d files, %d bytes, %d rows with %d keys, all seals right; digest %s"
                         .formatted(files, bytes, rows, keys, digest),
@@ -47,5 +65,6 @@ record VerifiedSnapshot(
                                         .formatted(found.accounts(), found.slots(), found.codes(), stateRoot))
                                 .orElse("none: the tables are the maker's own, and nothing proves what they say"),
                 "block  " + block);
+        return unproved.isEmpty() ? lines : "%s%nrest   taken as it is: %s".formatted(lines, String.join("; ", unproved));
     }
 }

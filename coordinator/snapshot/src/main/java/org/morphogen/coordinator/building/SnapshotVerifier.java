@@ -48,6 +48,7 @@ public final class SnapshotVerifier {
     public static Result verify(SnapshotDirectory snapshot) {
         long[] bytes = new long[1];
         snapshot.verify((file, length) -> bytes[0] += length);
+        ManifestChecks.requireSameGeneration(snapshot);
         long rows = 0;
         long keys = 0;
         try (BuildWorkers workers = new BuildWorkers(BuildWorkers.allProcessors())) {

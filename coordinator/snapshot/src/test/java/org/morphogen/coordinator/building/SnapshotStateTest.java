@@ -43,7 +43,7 @@ class SnapshotStateTest {
     private static final SyntheticState STATE = SyntheticState.random(SEED, 1000, 10_000);
     private static final byte[] EXPORT = STATE.export();
     private static final StateProof.Proved PROVED = new StateProof.Proved(
-            1000, STATE.slotEntries().size(), STATE.codeEntries().size());
+            1000, STATE.slotEntries().size(), STATE.codeEntries().size(), 0);
 
     @TempDir
     static Path shared;

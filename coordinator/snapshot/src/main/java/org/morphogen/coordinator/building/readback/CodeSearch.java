@@ -31,6 +31,9 @@ final class CodeSearch implements AutoCloseable {
      */
     private static final int MAX_JOINS = 1000;
 
+    /** The number of combinations after which a client gives up. */
+    private static final int MAX_CLIENT_JOINS = 256;
+
     private static final byte[] NO_NOTE = new byte[0];
 
     private final StoredTables tables;
@@ -83,6 +86,7 @@ final class CodeSearch implements AutoCloseable {
         private final SortedRecords found;
         private boolean more;
         private int joins;
+        private boolean crowded;
 
         private FoundCodes(SortedRecords found) {
             this.found = found;
@@ -108,16 +112,34 @@ final class CodeSearch implements AutoCloseable {
                 candidates.get(page).add(found.content());
             }
             joins = 0;
+            // The search stops at MAX_OF_PAGE items, so there may be any number more.
+            crowded |= combinations(candidates) > MAX_CLIENT_JOINS
+                    || candidates.stream().anyMatch(page -> page.size() >= MAX_OF_PAGE);
             return Optional.of(join(Bytes32.of(hash), candidates, 0, new byte[0])
                     .map(code -> new FoundItem(hash, code))
                     .orElseThrow(() -> tables.missing("the code with the hash " + Bytes32.of(hash), first, table)));
+        }
+
+        /** Whether some code so far has enough other pages under its tags to hide it from a client. */
+        boolean isCrowded() {
+            return crowded;
+        }
+
+        private static double combinations(List<List<byte[]>> candidates) {
+            double all = 0;
+            for (List<byte[]> page : candidates.reversed()) {
+                all = page.size() * (1 + all);
+            }
+            return all;
         }
 
         private Optional<byte[]> join(Bytes32 hash, List<List<byte[]>> candidates, int page, byte[] begun) {
             if (joins == MAX_JOINS) {
                 return Optional.empty();
             }
-            Stream<byte[]> next = page < candidates.size() ? candidates.get(page).stream() : Stream.empty();
+            // For a client, the code ends with the first page that is not full.
+            boolean goesOn = page < candidates.size() && begun.length == page * fullPage;
+            Stream<byte[]> next = goesOn ? candidates.get(page).stream() : Stream.empty();
             return next.flatMap(more -> {
                         byte[] code = Arrays.copyOf(begun, begun.length + more.length);
                         System.arraycopy(more, 0, code, begun.length, more.length);

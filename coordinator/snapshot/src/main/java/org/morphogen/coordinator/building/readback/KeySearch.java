@@ -104,6 +104,7 @@ final class KeySearch implements AutoCloseable {
             Optional<R> result = match.of(key, note, item.content());
             if (result.isPresent() && left > 0) {
                 found.accept(result.get());
+                tables.found(table, 1);
                 left--;
             }
         }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.epoch.Overflow;
+import org.morphogen.epoch.OverflowEntry;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
@@ -40,6 +41,18 @@ public final class SavedOverflow {
             throw FailureReason.SNAPSHOT_INVALID.because(
                     file + " is missing or damaged. Take the snapshot from where it came again.");
         }
-        return Overflow.decode(bytes);
+        try {
+            Overflow overflow = Overflow.decode(bytes);
+            for (OverflowEntry entry : overflow.entries()) {
+                var _ = entry.within(snapshot.manifest()
+                        .table(entry.table())
+                        .orElseThrow(() -> new IllegalArgumentException("overflow: an entry is of no table")));
+            }
+            return overflow;
+        } catch (IllegalArgumentException e) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because("In " + snapshot.folder() + ", " + e.getMessage() + ".")
+                    .causedBy(e);
+        }
     }
 }

@@ -26,9 +26,15 @@ public final class StateProof {
     private final Optional<TableManifest> accountRows;
     private long accounts;
     private long slots;
+    private long unusedPages;
 
-    /** Counts what was proved. */
-    public record Proved(long accounts, long slots, long codes) {}
+    /**
+     * Counts what was proved.
+     *
+     * @param unusedPages pages of code that no account has, which nothing proves. Blocks never remove code, so a saved
+     *     snapshot may have some
+     */
+    public record Proved(long accounts, long slots, long codes, long unusedPages) {}
 
     private StateProof(StoredTables tables) {
         this.tables = tables;
@@ -54,7 +60,7 @@ public final class StateProof {
                 requireNoMore(trie.branches(), tables.found(trie.branches()));
                 requireNoMore(trie.groups(), tables.found(trie.groups()));
             }
-            return new Proved(accounts, slots, codes);
+            return new Proved(accounts, slots, codes, unusedPages);
         }
     }
 
@@ -102,16 +108,19 @@ public final class StateProof {
                 pages += Math.ceilDiv(code.get().content().length, StateTables.CODE_PAGES.capacityBytes());
             }
             search.requireCodes(count);
-            requireNoMore(StateTables.CODE, pages);
+            if (tables.snapshot().manifest().saved().isPresent() && !codes.isCrowded()) {
+                unusedPages = Math.max(0, tables.keys(tables.table(StateTables.CODE)) - pages);
+            }
+            requireNoMore(StateTables.CODE, pages + unusedPages);
             return count;
         }
     }
 
     private void requireNoMore(String name, long needed) {
-        TableManifest table = tables.table(name);
-        if (table.keys() != needed) {
+        long keys = tables.keys(tables.table(name));
+        if (keys != needed) {
             throw FailureReason.SNAPSHOT_INVALID.because(
-                    "In " + tables.snapshot().folder() + ", " + name + " has " + table.keys() + " keys, but " + needed
+                    "In " + tables.snapshot().folder() + ", " + name + " has " + keys + " keys, but " + needed
                             + " belong to the state.");
         }
     }

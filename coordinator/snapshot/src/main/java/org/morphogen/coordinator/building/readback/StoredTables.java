@@ -71,16 +71,27 @@ final class StoredTables {
         long firstRow = table.addressing().row(0, key);
         long tag = table.addressing().tag(key);
         SnapshotRowReader reader = new SnapshotRowReader(table.rowSchema());
-        return overflow.of(table.name()).stream()
-                .filter(entry -> entry.firstRow() == firstRow && entry.tag() == tag)
-                .flatMap(entry -> reader.items(entry.row(table.rowSchema()), 0).stream())
-                .toList();
+        try {
+            return overflow.of(table.name()).stream()
+                    .filter(entry -> entry.firstRow() == firstRow && entry.tag() == tag)
+                    .flatMap(entry -> reader.items(entry.row(table.rowSchema()), 0).stream())
+                    .toList();
+        } catch (MorphogenException e) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because("In " + snapshot.folder() + ", overflow: " + e.getMessage() + ".")
+                    .causedBy(e);
+        }
+    }
+
+    /** Returns the number of a table's keys, with and without a row. */
+    long keys(TableManifest table) {
+        return table.keys() + overflow.of(table.name()).size();
     }
 
     /** Counts items that were found. */
     void found(TableManifest table, long items) {
         long all = found.merge(table.name(), items, Long::sum);
-        listener.progress(table.name(), Stage.READING, all, table.keys());
+        listener.progress(table.name(), Stage.READING, all, keys(table));
     }
 
     /** Returns how many items of a table were found. */

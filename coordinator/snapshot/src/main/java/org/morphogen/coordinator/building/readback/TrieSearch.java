@@ -3,6 +3,7 @@ package org.morphogen.coordinator.building.readback;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.addressing.TableAddressing;
 import org.morphogen.snapshot.TableManifest;
 import org.morphogen.snapshot.TrieManifest;
@@ -22,6 +23,7 @@ final class TrieSearch implements AutoCloseable {
 
     private final TableManifest groupTable;
     private final KeySearch groups;
+    private final int levels;
     private KeySearch nextBranches;
 
     /** A group as its table holds it, and the leaves in it. */
@@ -32,6 +34,7 @@ final class TrieSearch implements AutoCloseable {
         this.branches = tables.table(trie.branches());
         this.branchAddressing = branches.addressing();
         this.branchTags = tables.tags(branches);
+        this.levels = trie.levels();
         this.groupTable = tables.table(trie.groups());
         this.groups = new KeySearch(tables, groupTable, 1);
         this.nextBranches = new KeySearch(tables, branches, 1);
@@ -49,7 +52,7 @@ final class TrieSearch implements AutoCloseable {
         while (!nextBranches.isEmpty()) {
             try (KeySearch search = nextBranches) {
                 nextBranches = new KeySearch(tables, branches, 1);
-                search.run((key, top, item) -> ExpectedPiece.read(key, top).below(item), this::addAll, groups::add);
+                search.run(this::below, this::addAll, groups::add);
             }
         }
         groups.run(
@@ -60,6 +63,14 @@ final class TrieSearch implements AutoCloseable {
                 (key, top) -> {
                     throw tables.missing("a piece of a trie", key, branches, groupTable);
                 });
+    }
+
+    /** Clients look for a branch below the trie's levels in the overflow alone, so one in a row counts as missing. */
+    private Optional<List<ExpectedPiece>> below(byte[] key, byte[] top, byte[] item) {
+        ExpectedPiece piece = ExpectedPiece.read(key, top);
+        boolean reachable = piece.prefix().length() < levels
+                || tables.withoutRow(branches, key).stream().anyMatch(listed -> Arrays.equals(listed.content(), item));
+        return reachable ? piece.below(item) : Optional.empty();
     }
 
     private void addAll(List<ExpectedPiece> pieces) throws IOException {
