@@ -146,6 +146,20 @@ groups:
         annotations:
           summary: "{{ $labels.file }} on {{ $labels.instance }} ends in {{ $value | humanize }} days"
           action: "Copy a new one over it; it is read at once. morphogen certificates renew makes one."
+      - alert: MorphogenCertificateNotRenewed
+        expr: max by (job) (morphogen_party_warnings{kind="CERTIFICATE_EXPIRING"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate that clients see at one of the parties will soon expire"
+          action: "morphogen admin status names the address. Find out why its renewal fails."
+      - alert: MorphogenCertificateUntrusted
+        expr: max by (job) (morphogen_party_warnings{kind="CERTIFICATE_UNTRUSTED"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Clients refuse the party's certificate, unless they name its CA"
+          action: "Serve a public CA's certificate with its whole chain, or name your own CA in probe.tls.trusted."
       - alert: MorphogenWindowShortened
         expr: max by (job) (morphogen_party_warnings{kind="WINDOW_SHORTENED"}) > 0
         for: 30m

@@ -13,6 +13,7 @@ import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.probe.BlockAge;
 import org.morphogen.coordinator.probe.BlockAgeWatch;
+import org.morphogen.coordinator.probe.CertificateWatch;
 import org.morphogen.coordinator.probe.ClientCalls;
 import org.morphogen.coordinator.probe.ProbeResults;
 import org.morphogen.coordinator.probe.Prober;
@@ -45,11 +46,13 @@ final class ClientWatch implements AutoCloseable {
                 settings.party(), settings.otherParty(), timings.otherPartyTimeout(), timings.clock());
         PartyDialer other =
                 settings.otherParty().map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
+        CertificateWatch certificates =
+                new CertificateWatch(settings.party(), settings.snapshots(), InstantSource.system());
         this.prober = new Prober(
                 settings.probe().parties(),
                 this::sight,
                 digest -> library.manifest(digest).manifest(),
-                parts.add(new ClientCalls(settings, settings.probe(), other)),
+                new ClientCalls(settings, settings.probe(), other, certificates),
                 timings.clock());
         this.blockAge = new BlockAgeWatch(
                 () -> settings.ethereumNode().flatMap(_ -> sight()),

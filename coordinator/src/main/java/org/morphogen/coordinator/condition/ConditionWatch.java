@@ -60,6 +60,7 @@ public final class ConditionWatch {
                         .map(problem -> HealingAdvice.addedTo(problem, now, time))
                         .toList())
                 .addAllWarnings(now.maintenance().warnings())
+                .addAllWarnings(now.probes().warnings())
                 .addAllWarnings(
                         windows.update(now.statuses(), now.view().getServing().getGeneration()))
                 .addAllWarnings(disks.update(now, space.apply(now.view()), time))

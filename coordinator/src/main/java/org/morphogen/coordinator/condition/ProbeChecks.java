@@ -50,8 +50,15 @@ final class ProbeChecks {
                 Kind.CLIENT_PORT_UNREACHABLE,
                 address.id(),
                 "%s get no answer from %s at %s".formatted(address.isWeb() ? "Browsers" : "Clients", address.id(), why),
-                "Check that the process runs, its '%s', and the firewall or load balancer before it. If only this machine cannot reach that address, as behind a NAT, set 'probe.parties: other'."
-                        .formatted(address.isWeb() ? "web.advertise" : "clients.advertise"));
+                portAdvice(address.isWeb() ? "web.advertise" : "clients.advertise", why));
+    }
+
+    private static String portAdvice(String setting, String why) {
+        return why.contains("its certificate")
+                ? "Serve a valid certificate for that name, with its whole chain, or correct '" + setting
+                        + "'. If clients name a CA of your own, put it into 'probe.tls.trusted'."
+                : "Check that the process runs, its '" + setting + "', and the firewall or load balancer before it. If"
+                        + " only this machine cannot reach that address, as behind a NAT, set 'probe.parties: other'.";
     }
 
     /** A wrong sum does not tell whose answer was wrong. */

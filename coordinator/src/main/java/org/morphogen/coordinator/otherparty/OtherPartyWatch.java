@@ -163,7 +163,8 @@ public final class OtherPartyWatch {
                 true, views, failures >= named.coordinators().size() ? last.problem() : "");
     }
 
-    private ClusterView read(Endpoint coordinator) {
+    /** Asks one coordinator for its view now. Fails with a MorphogenException, or with the status of the call. */
+    public ClusterView read(Endpoint coordinator) {
         ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
         try {
             ClusterView view = ClusterViewServiceGrpc.newBlockingStub(channel)

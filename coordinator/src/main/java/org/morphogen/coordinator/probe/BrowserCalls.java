@@ -3,6 +3,7 @@ package org.morphogen.coordinator.probe;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Suppliers;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import java.io.ByteArrayOutputStream;
@@ -12,7 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Objects;
@@ -22,13 +23,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.Failure;
+import org.morphogen.server.tls.RecordingTrust;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.HandshakeProblem;
 import org.morphogen.transport.Limits;
@@ -37,26 +39,49 @@ import org.morphogen.transport.TrustSettings;
 import org.morphogen.transport.TrustedCas;
 
 /** Calls this party's ports for browsers, each time over a WebSocket of its own. Thread-safe. */
-final class BrowserCalls implements AutoCloseable {
+final class BrowserCalls {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final TrustSettings trust;
-    private final boolean hasCertificate;
+    private final boolean hasTlsOnLoopback;
     private final Duration deadline;
-    /** Made at the first call, since many parties have no such port. */
-    private @Nullable HttpClient client;
+    private final BiConsumer<ClientAddress, X509Certificate> accepted;
+    /** Read at the first call, since many parties have no such port. */
+    private final Supplier<TrustedCas> authorities;
 
-    /** @param hasCertificate whether the ports speak TLS on loopback too */
-    BrowserCalls(TrustSettings trust, boolean hasCertificate, Duration deadline) {
+    BrowserCalls(
+            TrustSettings trust,
+            boolean hasTlsOnLoopback,
+            Duration deadline,
+            BiConsumer<ClientAddress, X509Certificate> accepted) {
         this.trust = trust;
-        this.hasCertificate = hasCertificate;
+        this.hasTlsOnLoopback = hasTlsOnLoopback;
         this.deadline = deadline;
+        this.accepted = accepted;
+        this.authorities = Suppliers.memoize(() -> new TrustedCas("probe.tls.trusted", trust.trusted()));
     }
 
     /** Sends one message, and returns the first that comes back. Fails with a MorphogenException. */
     byte[] call(ClientAddress to, MethodDescriptor<?, ?> method, MessageLite request) throws InterruptedException {
+        // A shared client would resume its TLS session, and so miss a certificate that has changed or expired.
+        RecordingTrust handshake = new RecordingTrust(authorities.get());
+        HttpClient client = HttpClient.newBuilder()
+                .executor(Thread::startVirtualThread)
+                .sslContext(handshake.newContext())
+                .build();
+        try {
+            byte[] answer = exchange(client, to, method, request);
+            handshake.shown().stream().findFirst().ifPresent(certificate -> accepted.accept(to, certificate));
+            return answer;
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    private byte[] exchange(HttpClient client, ClientAddress to, MethodDescriptor<?, ?> method, MessageLite request)
+            throws InterruptedException {
         Exchange exchange = new Exchange(to.endpoint(), request);
-        CompletableFuture<WebSocket> socket = open(Endpoint.parse(to.endpoint()), method, exchange);
+        CompletableFuture<WebSocket> socket = open(client, Endpoint.parse(to.endpoint()), method, exchange);
         try {
             return socket.thenCompose(_ -> exchange.answer).get(deadline.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -68,15 +93,16 @@ final class BrowserCalls implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<WebSocket> open(Endpoint at, MethodDescriptor<?, ?> method, Exchange exchange) {
+    private CompletableFuture<WebSocket> open(
+            HttpClient client, Endpoint at, MethodDescriptor<?, ?> method, Exchange exchange) {
         Route.DIRECT.requireReaches(at);
         String[] token = trust.token().stream()
                 .map(text -> "token."
                         + Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8)))
                 .toArray(String[]::new);
-        String scheme = hasCertificate || !at.isLoopback() ? "wss" : "ws";
+        String scheme = hasTlsOnLoopback || !at.isLoopback() ? "wss" : "ws";
         try {
-            return client().newWebSocketBuilder()
+            return client.newWebSocketBuilder()
                     .connectTimeout(deadline)
                     .subprotocols("morphogen", token)
                     .buildAsync(URI.create(scheme + "://" + at + "/" + method.getFullMethodName()), exchange);
@@ -93,34 +119,6 @@ final class BrowserCalls implements AutoCloseable {
                 .in(cause)
                 .orElse(cause instanceof ConnectException ? "there is no connection" : "no WebSocket can be opened");
         return FailureReason.UNAVAILABLE.because(to.endpoint() + ": " + why).causedBy(cause);
-    }
-
-    private synchronized HttpClient client() {
-        if (client == null) {
-            HttpClient.Builder builder = HttpClient.newBuilder().executor(Thread::startVirtualThread);
-            if (trust.trusted().isPresent()) {
-                builder.sslContext(context());
-            }
-            client = builder.build();
-        }
-        return client;
-    }
-
-    private SSLContext context() {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new TrustedCas("probe.tls.trusted", trust.trusted())}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Java has no TLS", e);
-        }
-    }
-
-    @Override
-    public synchronized void close() {
-        if (client != null) {
-            client.shutdownNow();
-        }
     }
 
     /** The server states its party, and then answers with a binary message, or with a failure as text. */

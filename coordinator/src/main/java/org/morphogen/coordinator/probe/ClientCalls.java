@@ -2,10 +2,14 @@ package org.morphogen.coordinator.probe;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -16,17 +20,21 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
+import org.morphogen.server.grpc.CertificateInterceptor;
 import org.morphogen.server.listener.ListenerSettings;
+import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.PartyDialer;
 import org.morphogen.transport.PartyHeader;
+import org.morphogen.transport.Validity;
 
 /** Makes each call over a new connection, as a client that has just arrived does. Thread-safe. */
-public final class ClientCalls implements ProbeCalls, AutoCloseable {
+public final class ClientCalls implements ProbeCalls {
     /** Two failures and the pauses around them must fit into the 30 s within which the status is right. */
     private static final Duration DEADLINE = Duration.ofSeconds(8);
 
@@ -38,19 +46,34 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     private final PartyDialer own;
     private final PartyDialer other;
     private final BrowserCalls browser;
+    private final CertificateWatch certificates;
 
     /** Fails with SETTINGS_INVALID if the files that the settings name cannot be used. */
-    public ClientCalls(ListenerSettings coordinator, ProbeSettings probe, PartyDialer other) {
+    public ClientCalls(
+            ListenerSettings coordinator, ProbeSettings probe, PartyDialer other, CertificateWatch certificates) {
         this.party = coordinator.party();
         this.namesTrust = probe.namesTrust();
         this.wantsToken = coordinator.clients().flatMap(port -> port.tokens()).isPresent();
         this.own = PartyDialer.isolated(probe.trust(coordinator.tls(), coordinator.clients()), probe.proxy());
         this.other = other;
         GrpcChannels.checkClient(probe.tls());
-        this.browser = new BrowserCalls(
-                own.trust(),
-                coordinator.clients().flatMap(port -> port.certificate()).isPresent(),
-                DEADLINE);
+        this.certificates = certificates;
+        this.browser = new BrowserCalls(own.trust(), hasWebTls(coordinator, probe), DEADLINE, this::accepted);
+    }
+
+    /** Where a proxy takes browsers and other clients at one port, it speaks TLS to both or to neither. */
+    private static boolean hasWebTls(ListenerSettings coordinator, ProbeSettings probe) {
+        Optional<Endpoint> web = coordinator.web().flatMap(WebSocketSettings::advertise);
+        return coordinator.clients().stream()
+                .anyMatch(port -> port.certificate().isPresent()
+                        || (probe.namesTrust() && web.isPresent() && web.equals(port.advertise())));
+    }
+
+    private void accepted(ClientAddress address, X509Certificate certificate) {
+        certificates.accepted(address, Validity.of(certificate));
+        if (address.party() == party && !namesTrust) {
+            certificates.trustedByDefault(address);
+        }
     }
 
     @Override
@@ -60,7 +83,7 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
         }
         ManagedChannel channel = channel(node);
         try {
-            return QueryCall.send(node.endpoint(), channel, request, deadline(node))
+            return QueryCall.send(node.endpoint(), watched(node, channel), request, deadline(node))
                     .get();
         } catch (ExecutionException e) {
             throw FailureCodec.fromStatus(node.endpoint(), Objects.requireNonNullElse(e.getCause(), e));
@@ -90,7 +113,7 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
         }
         ManagedChannel channel = channel(coordinator);
         try {
-            var _ = ClusterViewServiceGrpc.newBlockingStub(channel)
+            var _ = ClusterViewServiceGrpc.newBlockingStub(watched(coordinator, channel))
                     .withInterceptors(PartyHeader.expecting(coordinator.party()))
                     .withDeadlineAfter(deadline(coordinator))
                     .get(GetViewRequest.getDefaultInstance());
@@ -103,6 +126,10 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
 
     private ManagedChannel channel(ClientAddress to) {
         return dialer(to).channel(Endpoint.parse(to.endpoint()), Thread::startVirtualThread);
+    }
+
+    private Channel watched(ClientAddress to, Channel channel) {
+        return ClientInterceptors.intercept(channel, new CertificateInterceptor(shown -> accepted(to, shown)));
     }
 
     /** Java's WebSockets would bypass the proxy. */
@@ -140,9 +167,14 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
             return Optional.of("it wants a token in '" + (isOwn ? "probe" : "otherParty") + ".tls.token'")
                     .filter(_ -> lacksToken);
         }
+        if (!isOwn || namesTrust) {
+            return Optional.empty();
+        }
+        boolean hasUnknownCa =
+                Throwables.getCausalChain(failure).stream().anyMatch(CertPathBuilderException.class::isInstance);
         boolean lacksTrust = failure.reason() == FailureReason.SETTINGS_INVALID
-                || Throwables.getCausalChain(failure).stream().anyMatch(CertPathBuilderException.class::isInstance);
-        return Optional.of("set 'probe.tls' as your clients set 'tls'").filter(_ -> isOwn && !namesTrust && lacksTrust);
+                || (hasUnknownCa && certificates.toleratesUnknownCa(address));
+        return Optional.of("set 'probe.tls' as your clients set 'tls'").filter(_ -> lacksTrust);
     }
 
     private static boolean isOnion(ClientAddress address) {
@@ -154,7 +186,7 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     }
 
     @Override
-    public void close() {
-        browser.close();
+    public List<PartyWarning> takeWarnings() {
+        return certificates.takeWarnings();
     }
 }

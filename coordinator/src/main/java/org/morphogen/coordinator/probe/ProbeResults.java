@@ -1,8 +1,10 @@
 package org.morphogen.coordinator.probe;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.morphogen.protocol.v1.PartyWarning;
 
 /**
  * What the last round of probes has found.
@@ -11,17 +13,20 @@ import java.util.Set;
  * @param failed those that have failed twice in a row, each with a sentence that says how
  * @param notChecked by party: why nothing can be tried there, in a few words
  * @param wrongSeal a table whose rows the parties' answers did not add up to
+ * @param warnings about the certificates at these addresses
  */
 public record ProbeResults(
         Set<ClientAddress> answered,
         Map<ClientAddress, String> failed,
         Map<Integer, String> notChecked,
-        Optional<String> wrongSeal) {
-    public static final ProbeResults NONE = new ProbeResults(Set.of(), Map.of(), Map.of(), Optional.empty());
+        Optional<String> wrongSeal,
+        List<PartyWarning> warnings) {
+    public static final ProbeResults NONE = new ProbeResults(Set.of(), Map.of(), Map.of(), Optional.empty(), List.of());
 
     public ProbeResults {
         answered = Set.copyOf(answered);
         failed = Map.copyOf(failed);
         notChecked = Map.copyOf(notChecked);
+        warnings = List.copyOf(warnings);
     }
 }

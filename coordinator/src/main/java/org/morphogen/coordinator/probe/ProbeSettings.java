@@ -43,7 +43,7 @@ public record ProbeSettings(
     }
 
     /** Returns whether the settings say which certificates to believe. */
-    boolean namesTrust() {
+    public boolean namesTrust() {
         return tls.trusted().isPresent() || tls.publicTrust();
     }
 

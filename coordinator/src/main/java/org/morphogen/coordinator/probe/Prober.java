@@ -25,6 +25,8 @@ import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.Manifest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes lookups at every ready replica of both parties, and reads the view at this party's coordinators, at the addresses that
@@ -32,6 +34,7 @@ import org.morphogen.snapshot.Manifest;
  * One thread polls; any may read the results.
  */
 public final class Prober {
+    private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     /** After a first failure, and while this party's operator has something to mend. */
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -41,7 +44,7 @@ public final class Prober {
 
     private static final String SEE_LOG = "the probes broke off; see this coordinator's log";
     private static final ProbeResults BROKEN_OFF =
-            new ProbeResults(Set.of(), Map.of(), Map.of(0, SEE_LOG, 1, SEE_LOG), Optional.empty());
+            new ProbeResults(Set.of(), Map.of(), Map.of(0, SEE_LOG, 1, SEE_LOG), Optional.empty(), List.of());
 
     private final ProbeSettings.Parties parties;
     private final Supplier<Optional<Sight>> sight;
@@ -120,7 +123,9 @@ public final class Prober {
             coordinators.forEach(round::addView);
             Map<Integer, String> notChecked = addLookups(round, now.get(), sides);
             round.run();
-            results = judge(round, notChecked);
+            ProbeResults found = judge(round, notChecked);
+            logFailures(found, party);
+            results = found;
         } catch (RuntimeException e) {
             results = BROKEN_OFF;
             throw e;
@@ -201,7 +206,16 @@ public final class Prober {
             }
         });
         failedLast = failedNow;
-        return new ProbeResults(answered, failed, notChecked, round.wrongSeal());
+        return new ProbeResults(answered, failed, notChecked, round.wrongSeal(), calls.takeWarnings());
+    }
+
+    /** Leaves out the other party, which could otherwise fill the log by changing its addresses. */
+    private void logFailures(ProbeResults found, int party) {
+        found.failed().forEach((address, why) -> {
+            if (address.party() == party && !results.failed().containsKey(address)) {
+                LOG.warn("{} get no answer from {} at {}", address.isWeb() ? "Browsers" : "Clients", address.id(), why);
+            }
+        });
     }
 
     private static String sentence(MorphogenException failure) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.protobuf.ByteString;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,6 +47,7 @@ import org.morphogen.protocol.v1.WayChunks;
 import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.transport.HandshakeProblem;
 
 /** A party with one shard of four chunks on one node, which asks for one replica and serves block 100. */
 class ConditionWatchTest {
@@ -310,14 +312,42 @@ class ConditionWatchTest {
         assertThat(verdict(untried)).startsWith("not checked at this party: a lookup is being tried.");
         assertThat(LookupVerdict.isPending(untried)).isTrue();
 
-        probes = new ProbeResults(Set.of(OWN_NODE), Map.of(), Map.of(1, "it asks for a token"), Optional.empty());
+        probes = new ProbeResults(
+                Set.of(OWN_NODE), Map.of(), Map.of(1, "it asks for a token"), Optional.empty(), List.of());
         assertThat(verdict(beside(otherWithNode())))
                 .isEqualTo("yes at this party, for block 100. The other party is not checked; it asks for a token.");
 
-        probes = new ProbeResults(Set.of(OWN_NODE, OTHER_NODE), Map.of(), Map.of(), Optional.empty());
+        probes = new ProbeResults(Set.of(OWN_NODE, OTHER_NODE), Map.of(), Map.of(), Optional.empty(), List.of());
         blockTime = Optional.of(now.minusSeconds(7));
         assertThat(verdict(beside(otherWithNode())))
                 .isEqualTo("yes, both parties answer for block 100, which is 7 s old.");
+    }
+
+    @Test
+    void anExpiringCertificateIsOnlyAWarning() {
+        PartyWarning warning = PartyWarning.newBuilder()
+                .setKind(PartyWarning.Kind.CERTIFICATE_EXPIRING)
+                .build();
+        probes = new ProbeResults(
+                Set.of(OWN_NODE, OTHER_NODE), Map.of(), Map.of(), Optional.empty(), List.of(warning));
+
+        PartyCondition condition = beside(otherWithNode());
+
+        assertThat(condition.getState()).isEqualTo(State.SERVING);
+        assertThat(condition.getWarningsList()).containsExactly(warning);
+    }
+
+    @Test
+    void aRefusedCertificateIsNotBlamedOnTheFirewall() {
+        String why = new HandshakeProblem("tls.trusted", Optional.empty(), "", Optional.empty())
+                .in(new CertPathBuilderException())
+                .orElseThrow();
+        probes = new ProbeResults(Set.of(), Map.of(OWN_NODE, why), Map.of(), Optional.empty(), List.of());
+
+        PartyCondition condition = beside(otherWithNode());
+
+        assertThat(condition.getState()).isEqualTo(State.DOWN);
+        assertThat(condition.getProblems(1).getAdvice()).contains("whole chain").doesNotContain("firewall");
     }
 
     @Test
@@ -487,7 +517,8 @@ class ConditionWatchTest {
     }
 
     private void fail(ClientAddress address) {
-        probes = new ProbeResults(Set.of(), Map.of(address, "a:1: nothing listens."), Map.of(), Optional.empty());
+        probes = new ProbeResults(
+                Set.of(), Map.of(address, "a:1: nothing listens."), Map.of(), Optional.empty(), List.of());
     }
 
     private ObservedParty party(boolean connected, String stalled, long newestBlock) {

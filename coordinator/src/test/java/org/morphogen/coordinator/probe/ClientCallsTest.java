@@ -3,8 +3,11 @@ package org.morphogen.coordinator.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.failure.FailureReason;
@@ -21,6 +24,9 @@ import org.morphogen.transport.TrustSettings;
 class ClientCallsTest {
     private static final ListenerSettings OWN =
             new OpenParty(0, Endpoint.parse("127.0.0.1:1"), TlsSettings.NONE, Optional.empty(), Optional.empty());
+
+    @TempDir
+    private Path folder;
 
     private record OpenParty(
             int party,
@@ -49,21 +55,22 @@ class ClientCallsTest {
     @CsvSource({"0, false, 'probe.proxy'", "1, false, 'otherParty.proxy'", "0, true, not tried through Tor"})
     void anOnionServiceThatCannotBeTriedIsNoOutage(int party, boolean isWeb, String why) {
         ClientAddress onion = new ClientAddress(party, ClientAddress.Kind.COORDINATOR, "a", "abc.onion:2", isWeb);
-        try (ClientCalls calls = new ClientCalls(OWN, ProbeSettings.NONE, PartyDialer.LOOPBACK)) {
-            MorphogenException failure = catchThrowableOfType(MorphogenException.class, () -> calls.readView(onion));
-            assertThat(calls.excuse(onion, failure))
-                    .hasValueSatisfying(said -> assertThat(said).contains(why));
-        }
+        ClientCalls calls = calls(PartyDialer.LOOPBACK);
+
+        MorphogenException failure = catchThrowableOfType(MorphogenException.class, () -> calls.readView(onion));
+
+        assertThat(calls.excuse(onion, failure))
+                .hasValueSatisfying(said -> assertThat(said).contains(why));
     }
 
-    private static Optional<String> excuse(int party, Optional<String> tokenOfOther) {
-        try (ClientCalls calls = new ClientCalls(
-                OWN,
-                ProbeSettings.NONE,
-                new PartyDialer(new TrustSettings(Optional.empty(), false, tokenOfOther), Route.DIRECT))) {
-            return calls.excuse(
-                    new ClientAddress(party, ClientAddress.Kind.NODE, "a", "127.0.0.1:2", false),
-                    FailureReason.NOT_ALLOWED.because("No."));
-        }
+    private Optional<String> excuse(int party, Optional<String> tokenOfOther) {
+        return calls(new PartyDialer(new TrustSettings(Optional.empty(), false, tokenOfOther), Route.DIRECT))
+                .excuse(
+                        new ClientAddress(party, ClientAddress.Kind.NODE, "a", "127.0.0.1:2", false),
+                        FailureReason.NOT_ALLOWED.because("No."));
+    }
+
+    private ClientCalls calls(PartyDialer other) {
+        return new ClientCalls(OWN, ProbeSettings.NONE, other, new CertificateWatch(0, folder, InstantSource.system()));
     }
 }

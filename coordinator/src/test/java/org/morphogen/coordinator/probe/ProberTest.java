@@ -21,6 +21,7 @@ import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -49,6 +50,7 @@ class ProberTest {
                 .extracting(ClientAddress::endpoint)
                 .containsExactlyInAnyOrder("c:443", "c:8443", "own:443", "own:8443", "other:443");
 
+        assertThat(prober.results().warnings()).hasSize(1);
         pollAfter(prober, 4);
         assertThat(calls.called).hasSize(5);
         pollAfter(prober, 1);
@@ -202,6 +204,11 @@ class ProberTest {
         @Override
         public Optional<String> excuse(ClientAddress address, MorphogenException failure) {
             return Optional.of("it wants a token").filter(_ -> failure.reason() == FailureReason.NOT_ALLOWED);
+        }
+
+        @Override
+        public List<PartyWarning> takeWarnings() {
+            return List.of(PartyWarning.getDefaultInstance());
         }
     }
 }

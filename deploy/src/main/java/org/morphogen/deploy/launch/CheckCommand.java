@@ -11,6 +11,9 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.cli.TextTable;
 import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
+import org.morphogen.deploy.check.CertificateChecks;
+import org.morphogen.deploy.check.Finding;
+import org.morphogen.deploy.check.PeerChecks;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.settings.SettingsFile;
 import picocli.CommandLine.Command;
@@ -26,14 +29,15 @@ import picocli.CommandLine.Spec;
             "Check a settings file without starting anything.",
             "The file is that of a node, coordinator, client or administrator. The output shows each"
                     + " effective setting and where it comes from.",
-            "A coordinator's execution clients are tried; no other connection is made."
+            "For a server, it tries the certificates' names and chains, ZooKeeper, the other party and the execution"
+                    + " clients. Whatever does not run yet is only a warning."
         },
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The settings file.")
     private Path file = Path.of("");
 
-    @Option(names = "--offline", description = "Do not try the execution clients.")
+    @Option(names = "--offline", description = "Make no connection.")
     private boolean offline;
 
     @Spec
@@ -50,6 +54,10 @@ final class CheckCommand implements Callable<Integer> {
         out.println(table);
         List<String> mistakes = new ArrayList<>(StartChecks.mistakes(loaded.settings(), warnings::add));
         warnings.forEach(warning -> out.println("warning: " + warning));
+        mistakes.addAll(print(CertificateChecks.of(loaded.settings(), offline), out));
+        if (!offline) {
+            mistakes.addAll(print(PeerChecks.of(loaded.settings()), out));
+        }
         if (!offline && loaded.settings() instanceof CoordinatorSettings coordinator) {
             for (ExecutionClientProbe probe : coordinator.chain().probes()) {
                 try (probe) {
@@ -61,6 +69,19 @@ final class CheckCommand implements Callable<Integer> {
         out.println(mistakes.isEmpty() ? "These settings, of " + kind.text() + ", can be used." : "");
         out.flush();
         return mistakes.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
+    }
+
+    /** Returns the mistakes, which are printed last. */
+    private static List<String> print(List<Finding> findings, PrintWriter out) {
+        List<String> mistakes = new ArrayList<>();
+        for (Finding finding : findings) {
+            switch (finding.level()) {
+                case OK -> out.println("ok: " + finding.text());
+                case WARNING -> out.println("warning: " + finding.text());
+                case WRONG -> mistakes.add(finding.text());
+            }
+        }
+        return mistakes;
     }
 
     /** Returns the mistakes. A client that is down is none: settings are often checked before it runs. */

@@ -149,7 +149,7 @@ class SettingsAsTypedTest {
                 rounds: { memory: 64MiB, token: nothing }
                 """);
 
-        Launched check = Launched.inJvm("check", file.toString());
+        Launched check = Launched.inJvm("check", "--offline", file.toString());
 
         assertThat(check.code()).isEqualTo(2);
         assertThat(check.out())

@@ -92,7 +92,8 @@ public final class NodeRegistrar implements AutoCloseable {
                 return;
             } catch (Exception e) {
                 if (reachable && !closed) {
-                    LOG.warn("ZooKeeper is unreachable; this node runs on and tries again: {}", e.toString());
+                    String why = e instanceof MorphogenException ? e.getMessage() : e.toString();
+                    LOG.warn("ZooKeeper is unreachable; this node runs on and tries again: {}", why);
                 }
                 reachable = false;
             }
@@ -117,7 +118,7 @@ public final class NodeRegistrar implements AutoCloseable {
 
     private void checkRegistration() throws Exception {
         if (!zooKeeper.getZookeeperClient().isConnected()) {
-            throw new IllegalStateException("not connected");
+            throw FailureReason.UNAVAILABLE.because("There is no session; 'morphogen check' says why.");
         }
         Optional<MorphogenException> otherParty = ownership.problem();
         if (otherParty.isPresent()) {

@@ -27,6 +27,8 @@ public final class ZooKeeperConnection {
     /** The name that goes with the password. */
     private static final String USER = "morphogen";
 
+    static final String AUTH_SCHEME = "digest";
+
     private ZooKeeperConnection() {}
 
     /**
@@ -37,7 +39,7 @@ public final class ZooKeeperConnection {
         int sessionTimeoutMillis = (int) settings.sessionTimeout().toMillis();
         CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder();
         settings.root().ifPresent(root -> builder.namespace(root.substring(1)));
-        settings.passwordFile().ifPresent(file -> protect(builder, password(file)));
+        settings.passwordFile().ifPresent(file -> protect(builder, credentials(file)));
         CuratorFramework client = builder.connectString(
                         settings.servers().stream().map(Endpoint::toString).collect(Collectors.joining(",")))
                 .sessionTimeoutMs(sessionTimeoutMillis)
@@ -58,8 +60,8 @@ public final class ZooKeeperConnection {
     }
 
     /** Lets only those read and change what this client writes who know the password too. */
-    private static void protect(CuratorFrameworkFactory.Builder builder, String password) {
-        builder.authorization("digest", (USER + ":" + password).getBytes(StandardCharsets.UTF_8))
+    private static void protect(CuratorFrameworkFactory.Builder builder, byte[] credentials) {
+        builder.authorization(AUTH_SCHEME, credentials)
                 .aclProvider(new ACLProvider() {
                     @Override
                     public List<ACL> getDefaultAcl() {
@@ -71,6 +73,10 @@ public final class ZooKeeperConnection {
                         return ZooDefs.Ids.CREATOR_ALL_ACL;
                     }
                 });
+    }
+
+    static byte[] credentials(Path passwordFile) {
+        return (USER + ":" + password(passwordFile)).getBytes(StandardCharsets.UTF_8);
     }
 
     private static String password(Path file) {
@@ -86,7 +92,7 @@ public final class ZooKeeperConnection {
         throw FailureReason.SETTINGS_INVALID.because("zookeeper.passwordFile: " + file + " is empty.");
     }
 
-    private static ZKClientConfig clientConfig(ZooKeeperSettings settings) {
+    static ZKClientConfig clientConfig(ZooKeeperSettings settings) {
         ZKClientConfig config = new ZKClientConfig();
         if (settings.keyStore().isPresent() && settings.trustStore().isPresent()) {
             ZooKeeperTlsCheck.requireUsable(

@@ -104,6 +104,20 @@ final class ZooKeeperTlsTest {
                         .contains("it does not accept the certificate of this process, " + untrusted.keyStore()));
     }
 
+    @Test
+    void aTrialTellsWhetherTheSettingsFitTheServer() {
+        ZooKeeperSettings right = settings(process.keyStore(), ensemble.certificate());
+        Endpoint at = right.servers().getFirst();
+        ZooKeeperSettings plain =
+                new ZooKeeperSettings(right.servers(), right.sessionTimeout(), Optional.empty(), Optional.empty());
+
+        assertThat(ZooKeeperTrial.of(right, 0, at).outcome()).isEqualTo(ZooKeeperTrial.Outcome.USABLE);
+        assertThat(ZooKeeperTrial.of(plain, 0, at).finding()).startsWith("it speaks TLS");
+        assertThat(ZooKeeperTrial.of(settings(process.keyStore(), untrusted.certificate()), 0, at)
+                        .outcome())
+                .isEqualTo(ZooKeeperTrial.Outcome.REFUSED);
+    }
+
     private static Optional<String> problem(Path keyStore, Path trustStore) {
         ZooKeeperSettings settings = settings(keyStore, trustStore);
         return new ZooKeeperProbe(settings).problem(settings.servers().getFirst());

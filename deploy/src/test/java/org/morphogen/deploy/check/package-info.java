@@ -1,0 +1,4 @@
+@NullMarked
+package org.morphogen.deploy.check;
+
+import org.jspecify.annotations.NullMarked;
