@@ -19,7 +19,7 @@
 #
 #   PARTY, DOMAIN                       your number, 0 or 1, and your domain; for coordinators and nodes
 #   OTHER_DOMAIN                        the other party's; if its coordinators have other names, change settings/coordinator.yaml
-#   ETHEREUM_NODE, SPARE_ETHEREUM_NODE  two execution clients, which you run beside this (docs/operating/geth.md)
+#   ETHEREUM_NODE, SPARE_ETHEREUM_NODE  two execution clients, which you run beside this (docs/operating/chain.md)
 #   the claim "backups"                 its storage class
 #   image, replicas, memory, storage
 #

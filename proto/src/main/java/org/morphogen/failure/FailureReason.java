@@ -116,7 +116,7 @@ public enum FailureReason {
     NOT_ALLOWED(
             Status.Code.PERMISSION_DENIED,
             AskNext.NONE,
-            "Call with what the message asks for; 'Who may do what' in docs/operating/tls.md has the roles."),
+            "Call with what the message asks for; 'Who may do what' in docs/operating/cluster.md has the roles."),
     /** A snapshot or snapshot file that does not exist. */
     SNAPSHOT_UNKNOWN(
             Status.Code.NOT_FOUND, AskNext.NONE, "Put the snapshot into the coordinator's snapshot directory."),

@@ -198,7 +198,7 @@ final class ProblemChecks {
                 party.coordinatorId(),
                 due + renewal.getProblem(),
                 "The generation before is served meanwhile." + (isDue ? " It is tried again within an hour." : "")
-                        + " See 'Renew generations' in docs/operating/publishing.md."));
+                        + " See 'Renew generations' in docs/operating/snapshots.md."));
     }
 
     private static Stream<Problem> backups(ObservedParty party) {

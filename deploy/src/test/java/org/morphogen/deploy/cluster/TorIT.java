@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.transport.Endpoint;
 
-/** Both parties are onion services of a private Tor network, set up as docs/operating/onion-service.md says. */
+/** Both parties are onion services of a private Tor network, set up as docs/operating/public-party.md says. */
 @Tag("long")
 class TorIT implements ClosedNetwork.Scenario {
     private static final String PORT = "%s: {listen: \"127.0.0.1:%d\", advertise: \"%s:%d\", proxies: [127.0.0.1]}\n";

@@ -30,7 +30,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Reads blocks and their changes from an Ethereum node over JSON-RPC: from a block's access list if it has one, else from
- * its trace. docs/operating/execution-clients.md lists the calls.
+ * its trace. docs/operating/chain.md lists the calls.
  *
  * <p>At most {@link FeedLimits#aheadBlocks} blocks are in memory, including those fetched ahead. Not thread-safe.
  */
