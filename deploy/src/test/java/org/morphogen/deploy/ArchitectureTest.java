@@ -142,7 +142,10 @@ class ArchitectureTest {
     static final ArchRule ONLY_THE_TRANSPORT_OPENS_CHANNELS_AND_SERVERS = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "org.morphogen.transport..", "org.morphogen.server.grpc..", "org.morphogen.server.web..")
+                    "org.morphogen.transport..",
+                    "org.morphogen.server.grpc..",
+                    "org.morphogen.server.ingress..",
+                    "org.morphogen.server.web..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc.netty..")

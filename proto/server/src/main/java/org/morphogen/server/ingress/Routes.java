@@ -1,0 +1,51 @@
+package org.morphogen.server.ingress;
+
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.function.Supplier;
+import org.morphogen.protocol.v1.QueryServiceGrpc;
+import org.morphogen.server.ingress.IngressSettings.Upstream;
+
+/** Decides who answers a request, whatever its version of HTTP. Thread-safe. */
+final class Routes {
+    private static final String QUERIES = "/" + QueryServiceGrpc.SERVICE_NAME + "/";
+
+    private final Backend coordinator;
+    private final Backend node;
+    private final Supplier<String> frontPageHtml;
+
+    /** A process behind the ingress. */
+    record Backend(String name, Upstream ports) {
+        String notRunning() {
+            return "The party's " + name + " is not running: the party is being set up, or restarts. Its front page"
+                    + " shows its state.";
+        }
+
+        String lost() {
+            return "The party's " + name + " has dropped the call: it has stopped, hangs or has too many connections.";
+        }
+    }
+
+    Routes(Upstream coordinator, Upstream node, Supplier<String> frontPageHtml) {
+        this.coordinator = new Backend("coordinator", coordinator);
+        this.node = new Backend("node", node);
+        this.frontPageHtml = frontPageHtml;
+    }
+
+    /** Returns who answers a gRPC call or a WebSocket. */
+    Backend backend(String path) {
+        return path.startsWith(QUERIES) ? node : coordinator;
+    }
+
+    /** Returns the answer to any other request. */
+    Page page(String method, String path) {
+        if (!path.equals("/") && !path.startsWith("/?")) {
+            return Page.text(HttpResponseStatus.NOT_FOUND, "There is no such page. Calls need gRPC or a WebSocket.");
+        }
+        if (!method.equals("GET") && !method.equals("HEAD")) {
+            return Page.text(
+                    HttpResponseStatus.METHOD_NOT_ALLOWED,
+                    "A party answers no JSON-RPC. Wallets reach it through 'morphogen gateway'; see its front page.");
+        }
+        return new Page(HttpResponseStatus.OK, "text/html", frontPageHtml.get());
+    }
+}
