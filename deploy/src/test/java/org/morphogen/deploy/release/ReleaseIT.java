@@ -102,7 +102,9 @@ class ReleaseIT {
                 "tar xzf " + RELEASE + "/wallet/*.tar.gz --strip-components=1"
                         + " && sha256sum --quiet -c SHA256SUMS && ls lib && bin/morphogen --help");
         assertThat(unpacked.code()).as(unpacked.out()).isZero();
-        assertThat(unpacked.out()).contains("evm.mjs").doesNotContain("zookeeper", "curator", "jcuda", "aws");
+        assertThat(unpacked.out())
+                .contains("evm.mjs")
+                .doesNotContain("zookeeper", "curator", "jcuda", "aws", "acme4j", "jose4j");
 
         Path parties = Files.createDirectory(folder.resolve("parties"));
         try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), parties)) {
