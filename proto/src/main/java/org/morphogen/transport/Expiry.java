@@ -9,6 +9,7 @@ import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,8 @@ public final class Expiry {
 
     private static final Map<Path, ReloadingFiles<Path>> WATCHED = new ConcurrentHashMap<>();
 
+    private static final Set<Path> RENEWED = ConcurrentHashMap.newKeySet();
+
     private record End(String setting, Instant at, LocalDate warned) {}
 
     private Expiry() {}
@@ -38,6 +41,11 @@ public final class Expiry {
                     report(setting, path, PemFiles.certificates(setting, path));
                     return path;
                 }));
+    }
+
+    /** Ends the warnings for a file that this process renews, whose certificates may never have 30 days left. */
+    public static void renewedAutomatically(Path file) {
+        RENEWED.add(file);
     }
 
     /** Takes note of when the first of a file's certificates ends. */
@@ -54,7 +62,7 @@ public final class Expiry {
     static void warn(Instant now) {
         LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
         ENDS.replaceAll((file, end) -> {
-            if (end.warned().equals(today) || end.at().isAfter(now.plus(WARNING))) {
+            if (RENEWED.contains(file) || end.warned().equals(today) || end.at().isAfter(now.plus(WARNING))) {
                 return end;
             }
             long days = Duration.between(now, end.at()).toDays();

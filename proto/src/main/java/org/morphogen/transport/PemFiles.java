@@ -103,7 +103,7 @@ public final class PemFiles {
      *
      * @param passphraseFile opens the key if it is encrypted
      */
-    static PrivateKey privateKey(
+    public static PrivateKey privateKey(
             String setting,
             Path file,
             Optional<Path> passphraseFile,

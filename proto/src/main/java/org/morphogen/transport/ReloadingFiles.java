@@ -79,7 +79,7 @@ public final class ReloadingFiles<T> {
     }
 
     /** Reads all files again that have changed. */
-    static void checkAll() {
+    public static void checkAll() {
         ALL.removeIf(one -> one.get() == null);
         for (WeakReference<ReloadingFiles<?>> one : ALL) {
             ReloadingFiles<?> files = one.get();

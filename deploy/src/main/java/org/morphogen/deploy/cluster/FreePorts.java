@@ -16,7 +16,7 @@ import org.morphogen.transport.Endpoint;
  * reserves a block of {@value #IN_A_ROW} ports by listening on the first, so that clusters on the same machine use
  * different ports.
  */
-final class FreePorts implements AutoCloseable {
+public final class FreePorts implements AutoCloseable {
     private static final int FIRST = 20_000;
     private static final int END = 30_000;
     private static final int IN_A_ROW = 100;
@@ -26,7 +26,7 @@ final class FreePorts implements AutoCloseable {
     private int last = claim.getLocalPort();
 
     /** Returns a free loopback endpoint. */
-    synchronized Endpoint next() {
+    public synchronized Endpoint next() {
         while (++last < claim.getLocalPort() + IN_A_ROW) {
             try (ServerSocket free = listen(last)) {
                 return new Endpoint("127.0.0.1", free.getLocalPort());

@@ -1,0 +1,4 @@
+@NullMarked
+package org.morphogen.deploy.acme;
+
+import org.jspecify.annotations.NullMarked;
