@@ -124,6 +124,8 @@ configs:
       listen: 127.0.0.1:7000
       snapshots: /data/snapshots
       replicas: 1
+      probe:
+        tls: {trusted: /certificates/pki/authority.pem}
       zookeeper:
         servers: ["127.0.0.1:2181"]
       clients:

@@ -6,7 +6,7 @@ mv "$deb/usr/lib/morphogen/share/man" "$deb/usr/lib/morphogen/share/bash-complet
 mv "$deb/usr/lib/morphogen/systemd"/*.service "$deb/lib/systemd/system"
 mkdir -p "$deb/usr/share/doc/morphogen"
 mv "$deb/usr/lib/morphogen/docs" "$deb/usr/lib/morphogen/examples" "$deb/usr/lib/morphogen/CHANGELOG.md" \
-    "$deb/usr/lib/morphogen/monitoring" "$deb/usr/lib/morphogen/compose.yaml" "$deb/usr/lib/morphogen/kubernetes" \
+    "$deb/usr/lib/morphogen/monitoring" "$deb/usr/lib/morphogen"/compose*.yaml "$deb/usr/lib/morphogen/kubernetes" \
     "$deb/usr/share/doc/morphogen"
 # Nobody's shell has the variable that the services set.
 sed -i 's|\${MORPHOGEN_DATA}|/var/lib/morphogen|' "$deb/usr/share/doc/morphogen/examples"/*.yaml
@@ -42,7 +42,7 @@ cat >"$deb/DEBIAN/prerm" <<'PRERM'
 # An update leaves services running with what they have loaded: restart one node after the other when it suits you.
 set -e
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
-    systemctl disable --now morphogen-node morphogen-coordinator morphogen-zookeeper
+    systemctl disable --now morphogen-party morphogen-node morphogen-coordinator morphogen-zookeeper
 fi
 PRERM
 cat >"$deb/DEBIAN/postrm" <<'POSTRM'

@@ -102,7 +102,7 @@ server_sizes() (
 launch() {
     # A server goes on when the terminal that it was started from closes, or a log rotation sends SIGHUP.
     case "${1:-}" in
-        node | coordinator | zookeeper) trap '' HUP ;;
+        party | node | coordinator | zookeeper) trap '' HUP ;;
     esac
 
     # Only the demo, and the commands that describe it, get its jar.
@@ -126,6 +126,8 @@ launch() {
             # Blocks run through much code, none of it for long. With less inlining it is compiled in less time.
             memory="$memory -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000"
             ;;
+        # Every lookup passes through its ingress.
+        party) memory="-Xms64m -Xmn32m -Xmx1g -XX:+UseSerialGC $unprofiled" ;;
         zookeeper) memory="-Xms32m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
         snapshot)
             memory="-XX:MaxRAMPercentage=60 -XX:+UseSerialGC $unprofiled"

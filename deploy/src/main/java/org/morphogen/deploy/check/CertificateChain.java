@@ -25,13 +25,13 @@ import org.morphogen.transport.Validity;
  *
  * @param certificates at least one, the server's own first
  */
-record CertificateChain(List<X509Certificate> certificates) {
+public record CertificateChain(List<X509Certificate> certificates) {
     Validity validity() {
         return Validity.of(certificates.getFirst());
     }
 
     /** Returns in a clause why a caller of this host refuses the certificate's names; empty if one fits. */
-    Optional<String> nameProblem(String host) {
+    public Optional<String> nameProblem(String host) {
         List<String> addresses = alternativeNames(GeneralName.iPAddress);
         List<String> names = alternativeNames(GeneralName.dNSName);
         List<String> domains = names.isEmpty() ? commonNames() : names;
@@ -54,7 +54,7 @@ record CertificateChain(List<X509Certificate> certificates) {
     }
 
     /** Returns in a clause why a caller with these CAs, or else the public ones, refuses the chain. */
-    Optional<String> trustProblem(Optional<Path> trusted) {
+    public Optional<String> trustProblem(Optional<Path> trusted) {
         try {
             // TLS 1.3 passes this type, which asks only that the key may sign.
             new TrustedCas("trusted", trusted)

@@ -31,15 +31,8 @@ public final class ChildProcess {
 
     /** Starts {@code morphogen ARGUMENTS} and appends its output to {@code log}. */
     public static ChildProcess start(Path launcher, String name, Path log, List<String> arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(launcher.toString());
-        command.addAll(arguments);
-        command.add("--exit-with=" + ProcessHandle.current().pid());
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().put("MORPHOGEN_NO_BUILD", "1");
-        builder.environment().put("MORPHOGEN_JAVA_HOME", System.getProperty("java.home"));
+        ProcessBuilder builder = builder(launcher, arguments).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.command().add("--exit-with=" + ProcessHandle.current().pid());
         try {
             Process process = builder.start();
             process.getOutputStream().close();
@@ -49,6 +42,18 @@ public final class ChildProcess {
                     .because("Cannot start " + name + " with " + launcher + ".")
                     .causedBy(e);
         }
+    }
+
+    /** Prepares {@code morphogen ARGUMENTS} with this JVM's Java and jars, and with one stream for all output. */
+    public static ProcessBuilder builder(Path launcher, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(launcher.toString()));
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("MORPHOGEN_NO_BUILD", "1");
+        builder.environment().put("MORPHOGEN_JAVA_HOME", System.getProperty("java.home"));
+        // Only the main process speaks for a systemd service.
+        builder.environment().remove("NOTIFY_SOCKET");
+        return builder;
     }
 
     /** Returns the name of the process for messages. */

@@ -29,6 +29,7 @@ final class InstalledCommands {
                 SettingsCommand.class));
         if (HAS_SERVERS) {
             commands.addAll(List.of(
+                    PartyCommand.class,
                     ProbeCommand.class,
                     SnapshotCommand.class,
                     RecordCommand.class,

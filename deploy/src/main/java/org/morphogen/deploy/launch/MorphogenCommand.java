@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
             "0:done",
             "1:failed; the reason is on stderr",
             "2:wrong usage, or settings that cannot be used",
-            "3:done, but the party is not fully serving",
+            "3:done, but the party is not fully serving, or the snapshot is wrong ('snapshot verify --strict')",
             "4:lookups fail ('admin status', 'probe')",
             "5:no coordinator could tell the party's state ('admin status')",
             "6:a party corrupted an answer ('query', 'probe'). Do not retry: that could reveal what was read"
@@ -31,8 +31,8 @@ final class MorphogenCommand {
     private static final HelpGroups COMMAND_GROUPS = new HelpGroups(
             Group.of("Try it", "demo"),
             Group.of("Read privately", "gateway", "query", "tokens", "round"),
-            Group.of("Set up a party", "snapshot", "record", "certificates", "settings", "check"),
-            Group.of("Run a party", "coordinator", "node", "zookeeper", "admin", "probe"));
+            Group.of("Run a party", "party", "admin", "probe"),
+            Group.of("Run a cluster", "coordinator", "node", "zookeeper", "snapshot", "record", "certificates", "settings", "check"));
 
     @Spec
     void arrangeHelp(CommandSpec spec) {

@@ -88,7 +88,7 @@ class ReleaseIT {
                     /bin/sh -ec "cd; . ./commands" '
                 """);
         assertThat(done.code()).as(done.out()).isZero();
-        assertThat(done.out()).contains("These settings, of a node, can be used.", "SERVING");
+        assertThat(done.out()).contains("Building the snapshot.", "SERVING at block 1.");
         if (FULL) {
             assertThat(done.out()).contains("party 0", "noble-ciphers");
         }
@@ -159,7 +159,7 @@ class ReleaseIT {
         Path debian = folder.resolve("debian");
         assertThat(sh(folder, "dpkg-deb -x " + archive(".deb") + " " + debian).code())
                 .isZero();
-        for (String service : List.of("node", "coordinator", "zookeeper")) {
+        for (String service : List.of("party", "node", "coordinator", "zookeeper")) {
             Done verified = sh(
                     folder, "systemd-analyze verify --man=no --root=" + debian + " morphogen-" + service + ".service");
             assertThat(verified.out().lines().filter(line -> !line.contains("sysinit.target")))
@@ -177,7 +177,7 @@ class ReleaseIT {
     void anExampleOfThePackageCanBeChecked() throws Exception {
         Done checked = sh(
                 folder,
-                "dpkg-deb -x " + archive(".deb") + " installed && installed/usr/bin/morphogen check"
+                "dpkg-deb -x " + archive(".deb") + " installed && installed/usr/bin/morphogen check --offline"
                         + " installed/usr/share/doc/morphogen/examples/node.yaml");
         assertThat(checked.out()).contains("These settings, of a node, can be used.");
     }

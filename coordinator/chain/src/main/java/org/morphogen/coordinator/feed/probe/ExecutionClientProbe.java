@@ -146,9 +146,10 @@ public final class ExecutionClientProbe implements AutoCloseable {
         private final SequencedMap<String, String> facts = new LinkedHashMap<>();
         private final List<String> warnings = new ArrayList<>();
         private final List<String> lacks = new ArrayList<>();
+        private long fedBlocks = Long.MAX_VALUE;
 
         ExecutionClientReport report(boolean answered) {
-            return new ExecutionClientReport(node.toString(), facts, warnings, lacks, answered);
+            return new ExecutionClientReport(node.toString(), facts, warnings, lacks, answered, fedBlocks);
         }
 
         void all() throws InterruptedException {
@@ -304,6 +305,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
 
         private void reach(BlockHeader head, long base, String remedy) {
             long back = head.block().number() - base;
+            fedBlocks = base > 0 ? back : Long.MAX_VALUE;
             facts.put("feeds", "a snapshot of block " + base + " or later (" + back + " blocks back)");
             if (base > 0 && back < WANTED_BLOCKS) {
                 warnings.add("It can feed only the last " + back

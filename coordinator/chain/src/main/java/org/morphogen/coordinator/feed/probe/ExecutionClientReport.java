@@ -13,13 +13,15 @@ import java.util.SequencedMap;
  * @param warnings what makes following it slower or less safe
  * @param lacks why it cannot feed a party
  * @param answered false if no HTTP server answered at all
+ * @param fedBlocks how many of its newest blocks it can feed; {@link Long#MAX_VALUE} for all, or if that is not known
  */
 public record ExecutionClientReport(
         String client,
         SequencedMap<String, String> facts,
         List<String> warnings,
         List<String> lacks,
-        boolean answered) {
+        boolean answered,
+        long fedBlocks) {
     public ExecutionClientReport {
         facts = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(facts));
         warnings = List.copyOf(warnings);

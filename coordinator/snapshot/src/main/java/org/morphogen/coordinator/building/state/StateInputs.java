@@ -41,7 +41,7 @@ public final class StateInputs {
         }
     }
 
-    private static byte[] beginning(InputStream in) throws IOException {
+    static byte[] beginning(InputStream in) throws IOException {
         in.mark(BEGINNING_BYTES);
         byte[] bytes = in.readNBytes(BEGINNING_BYTES);
         in.reset();

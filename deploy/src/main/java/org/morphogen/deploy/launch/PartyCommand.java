@@ -1,0 +1,58 @@
+package org.morphogen.deploy.launch;
+
+import java.util.concurrent.Callable;
+import org.morphogen.deploy.cluster.ClusterPlan;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import org.morphogen.coordinator.cli.ExitCode;
+import picocli.CommandLine.Mixin;
+import org.morphogen.deploy.party.PartyOptions;
+import picocli.CommandLine.Spec;
+import org.morphogen.deploy.launch.HelpGroups.Group;
+import org.morphogen.deploy.party.Party;
+
+@Command(
+        name = "party",
+        description = {
+            "Run a whole party on this machine, with one folder and one public port.",
+            "The first start builds or fetches the snapshot. The same command resumes after an interruption, and later"
+                    + " simply starts the party. @FILE reads options from a file."
+        },
+        abbreviateSynopsis = true,
+        footerHeading = "%nThe first operator, and the second:%n",
+        footer = {
+            "  morphogen party --domain pir.a.example --ethereum-node URL --accept-terms \\",
+            "      --state state.rlp.gz --other pir.b.example",
+            "  morphogen party --domain pir.b.example --ethereum-node URL --accept-terms \\",
+            "      --join pir.a.example --token-file join-token"
+        },
+        mixinStandardHelpOptions = true)
+final class PartyCommand implements Callable<Integer> {
+    private static final HelpGroups OPTION_GROUPS = new HelpGroups(
+            Group.of("Chain and snapshot", "--ethereum-node", "--state", "--other", "--join", "--token-file"),
+            Group.of("Public port", "--domain", "--listen", "--trusted-proxy"),
+            Group.of("Certificate", "--accept-terms", "--email", "--acme-directory", "--acme-trusted", "--certificate", "--private-key"),
+            Group.of("This machine", "--folder", "--memory", "--private-ports", "--set"),
+            Group.of("Growing into a cluster", "--write-settings", "--ingress-only"));
+
+    @Mixin
+    private PartyOptions options = new PartyOptions();
+
+    @Mixin
+    private ServerProcess process = new ServerProcess();
+
+    private CommandSpec spec = CommandSpec.create();
+
+    @Spec
+    void arrangeHelp(CommandSpec given) {
+        spec = given;
+        OPTION_GROUPS.groupOptionsOf(given);
+    }
+
+    @Override
+    public Integer call() {
+        Party party = new Party(options, ClusterPlan.ownLauncher(), spec.commandLine().getOut());
+        process.run(party::run, party::close);
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,107 @@
+package org.morphogen.deploy.party;
+
+import java.util.ArrayList;
+import org.morphogen.settings.ByteSize;
+import org.morphogen.failure.FailureReason;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.lang.management.ManagementFactory;
+import java.util.regex.Matcher;
+import com.sun.management.OperatingSystemMXBean;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** The memory and disk that a party may use, and the snapshots that fit them. docs/operating/first-party.md has the rules. */
+record Capacity(long memoryBytes, long diskBytes) {
+    /** Four JVMs with a small state. */
+    private static final long BASE_BYTES = 3L << 29;
+
+    /** Heaps take this share of small states, and grow more slowly beyond {@link #WINDOW_BYTES}. */
+    private static final double SMALL_HEAP_SHARE = 0.4;
+
+    private static final long WINDOW_BYTES = 2L << 30;
+    private static final double LARGE_HEAP_SHARE = 0.125;
+
+    /** The launcher's limits for a node and a coordinator. */
+    private static final long MAX_HEAP_BYTES = 22L << 30;
+
+    /** The renewed generation is larger than the one beside it. */
+    private static final double RENEWAL_GENERATIONS = 2.15;
+
+    /** The snapshot, and the node's rows with their log. */
+    private static final double SERVING_COPIES = 2.2;
+
+    private static final double RENEWAL_COPIES = SERVING_COPIES + 4;
+    private static final long BASE_DISK_BYTES = 1L << 29;
+    private static final Pattern AVAILABLE = Pattern.compile("MemAvailable: +(\\d+) kB");
+
+    /**
+     * Returns the memory for a party on this machine. It never gets less than at its last start, unless the machine or the
+     * operator says so: the node may hold that much.
+     */
+    static long memoryBytes(Optional<ByteSize> explicit, long lastBytes) throws IOException {
+        long total = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        Path meminfo = Path.of("/proc/meminfo");
+        Matcher found = AVAILABLE.matcher(Files.exists(meminfo) ? Files.readString(meminfo) : "");
+        long available = found.find() ? Long.parseLong(found.group(1)) << 10 : total;
+        return Math.min(total, explicit.map(ByteSize::bytes).orElse(Math.max(available, lastBytes)));
+    }
+
+    static long memoryFor(double rows) {
+        double heaps = Math.min(rows * SMALL_HEAP_SHARE, WINDOW_BYTES + rows * LARGE_HEAP_SHARE);
+        return BASE_BYTES + (long) Math.ceil(rows + Math.min(heaps, MAX_HEAP_BYTES));
+    }
+
+    /** Returns the memory that is left for rows: the inverse of {@link #memoryFor}. */
+    long rowBytes() {
+        long rest = Math.max(0, memoryBytes - BASE_BYTES);
+        double rows = Math.max(rest / (1 + SMALL_HEAP_SHARE), (rest - WINDOW_BYTES) / (1 + LARGE_HEAP_SHARE));
+        return Math.max((long) rows, rest - MAX_HEAP_BYTES);
+    }
+
+    /** Fails with CAPACITY_LACKING unless a snapshot of this size can be served. */
+    void require(long rows) {
+        List<String> lacks = new ArrayList<>();
+        List<String> remedies = new ArrayList<>();
+        if (memoryFor(rows) > memoryBytes) {
+            lacks.add(text(memoryFor(rows)) + " of memory, and has " + text(memoryBytes));
+            remedies.add("Add memory, stop other programs, or raise --memory.");
+        }
+        if (diskFor(rows, SERVING_COPIES) > diskBytes) {
+            lacks.add(text(diskFor(rows, SERVING_COPIES)) + " of disk, and has " + text(diskBytes));
+            remedies.add("Make room, or move --folder to a larger disk.");
+        }
+        if (!lacks.isEmpty()) {
+            throw FailureReason.CAPACITY_LACKING
+                    .because("For a snapshot of about " + text(rows) + ", the party needs " + String.join("; it needs ", lacks))
+                    .advising(String.join(" ", remedies) + " Then give the same command again.");
+        }
+    }
+
+    /** Returns what a renewal of a snapshot of this size will lack. */
+    List<String> warnings(long rows) {
+        List<String> warnings = new ArrayList<>();
+        long forTwo = memoryFor(rows * RENEWAL_GENERATIONS);
+        if (forTwo > memoryBytes) {
+            warnings.add("Memory holds only one generation. At each renewal, about twice a year, you must run 'morphogen"
+                    + " admin publish renewed-BLOCK --pause', and wallets get no answers until " + text(rows)
+                    + " are loaded and have caught up. With " + text(forTwo) + " in place of " + text(memoryBytes)
+                    + ", renewals need neither you nor a pause.");
+        }
+        if (diskFor(rows, RENEWAL_COPIES) > diskBytes) {
+            warnings.add("A renewal, about twice a year, needs " + text(diskFor(rows, RENEWAL_COPIES))
+                    + " of disk, and the party has " + text(diskBytes) + ". Enlarge the disk before then.");
+        }
+        return warnings;
+    }
+
+    private static long diskFor(long rows, double copies) {
+        return BASE_DISK_BYTES + (long) (rows * copies);
+    }
+
+    private static String text(long bytes) {
+        return new ByteSize(bytes).display();
+    }
+}

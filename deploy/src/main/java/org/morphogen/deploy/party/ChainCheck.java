@@ -1,0 +1,63 @@
+package org.morphogen.deploy.party;
+
+import java.util.function.Consumer;
+import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
+import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
+import org.morphogen.failure.FailureReason;
+import java.util.stream.Stream;
+import java.net.URI;
+
+/** Tries the execution clients before a party relies on them. */
+record ChainCheck(PartyOptions options, Consumer<String> out) {
+    /** Even the state that geth has just exported is over 128 blocks old. */
+    private static final long MIN_FED_BLOCKS = 256;
+
+    /**
+     * Returns the chain as {@link PartyRecord} has it. Fails with SETTINGS_INVALID for another chain than the known one,
+     * and, at a new party, if the first client cannot feed it. Later, a client that is away must not keep the party down.
+     */
+    String chain(boolean isNew, String known) throws InterruptedException {
+        String chain = isNew ? "" : known;
+        for (URI url : options.executionClients()) {
+            ExecutionClientReport report;
+            try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
+                report = probe.report();
+            }
+            if (isNew && url.equals(options.executionClients().getFirst())) {
+                requireFeeds(report);
+            }
+            String stated = report.facts().getOrDefault("chain", chain);
+            if (!chain.isEmpty() && !id(stated).equals(id(chain))) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because(report.client() + " is on chain " + stated + ", and this party on chain " + chain + ".")
+                        .advising("Correct --ethereum-node, or use another --folder for the other chain.");
+            }
+            chain = stated;
+            if (report.lacks().isEmpty()) {
+                out.accept("The execution client " + report.client() + " is on chain " + chain + ".");
+            }
+            Stream.concat(report.lacks().stream(), report.warnings().stream())
+                    .forEach(warning -> out.accept("warning: " + report.client() + ": " + warning));
+        }
+        return chain;
+    }
+
+    private void requireFeeds(ExecutionClientReport report) {
+        if (!report.lacks().isEmpty()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--ethereum-node cannot feed a party: " + String.join(" ", report.lacks()))
+                    .advising("Then give the same command again.");
+        }
+        // A joining party catches up from the other's block archive.
+        if (options.state.isPresent() && report.fedBlocks() < MIN_FED_BLOCKS) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(report.client() + " can feed only its last " + report.fedBlocks()
+                            + " blocks, so the party could not catch up after its build.")
+                    .advising("Start geth with --gcmode archive, and wait until it has indexed its state history.");
+        }
+    }
+
+    private static String id(String chain) {
+        return chain.replaceFirst(" .*", "");
+    }
+}

@@ -1,0 +1,45 @@
+package org.morphogen.deploy.party;
+
+import org.morphogen.transport.PartyName;
+import org.morphogen.failure.FailureReason;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.net.URI;
+
+/** The way in which a new party gets its snapshot. Every step resumes where an earlier run has stopped. */
+interface FirstSnapshot {
+    /** What is known before the long work: this party's number, and about how large the snapshot is. */
+    record Forecast(int party, long rowBytes) {}
+
+    /** Fails with SETTINGS_INVALID if the options name no source, or a file that cannot be read. */
+    static FirstSnapshot of(PartyOptions options, SnapshotCommands commands, PartyProgress progress) {
+        Optional<URI> client = options.executionClients().stream().findFirst();
+        if (options.state.isPresent()) {
+            return new BuiltSnapshot(readable("--state", options.state.get()), client, commands, progress);
+        }
+        PartyName first = options.join().orElseThrow(() -> FailureReason.SETTINGS_INVALID
+                .because("There is no party in " + commands.folder().root() + " yet.")
+                .advising("Build the first of two with --state, join one with --join, or correct --folder."));
+        Path token = options.tokenFile.orElseThrow(() -> FailureReason.SETTINGS_INVALID
+                .because("--join needs --token-file.")
+                .advising("Ask the other operator for the file join-token in their party's folder."));
+        return new JoinedSnapshot(first, readable("--token-file", token), client, commands, progress);
+    }
+
+    private static Path readable(String option, Path file) {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(option + ": " + file.toAbsolutePath() + " is not a file that this user can read.")
+                    .advising("Correct the path or the file's permissions.");
+        }
+        return file;
+    }
+
+    /** Makes the checks that take minutes at most. */
+    Forecast forecast() throws IOException, InterruptedException;
+
+    /** Creates {@link PartyFolder#firstSnapshot}, which exists only once it is complete and verified. */
+    void make() throws IOException, InterruptedException;
+}

@@ -1,0 +1,90 @@
+package org.morphogen.deploy.party;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.morphogen.transport.PartyName;
+import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.transport.Backoff;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.server.disk.DurableFile;
+import java.time.Duration;
+import org.morphogen.failure.FailureReason;
+import java.nio.file.Files;
+import org.morphogen.coordinator.placement.Forecast;
+import java.io.IOException;
+import org.morphogen.failure.MorphogenException;
+import java.util.Optional;
+import java.nio.file.Path;
+import org.morphogen.coordinator.feed.live.StateLookup;
+import java.net.URI;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.coordinator.join.JoinClient;
+import org.morphogen.coordinator.join.JoinOffer;
+
+/** The second party's snapshot, fetched from the first and verified against the operator's own execution client. */
+record JoinedSnapshot(PartyName first, Path token, Optional<URI> client, SnapshotCommands commands, PartyProgress progress)
+        implements FirstSnapshot {
+    private static final Backoff WAITING = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
+
+    @Override
+    public Forecast forecast() throws InterruptedException {
+        progress.phase("Asking the other party for its snapshot.");
+        JoinOffer offer = awaitOffer();
+        client.ifPresent(url -> requireOnChain(offer.block(), url));
+        return new Forecast(1 - offer.party(), offer.matrixBytes());
+    }
+
+    /** Both operators may start at the same time, and the first party's build takes hours. */
+    private JoinOffer awaitOffer() throws InterruptedException {
+        String shown = "";
+        for (int failures = 1; ; failures++) {
+            try (JoinClient other = new JoinClient(first.endpoint(), first.trust(), token)) {
+                return other.describe();
+            } catch (MorphogenException e) {
+                if (!e.reason().isRetryableAtAnotherReplica()) {
+                    throw e;
+                }
+                String why = "Waiting until " + first + " serves: " + e.getMessage();
+                if (!why.equals(shown)) {
+                    progress.say(why);
+                    shown = why;
+                }
+            }
+            Thread.sleep(WAITING.after(failures));
+        }
+    }
+
+    private void requireOnChain(BlockInfo block, URI url) {
+        try (StateLookup lookup = new StateLookup(url)) {
+            if (!lookup.block(block.number()).equals(Optional.of(block))) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because(first + " serves block " + block.number() + " with the hash " + block.hash()
+                                + ", which is not on your execution client's chain.")
+                        .advising("See that --ethereum-node is in sync, and on the same chain as the other party.");
+            }
+        }
+    }
+
+    @Override
+    public void make() throws IOException, InterruptedException {
+        PartyFolder folder = commands.folder();
+        Path fetched = Files.createDirectories(folder.unverified()).resolve(PartyFolder.FIRST_SNAPSHOT);
+        if (!Files.exists(fetched)) {
+            progress.phase("Fetching the snapshot.");
+            SnapshotCommands.requireDone("The fetch", commands.run(Optional.empty(), "fetch", first.toString(), "--token-file=" + token, "--out=" + fetched));
+        }
+        progress.phase("Verifying the snapshot.");
+        List<String> verify = new ArrayList<>(List.of("verify", fetched.toString(), "--work=" + Files.createDirectories(folder.scratch())));
+        // A trial without a chain has nothing to prove the state root by.
+        client.ifPresent(_ -> verify.add("--strict"));
+        Supervisor.Exit verified = commands.run(client, verify.toArray(String[]::new));
+        if (verified.code() == ExitCode.DEGRADED) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because("The snapshot from " + first + " is falsified or damaged, and is not served: " + verified.error())
+                    .advising("Tell the other operator. To fetch it again, delete " + folder.unverified() + ".");
+        }
+        SnapshotCommands.requireDone("The verification", verified);
+        DurableFile.move(fetched, folder.firstSnapshot());
+        WorkFolder.remove(folder.unverified());
+    }
+}

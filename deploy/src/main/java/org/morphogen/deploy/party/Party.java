@@ -1,0 +1,191 @@
+package org.morphogen.deploy.party;
+
+import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.server.lifecycle.ClosingStack;
+import java.util.concurrent.CountDownLatch;
+import java.time.Duration;
+import org.morphogen.failure.FailureReason;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import org.morphogen.failure.MorphogenException;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.io.PrintWriter;
+import org.morphogen.settings.SettingsFile;
+import java.util.concurrent.TimeUnit;
+import java.io.UncheckedIOException;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.deploy.party.PrivatePorts.Port;
+
+/**
+ * A whole party as one service. It checks what it needs, gets its snapshot, and runs ZooKeeper, a coordinator and a node
+ * behind one public port. What is on disk decides where it goes on, so it may be killed at any time.
+ */
+public final class Party implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    private final PartyOptions options;
+    private final Path launcher;
+    private final PartyFolder folder;
+    private final PartyProgress progress;
+    private final ClosingStack parts;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Starts nothing yet; fails with SETTINGS_INVALID if the options contradict each other. */
+    public Party(PartyOptions options, Path launcher, PrintWriter out) {
+        options.check();
+        this.options = options;
+        this.launcher = launcher;
+        this.folder = new PartyFolder(options.folder);
+        this.progress = new PartyProgress(options, out);
+        this.parts = new ClosingStack(e -> progress.say("warning: A part of the party could not be stopped: " + e));
+    }
+
+    /** Runs the party until another thread closes it, or until its set-up fails. */
+    public void run() throws InterruptedException {
+        try {
+            if (options.writeSettings.isPresent()) {
+                writeSettings(options.writeSettings.get());
+            } else {
+                watch(options.ingressOnly.isPresent() ? startIngress(options.ingressOnly.get()) : start());
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw FailureReason.STORAGE_FAILED.because("The party cannot use its files: " + e + ".").causedBy(e);
+        } catch (MorphogenException e) {
+            // Stopping the party ends its build or fetch, which is no failure.
+            if (closed.getCount() > 0) {
+                throw e;
+            }
+        } finally {
+            close();
+        }
+    }
+
+    private AdminSettings start() throws IOException, InterruptedException {
+        Supervisor supervisor = new Supervisor(launcher, folder, progress::say);
+        Optional<FirstSnapshot> source = folder.isSetUp()
+                ? Optional.empty()
+                : Optional.of(FirstSnapshot.of(options, new SnapshotCommands(supervisor, folder), progress));
+        parts.add(folder.open());
+        progress.say((source.isPresent() ? "Setting up a party in " : "Starting the party in ") + folder.root() + ".");
+        supervisor.endOrphans();
+        WorkFolder.remove(folder.scratch());
+        options.ports().requireFree(options.listen());
+        PartyRecord last = folder.read();
+        Capacity capacity = new Capacity(Capacity.memoryBytes(options.memory(), last.memoryBytes()), folder.diskBytes());
+        writeOwnSettings(last.party(), capacity);
+        PublicPort port = parts.add(PublicPort.open(options, folder, progress));
+        // The servers stop before the port does, so that running lookups get their answers.
+        parts.add(supervisor);
+
+        String chain = new ChainCheck(options, progress::say).chain(source.isPresent(), last.chain());
+        progress.chain(chain);
+        obtainCertificate(port);
+        if (source.isPresent()) {
+            setUp(source.get(), chain, capacity);
+        } else {
+            folder.write(new PartyRecord(last.party(), chain, capacity.memoryBytes(), last.published()));
+        }
+        startServers(supervisor, capacity);
+        return SettingsFile.load(folder.adminSettings(), AdminSettings.class);
+    }
+
+    private void obtainCertificate(PublicPort port) {
+        port.obtainCertificate();
+        progress.say("The front page is at " + (options.isPublic() ? "https://" : "http://") + options.name().endpoint() + "/");
+    }
+
+    private void setUp(FirstSnapshot source, String chain, Capacity capacity) throws IOException, InterruptedException {
+        if (options.join().isEmpty()) {
+            progress.say("Give " + folder.joinToken() + " to the other operator, who runs 'morphogen party' with --join "
+                    + options.name() + " --token-file FILE.");
+        }
+        FirstSnapshot.Forecast forecast = source.forecast();
+        capacity.require(forecast.rowBytes());
+        warn(capacity, forecast.rowBytes());
+        folder.write(new PartyRecord(forecast.party(), chain, capacity.memoryBytes(), false));
+        source.make();
+    }
+
+    private void startServers(Supervisor supervisor, Capacity capacity) throws IOException, InterruptedException {
+        PartyRecord record = folder.read();
+        if (!record.published()) {
+            capacity.require(folder.snapshotBytes());
+        }
+        warn(capacity, folder.snapshotBytes());
+        if (options.other().isEmpty()) {
+            progress.say("warning: Without --other, this party cannot tell whether lookups work, and a renewal may drop what the other party still serves.");
+        }
+        writeOwnSettings(record.party(), capacity);
+        progress.phase("Starting the servers of party " + record.party() + ".");
+        supervisor.keepRunning("zookeeper", "--data=" + folder.zooKeeper(), "--listen=" + options.ports().of(Port.ZOOKEEPER));
+        for (String server : List.of(PartySettings.COORDINATOR, PartySettings.NODE)) {
+            supervisor.keepRunning(server, "--config=" + PartySettings.file(folder.run(), server));
+        }
+        progress.say("For details: morphogen admin --config " + folder.adminSettings() + " status");
+    }
+
+    private void warn(Capacity capacity, long rowBytes) {
+        capacity.warnings(rowBytes).forEach(progress::warnOnce);
+    }
+
+    private PartySettings settings(int party, Capacity capacity) throws IOException {
+        return new PartySettings(options, folder, party, Math.max(capacity.rowBytes(), folder.snapshotBytes()));
+    }
+
+    private void writeOwnSettings(int party, Capacity capacity) throws IOException {
+        PartySettings settings = settings(party, capacity);
+        settings.write(folder.run(), "Every start of 'morphogen party' writes this file again; change it with --set.");
+        settings.writeAdmin(folder.adminSettings());
+    }
+
+    private void watch(AdminSettings admin) throws IOException, InterruptedException {
+        PartyWatch watch = new PartyWatch(admin, folder, progress);
+        while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            watch.poll();
+        }
+    }
+
+    private void writeSettings(Path directory) throws IOException {
+        PartyRecord record = requirePublished();
+        if (Files.exists(directory)) {
+            throw FailureReason.SETTINGS_INVALID.because("--write-settings: " + directory + " exists.").advising("Name a new folder.");
+        }
+        PartySettings settings = settings(record.party(), new Capacity(record.memoryBytes(), 0));
+        settings.write(Files.createDirectories(directory), "'morphogen check FILE' finds mistakes in this file.");
+        settings.writeAdmin(directory.resolve("admin.yaml"));
+        progress.say("""
+                Wrote the settings. Stop the party, and run these in its place:
+                  morphogen zookeeper --data %2$s --listen %3$s
+                  morphogen coordinator --config %1$s/coordinator.yaml
+                  morphogen node --config %1$s/node.yaml
+                and your 'morphogen party' command with --ingress-only %1$s/admin.yaml\
+                """.formatted(directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
+    }
+
+    private AdminSettings startIngress(Path adminSettings) throws IOException {
+        AdminSettings admin = SettingsFile.load(adminSettings, AdminSettings.class);
+        progress.chain(requirePublished().chain());
+        parts.add(folder.open());
+        obtainCertificate(parts.add(PublicPort.open(options, folder, progress)));
+        return admin;
+    }
+
+    private PartyRecord requirePublished() throws IOException {
+        PartyRecord record = folder.read();
+        if (!record.published()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("No party has served from " + folder.root() + " yet.")
+                    .advising("Correct --folder, or first run the party without this option.");
+        }
+        return record;
+    }
+
+    /** Stops the servers, then closes the public port. Any thread may call this. */
+    @Override
+    public void close() {
+        closed.countDown();
+        parts.close();
+    }
+}

@@ -1,0 +1,183 @@
+package org.morphogen.deploy.party;
+
+import org.apache.commons.io.FileUtils;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import org.morphogen.server.disk.DurableFile;
+import org.morphogen.failure.FailureReason;
+import java.nio.file.Files;
+import java.util.HexFormat;
+import java.io.IOException;
+import com.fasterxml.jackson.core.JacksonException;
+import java.util.List;
+import org.morphogen.failure.MorphogenException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import org.morphogen.snapshot.SnapshotDirectory;
+import java.util.stream.Stream;
+import org.morphogen.server.disk.WriteLock;
+
+/** The one folder of a party; docs/operating/first-party.md lists what it holds. */
+record PartyFolder(Path root) {
+    static final String FIRST_SNAPSHOT = "first";
+
+    private static final int TOKEN_BYTES = 32;
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+
+    PartyFolder {
+        root = root.toAbsolutePath().normalize();
+    }
+
+    /** Creates the folder if need be, and keeps other commands out of it until the lock is closed. */
+    WriteLock open() throws IOException {
+        if (!Files.exists(recordFile())) {
+            requireUnused();
+        }
+        Files.createDirectories(root);
+        WriteLock lock;
+        try {
+            lock = WriteLock.take(root.resolve("party.lock"), root);
+        } catch (MorphogenException e) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("Another party runs in " + root + ".")
+                    .advising("Stop it, or give this one its own --folder.")
+                    .causedBy(e);
+        }
+        if (!Files.exists(recordFile())) {
+            write(PartyRecord.NEW);
+        }
+        for (Path folder : List.of(snapshots(), logs(), run())) {
+            Files.createDirectories(folder);
+        }
+        if (!Files.exists(joinToken())) {
+            byte[] token = new byte[TOKEN_BYTES];
+            new SecureRandom().nextBytes(token);
+            writePrivate(joinToken(), HexFormat.of().formatHex(token) + "\n");
+        }
+        return lock;
+    }
+
+    private void requireUnused() {
+        for (Path own : List.of(snapshots(), node(), zooKeeper(), logs(), run(), adminSettings(), unverified(), scratch())) {
+            if (Files.exists(own)) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because("--folder: " + own + " exists, but 'morphogen party' has not made it.")
+                        .advising("Name a new folder.");
+            }
+        }
+    }
+
+    PartyRecord read() throws IOException {
+        try {
+            return Files.exists(recordFile()) ? JSON.readValue(recordFile().toFile(), PartyRecord.class) : PartyRecord.NEW;
+        } catch (JacksonException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because(recordFile() + " is damaged.")
+                    .advising("Write it again with this party's number, as in"
+                            + " {\"party\": 0, \"chain\": \"\", \"memoryBytes\": 0, \"published\": true}.")
+                    .causedBy(e);
+        }
+    }
+
+    void write(PartyRecord record) throws IOException {
+        DurableFile.write(recordFile(), JSON.writeValueAsBytes(record));
+    }
+
+    /** Replaces a file atomically by one that only this user can read. */
+    static Path writePrivate(Path file, String text) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        DurableFile.commit(Files.writeString(temporary, text), file);
+        return file;
+    }
+
+    /** Returns whether the party has its snapshot, so that its number and its chain are settled. */
+    boolean isSetUp() throws IOException {
+        return read().published() || Files.exists(firstSnapshot());
+    }
+
+    /** Returns the bytes of rows in the largest snapshot that can be read; 0 if there is none. */
+    long snapshotBytes() throws IOException {
+        try (Stream<Path> folders = Files.list(snapshots())) {
+            return folders.mapToLong(PartyFolder::rowBytes).max().orElse(0);
+        }
+    }
+
+    private static long rowBytes(Path snapshot) {
+        try {
+            return SnapshotDirectory.open(snapshot).manifest().matrixBytes();
+        } catch (MorphogenException _) {
+            // Archives and unfinished builds lie there too.
+            return 0;
+        }
+    }
+
+    /** Returns the disk that the party can have: what is free, and what it uses already. Call it while no server runs. */
+    long diskBytes() throws IOException {
+        return Files.getFileStore(root).getUsableSpace()
+                + Stream.of(snapshots(), node(), unverified())
+                        .filter(Files::exists)
+                        .mapToLong(folder -> FileUtils.sizeOfDirectory(folder.toFile()))
+                        .sum();
+    }
+
+    Path snapshots() {
+        return root.resolve("snapshots");
+    }
+
+    Path firstSnapshot() {
+        return snapshots().resolve(FIRST_SNAPSHOT);
+    }
+
+    /** Returns where a fetched snapshot stays until it is verified, out of the coordinator's sight. */
+    Path unverified() {
+        return root.resolve("unverified");
+    }
+
+    /** Returns a folder that every start deletes. */
+    Path scratch() {
+        return root.resolve("scratch");
+    }
+
+    Path node() {
+        return root.resolve("node");
+    }
+
+    Path zooKeeper() {
+        return root.resolve("zookeeper");
+    }
+
+    Path acme() {
+        return root.resolve("acme");
+    }
+
+    Path logs() {
+        return root.resolve("logs");
+    }
+
+    /** Returns the folder of what every start writes again: settings and process ids. */
+    Path run() {
+        return root.resolve("run");
+    }
+
+    Path adminSettings() {
+        return root.resolve("admin.yaml");
+    }
+
+    Path joinToken() {
+        return root.resolve("join-token");
+    }
+
+    /** Returns the empty file that exists once both parties have served the same block. */
+    Path paired() {
+        return root.resolve("paired");
+    }
+
+    private Path recordFile() {
+        return root.resolve("party.json");
+    }
+}

@@ -1,0 +1,137 @@
+package org.morphogen.deploy.party;
+
+import com.google.common.base.Splitter;
+import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.failure.FailureReason;
+import java.io.IOException;
+import java.util.Map;
+import java.util.regex.Matcher;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.NodeSettings;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Objects;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.Set;
+import org.morphogen.settings.SettingsFile;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.fasterxml.jackson.core.JsonPointer;
+import org.morphogen.deploy.party.PrivatePorts.Port;
+
+/** Derives the settings files of a party's servers from its options. */
+record PartySettings(PartyOptions options, PartyFolder folder, int party, long rowBytes) {
+    static final String COORDINATOR = "coordinator";
+    static final String NODE = "node";
+
+    private static final YAMLMapper YAML = new YAMLMapper();
+    private static final Pattern SETTING = Pattern.compile("(coordinator|node)((?:\\.[A-Za-z]\\w*)+)=(.*)");
+
+    /** The derived settings that an operator may replace. All others tie the servers to each other and to the ingress. */
+    private static final Set<String> DEFAULTS = Set.of("/replicas", "/memory", "/httpListen", "/probe/tls/publicTrust", "/otherParty/tls/publicTrust");
+
+    /** Writes coordinator.yaml and node.yaml; fails with SETTINGS_INVALID if a server would refuse its file. */
+    void write(Path directory, String comment) throws IOException {
+        Map<String, ObjectNode> servers = Map.of(COORDINATOR, coordinator(), NODE, node());
+        for (String setting : options.settings) {
+            apply(setting, servers);
+        }
+        for (Map.Entry<String, ObjectNode> server : servers.entrySet()) {
+            PartyFolder.writePrivate(
+                    file(directory, server.getKey()), "# " + comment + "\n" + YAML.writeValueAsString(server.getValue()));
+        }
+        try {
+            var _ = SettingsFile.load(file(directory, COORDINATOR), CoordinatorSettings.class);
+            var _ = SettingsFile.load(file(directory, NODE), NodeSettings.class);
+        } catch (MorphogenException e) {
+            throw e.advising("That file is made from the command line: correct --set, or the option of that name.");
+        }
+    }
+
+    void writeAdmin(Path file) throws IOException {
+        PartyFolder.writePrivate(file, "coordinators: [\"" + at(Port.COORDINATOR) + "\"]\n");
+    }
+
+    static Path file(Path directory, String server) {
+        return directory.resolve(server + ".yaml");
+    }
+
+    private ObjectNode coordinator() {
+        ObjectNode settings = server(Port.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
+                .put("coordinatorId", "coordinator-a")
+                .put("snapshots", folder.snapshots().toString())
+                .put("replicas", 1)
+                .put("joinToken", folder.joinToken().toString());
+        options.ethereumNodes.stream().findFirst().ifPresent(url -> settings.put("ethereumNode", url));
+        options.ethereumNodes.stream().skip(1).forEach(url -> settings.withArrayProperty("spareEthereumNodes").add(url));
+        if (options.isPublic()) {
+            settings.withObject("/probe/tls").put("publicTrust", true);
+        }
+        options.other().ifPresent(name -> {
+            ObjectNode other = settings.putObject("otherParty");
+            other.putArray("coordinators").add(name.endpoint().toString());
+            other.putArray("blockArchives").add(name.endpoint().toString());
+            if (name.tls()) {
+                other.putObject("tls").put("publicTrust", true);
+            }
+        });
+        return settings;
+    }
+
+    private ObjectNode node() {
+        return server(Port.NODE, Port.NODE_HTTP, Port.NODE_CLIENTS, Port.NODE_WEB)
+                .put("nodeId", "node-a")
+                .put("dataDirectory", folder.node().toString())
+                .put("memory", ((rowBytes >> 20) + 1) + "MiB");
+    }
+
+    private ObjectNode server(Port own, Port http, Port clients, Port web) {
+        ObjectNode settings = YAML.createObjectNode().put("party", party).put("listen", at(own)).put("httpListen", at(http));
+        settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));
+        behindIngress(settings.putObject("clients"), clients);
+        behindIngress(settings.putObject("web"), web);
+        return settings;
+    }
+
+    private void behindIngress(ObjectNode block, Port port) {
+        block.put("listen", at(port))
+                .put("advertise", options.name().endpoint().toString())
+                .putArray("proxies")
+                .add("127.0.0.1");
+    }
+
+    private String at(Port port) {
+        return options.ports().of(port).toString();
+    }
+
+    private static void apply(String setting, Map<String, ObjectNode> servers) {
+        // A value may be a secret, so messages name the key alone.
+        String key = "--set " + setting.replaceFirst("(?s)=.*", "");
+        Matcher parts = SETTING.matcher(setting);
+        if (!parts.matches()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(key + ": must be coordinator.KEY=VALUE or node.KEY=VALUE.")
+                    .advising("'morphogen settings coordinator' and 'morphogen settings node' list the keys.");
+        }
+        ObjectNode server = Objects.requireNonNull(servers.get(parts.group(1)));
+        JsonPointer path = JsonPointer.compile(parts.group(2).replace('.', '/'));
+        if (!server.at(path).isMissingNode() && !DEFAULTS.contains(path.toString())) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(key + ": is set already, by the party or by another --set.")
+                    .advising("Leave it out. For full control of the servers, see --write-settings.");
+        }
+        ObjectNode block;
+        try {
+            block = server.withObject(path.head());
+        } catch (UnsupportedOperationException _) {
+            throw FailureReason.SETTINGS_INVALID.because(key + ": there is no such key.");
+        }
+        String value = parts.group(3);
+        String name = path.last().getMatchingProperty();
+        if (value.startsWith("[") && value.endsWith("]")) {
+            Splitter.on(',').trimResults().omitEmptyStrings().split(value.substring(1, value.length() - 1))
+                    .forEach(block.putArray(name)::add);
+        } else {
+            block.put(name, value);
+        }
+    }
+}

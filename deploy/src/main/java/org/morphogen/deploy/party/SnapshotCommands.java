@@ -1,0 +1,31 @@
+package org.morphogen.deploy.party;
+
+import java.util.ArrayList;
+import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.failure.FailureReason;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.net.URI;
+
+/** Runs {@code morphogen snapshot} in a process of its own, which returns its large heap when it ends. */
+record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
+    Supervisor.Exit run(Optional<URI> client, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("snapshot"));
+        command.addAll(List.of(arguments));
+        if (client.isPresent()) {
+            // The URL may hold a password, and every user can read a command line.
+            command.add("@" + PartyFolder.writePrivate(folder.run().resolve("snapshot.args"), "\"--ethereum-node=" + client.get() + "\"\n"));
+        }
+        return supervisor.run(command);
+    }
+
+    /** Fails with the command's own message unless it has succeeded. */
+    static void requireDone(String step, Supervisor.Exit exit) {
+        if (exit.code() != ExitCode.OK) {
+            throw (exit.code() == ExitCode.USAGE ? FailureReason.SETTINGS_INVALID : FailureReason.UNAVAILABLE)
+                    .because(step + " has stopped: " + exit.error())
+                    .advising("What is done is kept, and the same command resumes.");
+        }
+    }
+}

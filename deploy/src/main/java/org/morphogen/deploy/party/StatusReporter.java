@@ -1,0 +1,86 @@
+package org.morphogen.deploy.party;
+
+import org.morphogen.server.cluster.CatchUpText;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.function.LongSupplier;
+import java.util.Optional;
+import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.RenewalStatus;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.morphogen.protocol.v1.StagedGeneration;
+
+/** Turns a party's status into a line for each change, and one a minute while something makes progress. For one thread. */
+final class StatusReporter {
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
+
+    private final PartyProgress out;
+    private final LongSupplier nanos;
+    private Set<String> reported = Set.of();
+
+    StatusReporter(PartyProgress out, LongSupplier nanos) {
+        this.out = out;
+        this.nanos = nanos;
+    }
+
+    void report(PartyStatus status) {
+        PartyCondition condition = status.getCondition();
+        String state = state(status);
+        out.show(state);
+        // Texts hold block numbers and ages, so a line is new only if its key is.
+        SequencedMap<String, String> lines = new LinkedHashMap<>();
+        lines.put(state.replaceAll("\\d", ""), state);
+        condition.getProblemsList().stream()
+                .filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
+                .forEach(problem -> lines.put(
+                        problem.getKind() + problem.getSubject(),
+                        "  " + problem.getKind() + ": " + problem.getDescription() + " " + problem.getAdvice()));
+        condition.getWarningsList().forEach(warning -> lines.put(
+                warning.getKind() + warning.getSubject(), "warning: " + warning.getDescription() + " " + warning.getAdvice()));
+        progress(status).ifPresent(line -> lines.put("progress " + nanos.getAsLong() / PROGRESS_INTERVAL.toNanos(), line));
+        if (condition.getState() == PartyCondition.State.SERVING) {
+            lines.put("command", "Wallets read with: " + out.gatewayCommand());
+        }
+        lines.forEach((key, line) -> {
+            if (!reported.contains(key)) {
+                out.say(line);
+            }
+        });
+        reported = lines.keySet();
+    }
+
+    /** This is public, so it tells no more than the view does. */
+    private static String state(PartyStatus status) {
+        long block = status.getView().getServing().getHead().getBlockNumber();
+        PartyCondition condition = status.getCondition();
+        if (!status.getView().hasServing()) {
+            return "Loading the snapshot.";
+        }
+        return switch (condition.getState()) {
+            case SERVING -> "SERVING at block " + block + ".";
+            case DEGRADED -> "DEGRADED at block " + block + ": lookups work.";
+            default -> condition.getProblemsList().stream().allMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)
+                    ? "Ready at block " + block + ", and waiting for the other party."
+                    : "DOWN at block " + block + ": lookups fail.";
+        };
+    }
+
+    private static Optional<String> progress(PartyStatus status) {
+        RenewalStatus renewal = status.getRenewal();
+        if (status.getCondition().getCatchUpsCount() > 0) {
+            return Optional.of("  catching up: " + CatchUpText.of(status.getCondition().getCatchUps(0)));
+        }
+        if (status.hasStaged()) {
+            StagedGeneration staged = status.getStaged();
+            return Optional.of("  publishing %s: %s, %d of %d chunks. %s"
+                    .formatted(staged.getSnapshot(), staged.getPhase(), staged.getChunksReady(), staged.getChunksWanted(), staged.getStalled())
+                    .stripTrailing());
+        }
+        return renewal.getStep().isEmpty()
+                ? Optional.empty()
+                : Optional.of("  renewing: " + renewal.getStep() + ", " + renewal.getPercent() + "%");
+    }
+}

@@ -1,0 +1,155 @@
+package org.morphogen.deploy.party;
+
+import java.util.ArrayList;
+import org.morphogen.transport.Backoff;
+import java.io.BufferedReader;
+import org.morphogen.deploy.cluster.ChildProcess;
+import java.util.function.Consumer;
+import java.util.concurrent.CountDownLatch;
+import java.nio.file.DirectoryStream;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import com.google.common.primitives.Longs;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.util.SequencedMap;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/** Runs {@code morphogen} commands as child processes, restarts servers that end, and stops them all. Thread-safe. */
+final class Supervisor implements AutoCloseable {
+    private static final long MAX_LOG_BYTES = 16 << 20;
+    private static final Backoff RESTARTS = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+
+    /** A server that has run this long is restarted at once. */
+    private static final Duration HEALTHY = Duration.ofMinutes(10);
+
+    /** A node lets its scans end for up to 40 s. */
+    private static final Duration GRACE = Duration.ofSeconds(45);
+
+    private static final String ERROR = "error: ";
+
+    private final Path launcher;
+    private final PartyFolder folder;
+    private final Consumer<String> out;
+    private final SequencedMap<String, Process> children = new LinkedHashMap<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** How a command has ended; {@code error} is its own message, or else names the code. */
+    record Exit(int code, String error) {}
+
+    Supervisor(Path launcher, PartyFolder folder, Consumer<String> out) {
+        this.launcher = launcher;
+        this.folder = folder;
+        this.out = out;
+    }
+
+    /** Ends the children of a supervisor that was killed. The caller holds the folder's lock. */
+    void endOrphans() throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.run(), "*.pid")) {
+            for (Path file : files) {
+                String recorded = Files.readString(file, StandardCharsets.ISO_8859_1);
+                Optional.ofNullable(Longs.tryParse(recorded.replaceFirst("(?s) .*", "")))
+                        .flatMap(ProcessHandle::of)
+                        .filter(process -> identity(process).equals(recorded))
+                        .ifPresent(Supervisor::stop);
+                Files.delete(file);
+            }
+        }
+    }
+
+    /** The start time tells a process from a later one with the same id. */
+    private static String identity(ProcessHandle process) {
+        return process.pid() + " " + process.info().startInstant().map(Instant::toString).orElse("");
+    }
+
+    /** Runs a command to its end, and shows its output but for its error. */
+    Exit run(List<String> arguments) throws IOException, InterruptedException {
+        return await(start(arguments), line -> {
+            if (!line.startsWith(ERROR) && !line.startsWith("WARNING: Using incubator")) {
+                out.accept("  " + line);
+            }
+        });
+    }
+
+    /** Starts a server, and starts it again whenever it ends. Servers are stopped in the reverse order. */
+    void keepRunning(String server, String... options) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of(server, "--exit-with=" + ProcessHandle.current().pid()));
+        arguments.addAll(List.of(options));
+        Process first = start(arguments);
+        Thread.ofPlatform().daemon().name(server).start(() -> supervise(first, arguments));
+    }
+
+    private void supervise(Process first, List<String> arguments) {
+        ServerLog log = new ServerLog(folder.logs().resolve(arguments.getFirst() + ".log"), MAX_LOG_BYTES);
+        try {
+            for (int failures = 0; ; ) {
+                long startNanos = System.nanoTime();
+                String why;
+                try {
+                    why = await(failures == 0 ? first : start(arguments), log::append).error();
+                } catch (IOException e) {
+                    why = e + ".";
+                }
+                failures = System.nanoTime() - startNanos > HEALTHY.toNanos() ? 1 : failures + 1;
+                // Ctrl-C reaches the children too, so their end is no news until this has passed.
+                if (closed.await(RESTARTS.after(failures).toMillis(), TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+                out.accept("warning: Restarting the " + arguments.getFirst() + ". " + why + " See " + log.file() + ".");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized Process start(List<String> arguments) throws IOException, InterruptedException {
+        if (closed.getCount() == 0) {
+            throw new InterruptedException("the party is stopping");
+        }
+        Process process = ChildProcess.builder(launcher, arguments).start();
+        children.put(arguments.getFirst(), process);
+        try {
+            process.getOutputStream().close();
+            Files.writeString(folder.run().resolve(arguments.getFirst() + ".pid"), identity(process.toHandle()));
+        } catch (IOException e) {
+            out.accept("warning: Cannot note the process id of the " + arguments.getFirst() + ": " + e + ".");
+        }
+        return process;
+    }
+
+    private static Exit await(Process process, Consumer<String> lines) throws IOException, InterruptedException {
+        String error = "";
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                lines.accept(line);
+                error = line.startsWith(ERROR) ? line.substring(ERROR.length()) : error;
+            }
+        }
+        int code = process.waitFor();
+        return new Exit(code, error.isEmpty() ? "The process ended with code " + code + "." : error);
+    }
+
+    private static void stop(ProcessHandle process) {
+        process.destroy();
+        if (!ends(process)) {
+            process.destroyForcibly();
+            var _ = ends(process);
+        }
+    }
+
+    private static boolean ends(ProcessHandle process) {
+        return process.onExit().thenApply(_ -> true).completeOnTimeout(false, GRACE.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed.countDown();
+        // Unlike Process.destroy, a handle leaves the output open for the last lines.
+        children.reversed().values().forEach(child -> stop(child.toHandle()));
+    }
+}

@@ -1,0 +1,271 @@
+package org.morphogen.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.AfterEach;
+import org.morphogen.deploy.ethereum.Anvil;
+import java.util.ArrayList;
+import java.util.Arrays;
+import org.morphogen.server.lifecycle.ClosingStack;
+import java.util.stream.Collectors;
+import java.time.Duration;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.coordinator.cli.ExitCode;
+import java.nio.file.Files;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.deploy.ethereum.GethGenesis;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.io.InputStream;
+import java.util.stream.IntStream;
+import org.morphogen.deploy.launch.Launched;
+import java.util.List;
+import java.util.Map;
+import org.morphogen.node.NodeSettings;
+import java.nio.file.Path;
+import java.net.ServerSocket;
+import org.morphogen.settings.SettingsFile;
+import java.nio.charset.StandardCharsets;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.morphogen.deploy.TestLauncher;
+import org.morphogen.fixture.Tier;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+import java.net.URI;
+import org.morphogen.server.disk.WorkFolder;
+import static org.awaitility.Awaitility.await;
+
+/** Runs {@code morphogen party} on loopback, with a real geth whose state is exported as the manual says. */
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class PartyCommandIT {
+    /** geth writes a state to its database once 128 newer ones have followed. */
+    private static final int BLOCKS = 140;
+
+    private static final String PAYEE = HardTransactions.address(0xa11ce);
+    private static final String STILL_CHAIN = "--set=coordinator.maxBlockAge=0s";
+    private static final String MEMORY = "--memory=2GiB";
+
+    private final FreePorts ports = new FreePorts();
+    private final ClosingStack running = new ClosingStack(e -> {
+        throw new AssertionError(e);
+    });
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stop() {
+        running.close();
+        ports.close();
+    }
+
+    @Test
+    @Tag("sized")
+    void twoPartiesServeTheSameRowsHoweverTheyAreKilled() throws Exception {
+        Geth geth = exportedGeth();
+        PartyService a = party("a");
+        PartyService b = party("b");
+        String node = "--ethereum-node=" + geth.url();
+        String[] first = {node, STILL_CHAIN, MEMORY, "--state=" + folder.resolve("state.rlp.gz"), "--other=" + b.listen()};
+        String[] second = {node, STILL_CHAIN, MEMORY, "--join=" + a.listen(), "--token-file=" + a.file("join-token")};
+
+        startAndKill(a, first, "Building the snapshot", "Starting the servers", " at block ");
+        a.awaitLine("waiting for the other party");
+        startAndKill(b, second, "Fetching the snapshot", "Verifying the snapshot", "Starting the servers of party 1");
+        a.awaitLine("SERVING");
+        b.awaitLine("SERVING");
+        agreeOnANewBlock(geth, a, b);
+        assertThat(frontPage(a)).contains("1337", "morphogen gateway " + a.listen() + " " + b.listen());
+        assertThat(Launched.inJvm("admin", "--coordinator=" + a.listen(), "generations").code()).isEqualTo(ExitCode.FAILED);
+        if (!Tier.IS_LONG) {
+            return;
+        }
+
+        b.killServer("node");
+        b.awaitLine("Restarting the node");
+        a.killAll();
+        Files.delete(folder.resolve("state.rlp.gz"));
+        a.start(first);
+        agreeOnANewBlock(geth, a, b);
+
+        renew(geth, a, b);
+        b.stop();
+        WorkFolder.remove(b.file(""));
+        b.start(second);
+        b.awaitLine("SERVING");
+        agreeOnANewBlock(geth, a, b);
+
+        growIntoACluster(a, first);
+        agreeOnANewBlock(geth, a, b);
+    }
+
+    /** Kills the party when it announces a phase, or the next one if it has got past that. The short form does so once. */
+    private static void startAndKill(PartyService party, String[] options, String... phases) throws IOException {
+        party.start(options);
+        for (String phase : List.of(phases).subList(0, Tier.size(1, phases.length))) {
+            await().atMost(PartyService.TIMEOUT).untilAsserted(() -> assertThat(party.output()).containsAnyOf(phase, " at block ", "error: "));
+            assertThat(party.output()).doesNotContain("error: ");
+            party.kill();
+            party.start(options);
+        }
+    }
+
+    private static void agreeOnANewBlock(Geth geth, PartyService a, PartyService b) {
+        long block = pay(geth);
+        assertThat(a.digestAt(block)).isEqualTo(b.digestAt(block));
+        long balance = Long.decode(geth.call("eth_getBalance", PAYEE, "latest").asText());
+        await().atMost(PartyService.TIMEOUT).untilAsserted(() -> {
+            Launched read = Launched.inJvm("query", "--output=json", b.listen().toString(), a.listen().toString(), PAYEE);
+            assertThat(read.out()).as(read.err()).contains("\"" + balance + "\"");
+        });
+    }
+
+    private static void renew(Geth geth, PartyService a, PartyService b) {
+        for (PartyService party : List.of(a, b)) {
+            assertThat(party.admin("renew", "--block=" + geth.head()).code()).isZero();
+        }
+        IntStream.range(0, 40).forEach(_ -> pay(geth));
+        for (PartyService party : List.of(a, b)) {
+            await().atMost(PartyService.TIMEOUT).pollInterval(Duration.ofSeconds(2))
+                    .until(() -> party.admin("abandon", "1"), done -> done.code() == 0);
+        }
+        await().atMost(PartyService.TIMEOUT).until(() -> Files.notExists(a.file("snapshots/first")));
+    }
+
+    /** A second node takes over all rows, so the next lookup needs it. */
+    private void growIntoACluster(PartyService party, String[] options) throws Exception {
+        Path settings = folder.resolve("cluster");
+        List<String> command = new ArrayList<>(List.of("party", "--folder=" + party.file(""), "--listen=" + party.listen(), "--write-settings=" + settings));
+        command.addAll(List.of(options));
+        String printed = Launched.run(folder, Map.of(), command.toArray(String[]::new)).out();
+        party.stop();
+        printed.lines().filter(line -> line.startsWith("  morphogen "))
+                .forEach(line -> server(line.replaceFirst("  morphogen ", "").split(" ")));
+        party.start("--ingress-only=" + settings.resolve("admin.yaml"));
+        Endpoint zooKeeper = SettingsFile.load(settings.resolve("node.yaml"), NodeSettings.class).zookeeper().servers().getFirst();
+        server("node", "--config=" + Files.writeString(settings.resolve("node-b.yaml"), """
+                party: 0
+                nodeId: node-b
+                listen: %s
+                dataDirectory: node-b
+                memory: 64MiB
+                zookeeper: {servers: ["%s"]}
+                web: {listen: "%s"}
+                """.formatted(ports.next(), zooKeeper, ports.next())));
+        party.awaitLine("SERVING");
+        assertThat(party.admin("nodes", "--wait=2", "--timeout=120").code()).isZero();
+        Launched drain = party.admin("drain", "node-a");
+        assertThat(drain.code()).as(drain.err()).isZero();
+        await().atMost(PartyService.TIMEOUT).untilAsserted(() -> assertThat(party.admin("nodes").out()).contains("DRAINED"));
+    }
+
+    private void server(String... arguments) {
+        running.add(ChildProcess.start(TestLauncher.path(), arguments[0], folder.resolve(arguments[0] + ".log"), List.of(arguments)), ChildProcess::stop);
+    }
+
+    @Test
+    @Tag("long")
+    void eachMistakeGivesOneMessageAndLosesNothing() throws Exception {
+        Path genesis = Geth.init(GethParties.program(), folder.resolve("geth"), new GethGenesis());
+        Geth geth = running.add(Geth.start(GethParties.program(), folder.resolve("geth"), ports.next()));
+        PartyService a = party("a");
+        String node = "--ethereum-node=" + geth.url();
+        String state = "--state=" + genesis;
+
+        assertThat(a.refusal(node)).contains("--state", "--join");
+        assertThat(a.refusal(state, "--ethereum-node=http://" + ports.next())).contains("cannot feed a party");
+        try (var _ = new ServerSocket(a.listen().port(), 1, InetAddress.getLoopbackAddress())) {
+            assertThat(a.refusal(node, state)).contains("--listen");
+        }
+        try (var _ = new ServerSocket(a.listen().port() + 1, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(a.refusal(node, state)).contains("--private-ports");
+        }
+        assertThat(a.refusal(node, state, "--memory=1GiB")).contains("of memory", "--memory");
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("small"))) {
+            assertThat(new PartyService(disk.folder(), ports).refusal(node, state)).contains("of disk", "--folder");
+        }
+        SyntheticState foreign = SyntheticState.random(58, 100, 100);
+        assertThat(a.refusal(node, "--state=" + Files.write(folder.resolve("foreign.rlp"), foreign.export()))).contains("another chain");
+        Path foreignGenesis = Files.writeString(folder.resolve("foreign.json"), foreign.genesis());
+        assertThat(a.refusal(node, "--state=" + foreignGenesis)).contains("same chain");
+        a.start(node, state, STILL_CHAIN);
+        a.awaitLine("SERVING");
+
+        PartyService b = party("b");
+        String join = "--join=" + a.listen();
+        String token = "--token-file=" + a.file("join-token");
+        assertThat(b.refusal(node, join, "--token-file=" + Files.writeString(folder.resolve("wrong"), "ab".repeat(32)))).contains("token");
+        // What a lying party would send: a consistent snapshot of another state, under the true block's name.
+        Files.createDirectories(b.file("unverified"));
+        assertThat(Launched.inJvm("snapshot", "build", "--state=" + foreignGenesis, "--out=" + b.file("unverified/first"), "--block-number=0",
+                        "--block-hash=" + geth.call("eth_getBlockByNumber", "0x0", false).get("hash").asText()).code()).isZero();
+        assertThat(b.refusal(node, join, token)).contains("falsified", "delete " + b.file("unverified"));
+        assertThat(b.file("snapshots")).isEmptyDirectory();
+        WorkFolder.remove(b.file("unverified"));
+        b.start(node, join, token, STILL_CHAIN);
+        b.awaitLine("SERVING");
+        agreeOnANewBlock(geth, a, b);
+    }
+
+    private PartyService party(String name) {
+        return running.add(new PartyService(folder.resolve(name), ports));
+    }
+
+    private static String frontPage(PartyService party) throws IOException {
+        try (InputStream page = URI.create("http://" + party.listen() + "/").toURL().openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private Geth exportedGeth() throws Exception {
+        Path gethFolder = folder.resolve("geth");
+        Endpoint listen = ports.next();
+        try (Geth geth = Geth.start(GethParties.program(), gethFolder, listen, "--cache.gc=0", "--http.api=eth")) {
+            IntStream.range(0, BLOCKS).forEach(_ -> pay(geth));
+            namesTheFlag(geth, "--http.api eth,debug");
+        }
+        run("Copy", gethFolder);
+        String flags = commands("Start").strip().replace("api ", "api=").replace("gcmode ", "gcmode=");
+        Geth geth = running.add(Geth.start(GethParties.program(), gethFolder, listen, flags.split(" ")));
+        // In archive mode geth first indexes its history.
+        await().ignoreExceptions().until(() -> geth.call("eth_getBalance", PAYEE, "0x1").isTextual());
+        run("Export", gethFolder);
+        return geth;
+    }
+
+    private void namesTheFlag(Geth geth, String flag) throws IOException {
+        PartyService party = party("refused");
+        assertThat(party.refusal("--ethereum-node=" + geth.url(), "--state=src/release/examples/genesis.json")).contains("cannot feed a party", flag);
+        String settings = party.file("run/coordinator.yaml").toString();
+        Launched check = Launched.inJvm("check", settings);
+        assertThat(check.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(check.out()).contains("cannot feed a party", flag);
+        assertThat(Launched.inJvm("check", "--offline", settings).code()).isZero();
+    }
+
+    private static long pay(Geth geth) {
+        geth.mine(List.of(Map.of("to", PAYEE, "value", "0x10001", "gas", Anvil.hex(300_000))));
+        return geth.head();
+    }
+
+    /** Returns the indented lines of the manual's step whose bold text begins with this word. */
+    private static String commands(String step) throws IOException {
+        return Arrays.stream(Files.readString(Path.of("../docs/operating/first-party.md")).split("\n(?=\\*\\*\\d|#)"))
+                .filter(part -> part.matches("(?s)\\*\\*\\d\\. " + step + ".*"))
+                .flatMap(String::lines)
+                .filter(line -> line.startsWith("    "))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private void run(String step, Path gethFolder) throws Exception {
+        assertThat(commands(step)).as(step).isNotBlank();
+        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", commands(step)).directory(folder.toFile()).redirectErrorStream(true);
+        shell.environment().put("GETH_DATA", Geth.data(gethFolder).toString());
+        shell.environment().put("PATH", GethParties.program().getParent() + ":" + System.getenv("PATH"));
+        Process process = shell.start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(out).isZero();
+    }
+}

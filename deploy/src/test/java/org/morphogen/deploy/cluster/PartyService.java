@@ -1,0 +1,121 @@
+package org.morphogen.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.ArrayList;
+import java.time.Duration;
+import org.morphogen.transport.Endpoint;
+import java.nio.file.Files;
+import java.io.IOException;
+import org.morphogen.deploy.launch.Launched;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.morphogen.deploy.TestLauncher;
+import static org.awaitility.Awaitility.await;
+
+/** One {@code morphogen party} on loopback, which a test starts, kills and starts again. */
+final class PartyService implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    private static final int PRIVATE_PORTS = 9;
+
+    private final Path folder;
+    private final Path log;
+    private final Endpoint listen;
+    private Optional<ChildProcess> process = Optional.empty();
+
+    PartyService(Path folder, FreePorts ports) {
+        this.folder = folder;
+        this.log = Path.of(folder + ".log");
+        Endpoint first = ports.next();
+        for (int last = first.port(); last < first.port() + PRIVATE_PORTS; ) {
+            Endpoint next = ports.next();
+            first = next.port() == last + 1 ? first : next;
+            last = next.port();
+        }
+        this.listen = first;
+    }
+
+    Endpoint listen() {
+        return listen;
+    }
+
+    Path file(String name) {
+        return folder.resolve(name);
+    }
+
+    void start(String... options) throws IOException {
+        Files.deleteIfExists(log);
+        List<String> command = new ArrayList<>(List.of("party", "--folder=" + folder, "--listen=" + listen));
+        command.addAll(List.of(options));
+        process = Optional.of(ChildProcess.start(TestLauncher.path(), "party", log, command));
+    }
+
+    /** Runs a command that must fail, and returns its one message. */
+    String refusal(String... options) throws IOException {
+        start(options);
+        await().atMost(TIMEOUT).until(() -> !process.orElseThrow().isAlive());
+        assertThat(output()).containsOnlyOnce("error: ").doesNotContain("Exception");
+        return output().substring(output().indexOf("error: "));
+    }
+
+    String output() throws IOException {
+        return Files.readString(log);
+    }
+
+    void awaitLine(String text) {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            process.orElseThrow().requireAlive();
+            assertThat(output()).contains(text);
+        });
+    }
+
+    /** Kills the party's own process, and leaves its children behind. */
+    void kill() {
+        process.orElseThrow().kill();
+    }
+
+    /** Kills all of the party's processes, as a power cut would. */
+    void killAll() {
+        List<ProcessHandle> children = handle().descendants().toList();
+        kill();
+        children.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    void killServer(String name) throws IOException {
+        String recorded = Files.readString(file("run/" + name + ".pid"));
+        handle().children().filter(child -> recorded.startsWith(child.pid() + " ")).findFirst().orElseThrow().destroyForcibly();
+    }
+
+    private ProcessHandle handle() {
+        return ProcessHandle.of(process.orElseThrow().pid()).orElseThrow();
+    }
+
+    Launched admin(String... arguments) {
+        return Launched.inJvm(Stream.concat(Stream.of("admin", "--config=" + file("admin.yaml")), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    /** Waits for a block, and returns the digest of all rows there. */
+    String digestAt(long block) {
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1))
+                .until(() -> admin("digests", "--block=" + block), digests -> digests.code() == 0)
+                .out().lines().filter(line -> line.startsWith("all chunks")).findFirst().orElseThrow();
+    }
+
+    /** Stops the party as a service manager does, and checks that no server outlives it. */
+    void stop() {
+        ProcessHandle party = handle();
+        List<ProcessHandle> children = party.children().toList();
+        party.destroy();
+        await().atMost(TIMEOUT).until(() -> !process.orElseThrow().isAlive());
+        assertThat(children).noneMatch(ProcessHandle::isAlive);
+    }
+
+    @Override
+    public void close() {
+        if (process.filter(ChildProcess::isAlive).isPresent()) {
+            stop();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package org.morphogen.deploy.party;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.within;
+
+class CapacityTest {
+    private static final long GB = 1_000_000_000;
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1, 7, 8, 36, 140, 400})
+    void theNodeGetsTheRowsThatTheCheckAllows(long gigabytes) {
+        assertThat(new Capacity(Capacity.memoryFor((double) gigabytes * GB), 0).rowBytes()).isCloseTo(gigabytes * GB, within(2L));
+    }
+
+    /** The manual's table. */
+    @ParameterizedTest
+    @CsvSource({"36, 45, 91, 80, 224", "140, 162, 327, 309, 869"})
+    void namesWhatIsLacking(long rows, long memory, long renewalMemory, long disk, long renewalDisk) {
+        capacity(memory, disk).require(rows * GB);
+        assertThatThrownBy(() -> capacity(memory - 1, disk - 1).require(rows * GB)).hasMessageContainingAll("of memory", "of disk");
+        assertThat(capacity(renewalMemory, renewalDisk).warnings(rows * GB)).isEmpty();
+        assertThat(capacity(renewalMemory - 1, renewalDisk).warnings(rows * GB)).singleElement().asString().contains("only one generation", "--pause", "no answers");
+        assertThat(capacity(renewalMemory, renewalDisk - 1).warnings(rows * GB)).singleElement().asString().contains("Enlarge the disk");
+    }
+
+    private static Capacity capacity(long memory, long disk) {
+        return new Capacity(memory * GB, disk * GB);
+    }
+}
