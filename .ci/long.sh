@@ -80,9 +80,9 @@ run_its() {
 run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" ;;
-        parties) run_its "*IT,!ReleaseIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        parties) run_its "*IT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         chains) run_its "$chains" "$@" ;;
-        releases) build_release && run_its 'ReleaseIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;
+        releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;
         gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" "$@" ;;
         bench) run -DskipITs '-Dtest=org/morphogen/bench/**/*Test' "-Dtest.groups=$full_forms" "$@" ;;
         soak) run '-Dtest.groups=!long & !sized | soak' '-Dit.groups=!long & !sized | soak' "$@" ;;

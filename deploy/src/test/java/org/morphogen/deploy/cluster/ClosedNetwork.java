@@ -25,8 +25,16 @@ final class ClosedNetwork {
         void play(Path folder) throws Exception;
     }
 
-    /** Skips the test unless the machine has namespaces and these programs. */
+    /** Plays a scenario that runs this checkout's launcher and these programs. */
     static void play(Class<? extends Scenario> scenario, Path folder, String... programs) throws Exception {
+        require(folder, programs);
+        // Fills npm's cache, from which a gateway behind a proxy must make its EVM.
+        var _ = EvmBundle.find(TestLauncher.path(), folder.resolve("npm"), Npm.Source.REGISTRY);
+        enter(scenario, folder);
+    }
+
+    /** Skips the test unless the machine has namespaces and these programs. */
+    static void require(Path folder, String... programs) throws Exception {
         var _ = GethParties.program();
         NpmPrograms.require();
         String check = "unshare --net true && for one in ip nsenter \"$@\"; do command -v $one || exit 1; done";
@@ -35,8 +43,10 @@ final class ClosedNetwork {
                                 .waitFor()
                         == 0,
                 "needs root, iproute2, and " + String.join(", ", programs));
-        // Fills npm's cache, from which a gateway behind a proxy must make its EVM.
-        var _ = EvmBundle.find(TestLauncher.path(), folder.resolve("npm"), Npm.Source.REGISTRY);
+    }
+
+    /** Plays a scenario without preparing anything. */
+    static void enter(Class<? extends Scenario> scenario, Path folder) throws Exception {
         Path log = folder.resolve("scenario.log");
         Process process = start(
                 log,
