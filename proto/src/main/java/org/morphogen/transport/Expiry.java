@@ -1,5 +1,6 @@
 package org.morphogen.transport;
 
+import com.google.common.collect.Maps;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -17,11 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When the certificates end that this process uses. It warns of the last 30 days, once a day. Thread-safe.
+ * When the certificates end that this process uses. It warns daily of those that are overdue. Thread-safe.
  */
 public final class Expiry {
     private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
-    private static final Duration WARNING = Duration.ofDays(30);
     /** By file; a process has as many as its settings name. */
     private static final Map<Path, End> ENDS = new ConcurrentHashMap<>();
 
@@ -29,7 +29,11 @@ public final class Expiry {
 
     private static final Set<Path> RENEWED = ConcurrentHashMap.newKeySet();
 
-    private record End(String setting, Instant at, LocalDate warned) {}
+    private record End(String setting, Validity validity, LocalDate warned) {
+        Instant at() {
+            return validity.end();
+        }
+    }
 
     private Expiry() {}
 
@@ -43,16 +47,16 @@ public final class Expiry {
                 }));
     }
 
-    /** Ends the warnings for a file that this process renews, whose certificates may never have 30 days left. */
+    /** Ends the warnings for a file that this process renews, since replacing it by hand is no remedy. */
     public static void renewedAutomatically(Path file) {
         RENEWED.add(file);
     }
 
     /** Takes note of when the first of a file's certificates ends. */
     static void report(String setting, Path file, List<X509Certificate> certificates) {
-        Instant first = certificates.stream()
-                .map(certificate -> certificate.getNotAfter().toInstant())
-                .min(Comparator.naturalOrder())
+        Validity first = certificates.stream()
+                .map(Validity::of)
+                .min(Comparator.comparing(Validity::end))
                 .orElseThrow();
         ENDS.put(file, new End(setting, first, LocalDate.MIN));
         warn(Instant.now());
@@ -62,7 +66,7 @@ public final class Expiry {
     static void warn(Instant now) {
         LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
         ENDS.replaceAll((file, end) -> {
-            if (RENEWED.contains(file) || end.warned().equals(today) || end.at().isAfter(now.plus(WARNING))) {
+            if (RENEWED.contains(file) || end.warned().equals(today) || !end.validity().isOverdue(now)) {
                 return end;
             }
             long days = Duration.between(now, end.at()).toDays();
@@ -77,14 +81,19 @@ public final class Expiry {
                 LOG.error(
                         "{}: {} has ended at {}. Replace the file; it is read at once", end.setting(), file, end.at());
             }
-            return new End(end.setting(), end.at(), today);
+            return new End(end.setting(), end.validity(), today);
         });
+    }
+
+    /** Returns for each file the validity of the certificate that ends first. */
+    public static SortedMap<Path, Validity> validities() {
+        SortedMap<Path, Validity> validities = new TreeMap<>();
+        ENDS.forEach((file, end) -> validities.put(file, end.validity()));
+        return validities;
     }
 
     /** Returns when the first certificate of each file ends. */
     public static SortedMap<Path, Instant> ends() {
-        SortedMap<Path, Instant> ends = new TreeMap<>();
-        ENDS.forEach((file, end) -> ends.put(file, end.at()));
-        return ends;
+        return Maps.transformValues(validities(), Validity::end);
     }
 }

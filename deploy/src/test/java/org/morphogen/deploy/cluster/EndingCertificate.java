@@ -24,8 +24,9 @@ record EndingCertificate(Path certificate, Path key) {
         KeyPair keys = generator.generateKeyPair();
         X500Name self = new X500Name("CN=127.0.0.1");
         Instant now = Instant.now();
+        Instant issued = now.minus(Duration.ofDays(365));
         JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                self, BigInteger.ONE, Date.from(now), Date.from(now.plus(left)), self, keys.getPublic());
+                self, BigInteger.ONE, Date.from(issued), Date.from(now.plus(left)), self, keys.getPublic());
         EndingCertificate files = new EndingCertificate(folder.resolve("ending.pem"), folder.resolve("ending.key"));
         write(
                 files.certificate(),

@@ -18,8 +18,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.morphogen.transport.Expiry;
+import org.morphogen.transport.Validity;
 
 /**
  * What every process has: memory, threads, processors, files, its disk, and when its certificates end. Thread-safe.
@@ -28,6 +31,9 @@ public final class ProcessMetrics {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final MultiGauge certificates = MultiGauge.builder("morphogen.certificate.days")
             .description("Days until a file's first certificate ends; negative once it has.")
+            .register(registry);
+    private final MultiGauge warningPeriods = MultiGauge.builder("morphogen.certificate.warning.days")
+            .description("Days before its end by which a file's first certificate should have been renewed.")
             .register(registry);
 
     /** Creates the metrics of a process that keeps its files in this folder. */
@@ -56,14 +62,18 @@ public final class ProcessMetrics {
     /** Returns all metrics in Prometheus' text format. */
     String scrape() {
         Instant now = Instant.now();
-        certificates.register(
-                Expiry.ends().entrySet().stream().map(end -> days(now, end)).toList(), true);
+        setDays(certificates, validity -> Duration.between(now, validity.end()));
+        setDays(warningPeriods, Validity::warningPeriod);
         return registry.scrape();
     }
 
-    private static Row<?> days(Instant now, Map.Entry<Path, Instant> end) {
-        double days = Duration.between(now, end.getValue()).toSeconds()
-                / (double) Duration.ofDays(1).toSeconds();
-        return Row.of(Tags.of("file", end.getKey().toString()), days);
+    private static void setDays(MultiGauge gauge, Function<Validity, Duration> period) {
+        List<Row<?>> rows = new ArrayList<>();
+        Expiry.validities().forEach((file, validity) -> {
+            double days = period.apply(validity).toSeconds()
+                    / (double) Duration.ofDays(1).toSeconds();
+            rows.add(Row.of(Tags.of("file", file.toString()), days));
+        });
+        gauge.register(rows, true);
     }
 }
