@@ -26,7 +26,6 @@ import org.morphogen.transport.SocksProxy;
  * @param maxCodeBytes length of the longest code that the chain allows. The client always fetches that much, so that
  *     nobody can tell one code from another by its length
  * @param proxy takes every connection, and resolves every name. Time limits are then three times as long
- * @param anyOrder whether the parties may be the other way round; each then states its number when the client connects
  */
 public record ClientSettings(
         PartySettings party0,
@@ -59,10 +58,7 @@ public record ClientSettings(
         @Setting(
                 "SOCKS5 proxy for every connection, such as socks5h://127.0.0.1:9050 for Tor. Time limits are then three times as"
                         + " long.")
-        Optional<SocksProxy> proxy,
-
-        @Setting(value = "Accept party0 and party1 in either order, by the numbers they state.", byDefault = "false")
-        boolean anyOrder) {
+        Optional<SocksProxy> proxy) {
     public ClientSettings {
         if (connectTimeout.isNegative()
                 || connectTimeout.isZero()
@@ -78,30 +74,6 @@ public record ClientSettings(
                             + (both.isLoopback() ? " (all loopback addresses count as one, so use another port)" : "")
                             + "; a process that serves both parties learns what is looked up");
                 });
-    }
-
-    /** Creates settings for parties whose numbers are known. */
-    public ClientSettings(
-            PartySettings party0,
-            PartySettings party1,
-            Duration connectTimeout,
-            Duration lookupDeadline,
-            int maxAttempts,
-            int maxKeysPerMessage,
-            Duration roundPause,
-            int maxCodeBytes,
-            Optional<SocksProxy> proxy) {
-        this(
-                party0,
-                party1,
-                connectTimeout,
-                lookupDeadline,
-                maxAttempts,
-                maxKeysPerMessage,
-                roundPause,
-                maxCodeBytes,
-                proxy,
-                false);
     }
 
     /** Creates settings without a proxy. */
@@ -133,7 +105,8 @@ public record ClientSettings(
     }
 
     /**
-     * Returns settings for two parties in either order, named as {@link PartySettings#named} describes.
+     * Returns settings for two parties, named as {@link PartySettings#named} describes. Unless the first is known to be
+     * party 0, connect with {@link MorphogenClient#connectInAnyOrder(ClientSettings)}.
      *
      * @throws IllegalArgumentException if a name is malformed, or both are the same
      */
@@ -144,15 +117,11 @@ public record ClientSettings(
             throw new IllegalArgumentException("both names lead to " + both
                     + ", which would learn what is looked up. Name the parties of two operators");
         });
-        return of(first, second).with(Optional.empty(), true);
+        return of(first, second);
     }
 
     /** Returns the same settings with this proxy. */
     public ClientSettings withProxy(SocksProxy socks) {
-        return with(Optional.of(socks), anyOrder);
-    }
-
-    private ClientSettings with(Optional<SocksProxy> socks, boolean inAnyOrder) {
         return new ClientSettings(
                 party0,
                 party1,
@@ -162,8 +131,7 @@ public record ClientSettings(
                 maxKeysPerMessage,
                 roundPause,
                 maxCodeBytes,
-                socks,
-                inAnyOrder);
+                Optional.of(socks));
     }
 
     Duration effectiveConnectTimeout() {

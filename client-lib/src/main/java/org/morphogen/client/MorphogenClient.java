@@ -175,6 +175,19 @@ public final class MorphogenClient implements AutoCloseable {
                 settings, Optional.empty(), new Choices(order, LaneChoice::of, hedgeDeadline), QueryObserver.NONE);
     }
 
+    /**
+     * Connects like {@link #connect(ClientSettings)}, but the settings may have the parties the other way round. Each
+     * party then has the number that it states first, for the client's life.
+     */
+    public static MorphogenClient connectInAnyOrder(ClientSettings settings) {
+        return open(settings, true, Optional.empty(), Choices.usual(settings), QueryObserver.NONE);
+    }
+
+    /** Connects like {@link #connectInAnyOrder(ClientSettings)}, and checks proofs against headers from this source. */
+    public static MorphogenClient connectInAnyOrder(ClientSettings settings, HeaderSource headers) {
+        return open(settings, true, Optional.of(headers), Choices.usual(settings), QueryObserver.NONE);
+    }
+
     /** Connects like {@link #connect(ClientSettings)}, with other lanes than the protocol's table has. */
     static MorphogenClient connectWithLanes(ClientSettings settings, LaneChoice.Chooser lanes) {
         return connect(
@@ -186,6 +199,15 @@ public final class MorphogenClient implements AutoCloseable {
 
     private static MorphogenClient connect(
             ClientSettings settings, Optional<HeaderSource> headers, Choices choices, QueryObserver observer) {
+        return open(settings, false, headers, choices, observer);
+    }
+
+    private static MorphogenClient open(
+            ClientSettings settings,
+            boolean inAnyOrder,
+            Optional<HeaderSource> headers,
+            Choices choices,
+            QueryObserver observer) {
         if (settings.proxy().isEmpty() && System.getProperty("socksProxyHost") != null) {
             LOG.warn("Java's socksProxyHost does not hide this client's address. Use --proxy, or the setting 'proxy'.");
         }
@@ -194,8 +216,8 @@ public final class MorphogenClient implements AutoCloseable {
         // has no threads while it has no tasks.
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
         CommonViewFollower views = CommonViewFollower.connect(
-                coordinators(0, settings.party0(), settings, executor),
-                coordinators(1, settings.party1(), settings, executor),
+                coordinators(inAnyOrder ? Coordinators.UNNUMBERED : 0, settings.party0(), settings.proxy(), executor),
+                coordinators(inAnyOrder ? Coordinators.UNNUMBERED : 1, settings.party1(), settings.proxy(), executor),
                 Deadline.after(settings.effectiveConnectTimeout().toNanos(), TimeUnit.NANOSECONDS));
         return new MorphogenClient(settings, views, executor, headers, choices, observer);
     }
@@ -433,11 +455,7 @@ public final class MorphogenClient implements AutoCloseable {
     }
 
     private static Coordinators coordinators(
-            int place, PartySettings party, ClientSettings all, ExecutorService executor) {
-        return new Coordinators(
-                all.anyOrder() ? Coordinators.UNNUMBERED : place,
-                party.coordinators(),
-                PartyDialer.isolated(party.tls(), all.proxy()),
-                executor);
+            int party, PartySettings settings, Optional<SocksProxy> proxy, ExecutorService executor) {
+        return new Coordinators(party, settings.coordinators(), PartyDialer.isolated(settings.tls(), proxy), executor);
     }
 }

@@ -18,7 +18,6 @@ import org.morphogen.client.party.Layout;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.transport.SocksProxy;
 
 /** A client that has only two names learns the parties' numbers and their chain id from their views. */
 final class NamedPartiesTest {
@@ -40,11 +39,12 @@ final class NamedPartiesTest {
         }
     }
 
+    /** A further component would break this pattern, which programs written against 0.5.0 may have. */
     @Test
-    void aProxyKeepsTheOrderOpen() {
-        ClientSettings settings = ClientSettings.named("a.onion", "b.onion");
+    void theSettingsKeepTheirComponents() {
+        Object settings = ClientSettings.named("a.onion", "b.onion");
 
-        assertThat(settings.withProxy(SocksProxy.parse("socks5h://127.0.0.1:1")).anyOrder()).isTrue();
+        assertThat(settings instanceof ClientSettings(_, _, _, _, _, _, _, _, _)).isTrue();
     }
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ final class NamedPartiesTest {
     }
 
     private MorphogenClient connect(int first) {
-        return MorphogenClient.connect(ClientSettings.named(name(first), name(1 - first)));
+        return MorphogenClient.connectInAnyOrder(ClientSettings.named(name(first), name(1 - first)));
     }
 
     private void assertRefused(Runnable call, FailureReason reason, String... words) {

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
+import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.PartySettings;
+import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.settings.SettingsFile;
 import picocli.CommandLine.Option;
@@ -29,6 +31,17 @@ final class ClientOptions {
     /** Whether none is given, so that the arguments must name the parties. */
     boolean isEmpty() {
         return config == null && party0 == null && party1 == null;
+    }
+
+    /** Connects to the parties. Names come in either order, while these options fix the numbers. */
+    MorphogenClient connect(ClientSettings settings) {
+        return isEmpty() ? MorphogenClient.connectInAnyOrder(settings) : MorphogenClient.connect(settings);
+    }
+
+    MorphogenClient connect(ClientSettings settings, HeaderSource headers) {
+        return isEmpty()
+                ? MorphogenClient.connectInAnyOrder(settings, headers)
+                : MorphogenClient.connect(settings, headers);
     }
 
     /** Returns the settings that either these options or the names stand for; fails with SETTINGS_INVALID. */

@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
-import org.morphogen.client.MorphogenClient;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
@@ -262,7 +261,7 @@ final class GatewayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ClientSettings settings = proxy.applyTo(parties.settings(names));
-        Gateway gateway = Gateway.start(() -> MorphogenClient.connect(settings), gatewaySettings(settings));
+        Gateway gateway = Gateway.start(() -> parties.connect(settings), gatewaySettings(settings));
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
         gateway.description().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();

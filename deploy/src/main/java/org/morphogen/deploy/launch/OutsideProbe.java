@@ -38,11 +38,11 @@ record OutsideProbe(
      *
      * @param maxAge zero for any
      */
-    static OutsideProbe make(ClientSettings settings, Duration maxAge) {
+    static OutsideProbe make(ClientOptions parties, ClientSettings settings, Duration maxAge) {
         byte[] address = new byte[ADDRESS_BYTES];
         new SecureRandom().nextBytes(address);
         long begin = System.nanoTime();
-        try (MorphogenClient client = MorphogenClient.connect(settings)) {
+        try (MorphogenClient client = parties.connect(settings)) {
             BlockInfo block = client.account(Address.of(address)).asOf().block();
             double seconds = secondsSince(begin);
             Optional<Duration> age = client.headers(List.of(block)).stream()

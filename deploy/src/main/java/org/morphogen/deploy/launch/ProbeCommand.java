@@ -105,7 +105,7 @@ final class ProbeCommand implements Callable<Integer> {
         if (listen != null) {
             serve(settings, Endpoint.parse(listen));
         }
-        OutsideProbe probe = OutsideProbe.make(settings, Duration.ofSeconds(maxAgeSeconds));
+        OutsideProbe probe = OutsideProbe.make(parties, settings, Duration.ofSeconds(maxAgeSeconds));
         print(probe);
         return probe.exitCode();
     }
@@ -124,7 +124,7 @@ final class ProbeCommand implements Callable<Integer> {
                 MonitoringServer.open(at, at.host(), metrics, new Health(List::of, List::of), Map.of())) {
             process.endWithOwner();
             while (true) {
-                OutsideProbe probe = OutsideProbe.make(settings, Duration.ofSeconds(maxAgeSeconds));
+                OutsideProbe probe = OutsideProbe.make(parties, settings, Duration.ofSeconds(maxAgeSeconds));
                 if (!last.getAndSet(Optional.of(probe))
                         .map(OutsideProbe::exitCode)
                         .equals(Optional.of(probe.exitCode()))) {

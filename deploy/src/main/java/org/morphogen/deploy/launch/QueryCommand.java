@@ -107,14 +107,14 @@ final class QueryCommand implements Callable<Integer> {
     }
 
     private int askForAccounts(ClientSettings settings, BlockChoice choice, List<TypedKey> addresses) {
-        StateReport report = state.ask(settings, proxy, choice, addresses);
+        StateReport report = state.ask(parties, settings, proxy, choice, addresses);
         new CommandOutput(spec.commandLine().getOut(), output).print(report, found -> found.text(state.showsProofs()));
         return report.hasUnreadable() ? ExitCode.UNREADABLE : ExitCode.OK;
     }
 
     private int askTable(ClientSettings settings, String name, BlockChoice choice, List<TypedKey> wanted) {
         Answers answers;
-        try (MorphogenClient client = MorphogenClient.connect(settings)) {
+        try (MorphogenClient client = parties.connect(settings)) {
             RowSchema schema = client.schema(name);
             answers = client.atBlock(choice)
                     .ask(name, wanted.stream().map(key -> key.in(schema)).toList());

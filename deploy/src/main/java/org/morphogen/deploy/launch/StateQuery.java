@@ -85,7 +85,12 @@ final class StateQuery {
      * Looks the accounts up in one batch, then their tokens and their code, at the same block. Goes on after an answer that
      * proves nothing, so that the parties do not see it.
      */
-    StateReport ask(ClientSettings settings, ProxyOptions proxy, BlockChoice choice, List<TypedKey> keys) {
+    StateReport ask(
+            ClientOptions parties,
+            ClientSettings settings,
+            ProxyOptions proxy,
+            BlockChoice choice,
+            List<TypedKey> keys) {
         NodeProxy nodes = proxy.forNodes(settings, headers, check);
         List<Address> accounts = keys.stream().map(TypedKey::address).toList();
         List<String> addresses = keys.stream().map(TypedKey::text).toList();
@@ -93,7 +98,7 @@ final class StateQuery {
         List<NamedToken> named = tokens.stream().map(NamedToken::parse).toList();
         // The answers are looked at only once the connections are closed. Otherwise the parties could learn from the
         // time of closing whether a proof has failed, or how long a code is.
-        Answers answers = connectAndAsk(settings, nodes, choice, accounts, words, named);
+        Answers answers = connectAndAsk(parties, settings, nodes, choice, accounts, words, named);
         return new StateReport(
                 answers.block().number(),
                 answers.block().hash().toString(),
@@ -120,6 +125,7 @@ final class StateQuery {
     }
 
     private Answers connectAndAsk(
+            ClientOptions parties,
             ClientSettings settings,
             NodeProxy nodes,
             BlockChoice choice,
@@ -130,8 +136,8 @@ final class StateQuery {
                 .map(url -> new NodeHeaders(
                         new EthereumNodeClient(url, nodes),
                         Route.stretched(settings.lookupDeadline().dividedBy(2), settings.proxy())));
-        try (MorphogenClient client = node.map(source -> MorphogenClient.connect(settings, source))
-                .orElseGet(() -> MorphogenClient.connect(settings))) {
+        try (MorphogenClient client = node.map(source -> parties.connect(settings, source))
+                .orElseGet(() -> parties.connect(settings))) {
             BlockInfo block = client.atBlock(choice).asOf().block();
             BlockLookups lookups = client.atBlock(block.hash());
             List<AccountSlots> wanted = new ArrayList<>();
