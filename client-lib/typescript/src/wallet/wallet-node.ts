@@ -89,6 +89,10 @@ export class WalletNode {
     if (chainId !== configured) {
       sent.adopt(new SentStore(notes, `morphogen-sent-${configured}`), chainId);
     }
+    // Else a party could hide the user's transactions by stating no id, and the search for them would be seen.
+    for (const id of peers.chainId.unconfirmed()) {
+      sent.adopt(new SentStore(notes, `morphogen-sent-${id}`), id);
+    }
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);

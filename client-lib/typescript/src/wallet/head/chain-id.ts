@@ -25,6 +25,12 @@ export class ChainId {
     this.value = this.taken ?? this.configured;
   }
 
+  /** Returns the other ids that would be in use if the party that states none stated them too. */
+  unconfirmed(): number[] {
+    const stated = (this.given ?? this.taken) ? [] : this.parties.chainIds();
+    return stated.filter((id): id is number => Boolean(id) && id !== this.value);
+  }
+
   /** Returns a warning while a party contradicts the id, or the id is only assumed. */
   warning(): string | undefined {
     const isKnown = this.given ?? this.taken ?? this.agreed();

@@ -48,7 +48,7 @@ export class SentStore {
   }
 
   /**
-   * Copies a chain's transactions from the store of the default id, where a wallet keeps them while it does not know
+   * Copies a chain's transactions from another store. A wallet uses that of the default id while it does not know
    * its chain. Those that name no chain are copied only into an empty store.
    */
   adopt(other: SentStore, chainId: number): void {

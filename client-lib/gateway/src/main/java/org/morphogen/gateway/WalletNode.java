@@ -122,6 +122,10 @@ final class WalletNode implements AutoCloseable {
         if (chainId.value() != chainId.configured()) {
             sent.adopt(new SentStore(folder.resolve("private/sent-" + chainId.configured())), chainId.value());
         }
+        // Else a party could hide the user's transactions by stating no id, and the search for them would be seen.
+        for (long id : chainId.unconfirmed()) {
+            sent.adopt(new SentStore(folder.resolve("private/sent-" + id)), id);
+        }
         return sent;
     }
 

@@ -44,6 +44,14 @@ public final class ChainId {
         return given.orElse(MAINNET);
     }
 
+    /** Returns the other ids that would be in use if the party that states none stated them too. */
+    public List<Long> unconfirmed() {
+        return parties.chainIds().stream()
+                .flatMap(stated -> stated.stream().boxed())
+                .filter(id -> given.isEmpty() && taken.isEmpty() && id != value())
+                .toList();
+    }
+
     /** Returns a sentence that names the chain, and who says so. */
     public String description() {
         long id = value();

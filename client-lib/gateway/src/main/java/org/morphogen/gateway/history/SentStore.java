@@ -85,7 +85,7 @@ public final class SentStore {
     }
 
     /**
-     * Copies a chain's transactions from the store of the default id, where a wallet keeps them while it does not know
+     * Copies a chain's transactions from another store. A wallet uses that of the default id while it does not know
      * its chain. Those that name no chain are copied only into an empty store.
      */
     public synchronized void adopt(SentStore other, long chainId) {
