@@ -101,7 +101,10 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
       warnOnce(chainId.warning());
       return quantity(chainId.value);
     },
-    eth_blockNumber: async () => quantity((await head.latest()).number),
+    eth_blockNumber: async () => {
+      chainId.requireSameChain();
+      return quantity((await head.latest()).number);
+    },
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),
     // Helios asks for this before it runs a contract. It then reads one by one what is not in the list.

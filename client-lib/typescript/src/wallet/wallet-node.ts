@@ -119,7 +119,7 @@ export class WalletNode {
     );
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
-    this.ownMethods = nodeMethods(chainId, head);
+    this.ownMethods = nodeMethods(peers.chainId, head);
     this.methods = {
       ...this.ownMethods,
       ...stateMethods(names, this.state, calls, sent),

@@ -1,25 +1,30 @@
 import { hexToBytes } from '@ethereumjs/util';
 import { hashOfBytes } from '../blocks/rlp-shape.js';
 import type { ChainHead } from '../head/chain-head.js';
+import type { ChainId } from '../head/chain-id.js';
 import { bytesOf, type Method, quantity } from '../rpc/parameters.js';
 import { asProviderError } from '../rpc/rpc-error.js';
 
 /** Returns the JSON-RPC methods about the endpoint itself, such as eth_chainId. */
-export function nodeMethods(chainId: number, head: ChainHead): Record<string, Method> {
+export function nodeMethods(chainId: ChainId, head: ChainHead): Record<string, Method> {
   return {
-    eth_chainId: async () => quantity(chainId),
-    net_version: async () => `${chainId}`,
+    eth_chainId: async () => quantity(chainId.value),
+    net_version: async () => `${chainId.value}`,
     net_listening: async () => true,
     net_peerCount: async () => quantity(2),
     web3_clientVersion: async () => 'Morphogen',
     web3_sha3: async ([data]) => hashOfBytes(hexToBytes(bytesOf('data', data))),
-    eth_blockNumber: async () => quantity((await head.latest()).number),
-    eth_syncing: () => syncing(head),
+    eth_blockNumber: async () => {
+      chainId.requireSameChain();
+      return quantity((await head.latest()).number);
+    },
+    eth_syncing: () => syncing(chainId, head),
   };
 }
 
-async function syncing(head: ChainHead): Promise<unknown> {
+async function syncing(chainId: ChainId, head: ChainHead): Promise<unknown> {
   try {
+    chainId.requireSameChain();
     await head.latest();
     return false;
   } catch (error) {

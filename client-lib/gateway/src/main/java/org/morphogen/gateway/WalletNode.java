@@ -107,7 +107,7 @@ final class WalletNode implements AutoCloseable {
                 calls,
                 relay,
                 DeadlineMethods.around(new ChainMethods(names, history, relay, filters), upstream));
-        this.methods = new NodeMethods(chainId::value, head::latest, head::last, (method, parameters) -> {
+        this.methods = new NodeMethods(chainId::value, this::latest, head::last, (method, parameters) -> {
             usage.note();
             requireSameChain();
             if (method.equals("eth_sendRawTransaction")) {
@@ -127,6 +127,11 @@ final class WalletNode implements AutoCloseable {
             sent.adopt(new SentStore(folder.resolve("private/sent-" + id)), id);
         }
         return sent;
+    }
+
+    private BlockInfo latest() throws InterruptedException {
+        requireSameChain();
+        return head.latest();
     }
 
     private void requireSameChain() {
