@@ -1,5 +1,6 @@
 package org.morphogen.protocol;
 
+import org.morphogen.protocol.v1.DescribeJoinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -75,7 +76,7 @@ class EarlierReleaseTest {
 
     private static List<FileDescriptorProto> files() {
         return Stream.of(
-                        QueryRequest.getDescriptor(),
+                        QueryRequest.getDescriptor(),DescribeJoinRequest.getDescriptor(),
                         ChangeListId.getDescriptor(),
                         ClusterView.getDescriptor(),
                         PartyStatus.getDescriptor(),
