@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
@@ -64,7 +65,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** Opens a connection that names this client in a PROXY header, and that is closed with this one. */
     Future<Channel> connect(Endpoint upstream, ChannelHandler handler) {
         Promise<Channel> connected = channel.eventLoop().newPromise();
-        String header = proxyHeader(ConnectionLimit.clientOf(channel));
         ChannelFuture connecting = new Bootstrap()
                 .group(channel.eventLoop())
                 .channel(channel.getClass())
@@ -72,13 +72,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Limits.KEEPALIVE_TIMEOUT.toMillis())
-                .handler(handler)
+                .handler(afterProxyHeader(handler))
                 .connect(upstream.host(), upstream.port());
         connecting.addListener(_ -> {
             if (connecting.isSuccess()) {
-                // This runs before the handler learns that the connection is active, so the header goes first.
                 Channel opened = connecting.channel();
-                opened.pipeline().firstContext().write(ByteBufUtil.writeAscii(opened.alloc(), header));
                 connected.setSuccess(opened);
                 closeWithClient(opened);
             } else {
@@ -86,6 +84,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             }
         });
         return connected;
+    }
+
+    /** Queues the header before connecting, since HTTP/2 sends its preface before any listener runs. */
+    private ChannelHandler afterProxyHeader(ChannelHandler handler) {
+        String header = proxyHeader(ConnectionLimit.clientOf(channel));
+        return new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel upstream) {
+                upstream.write(ByteBufUtil.writeAscii(upstream.alloc(), header));
+                upstream.pipeline().addLast(handler);
+            }
+        };
     }
 
     /** The upstream uses only the source address. */

@@ -41,6 +41,9 @@ abstract class Link extends Http2ConnectionHandler {
     Link(LinkBuilder.Codec codec, ClientConnection client) {
         super(codec.decoder(), codec.encoder(), codec.settings());
         this.client = client;
+        Events events = new Events();
+        decoder().frameListener(events);
+        connection().addListener(events);
     }
 
     /** Called when the other side has sent its first settings. */
@@ -89,9 +92,6 @@ abstract class Link extends Http2ConnectionHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext added) throws Exception {
         context = added;
-        Events events = new Events();
-        decoder().frameListener(events);
-        connection().addListener(events);
         super.handlerAdded(added);
         Future<?> ticking = added.executor()
                 .scheduleWithFixedDelay(this::tick, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);

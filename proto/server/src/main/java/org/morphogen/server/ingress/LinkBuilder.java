@@ -27,15 +27,12 @@ final class LinkBuilder<L extends Link> extends AbstractHttp2ConnectionHandlerBu
     }
 
     static <L extends Link> L server(Function<Codec, L> constructor) {
-        Http2Connection connection = new DefaultHttp2Connection(true);
-        // The setting alone would bind only a client that acknowledges it.
-        connection.remote().maxActiveStreams(Limits.MAX_CALLS_PER_CONNECTION);
         Http2Settings settings = new Http2Settings()
                 .maxConcurrentStreams(Limits.MAX_CALLS_PER_CONNECTION)
                 .initialWindowSize(Limits.WINDOW_BYTES);
         return new LinkBuilder<>(constructor)
                 .decoderEnforceMaxRstFramesPerWindow(Limits.MAX_RESETS, (int) Limits.RESET_WINDOW.toSeconds())
-                .link(connection, settings);
+                .link(new DefaultHttp2Connection(true), settings);
     }
 
     static <L extends Link> L client(Function<Codec, L> constructor) {
