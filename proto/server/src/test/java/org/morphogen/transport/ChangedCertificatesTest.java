@@ -7,9 +7,12 @@ import io.grpc.ManagedChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.PrivateKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +20,12 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
 import org.morphogen.protocol.v1.ReadRowsRequest;
 import org.morphogen.server.grpc.EchoServer;
+import org.morphogen.transport.Expiry;
+import org.morphogen.transport.GrpcChannels;
+import org.morphogen.transport.Identity;
+import org.morphogen.transport.ReloadingFiles;
+import org.morphogen.transport.TlsContexts;
+import org.morphogen.transport.TlsSettings;
 
 /** Certificates, keys and authorities are replaced while a server answers. */
 final class ChangedCertificatesTest {
@@ -47,6 +56,20 @@ final class ChangedCertificatesTest {
             replace(server, authority.issue("back", ADDRESS));
             assertThat(running.callPartyOnly(client, DATA)).isEqualTo(DATA);
         }
+    }
+
+    @Test
+    void aHandshakeKeepsTheKeyOfItsCertificate() throws Exception {
+        Identity identity = TlsContexts.identity(server, () -> {}).orElseThrow();
+        SSLEngine handshake = SSLContext.getDefault().createSSLEngine();
+        String alias = identity.chooseEngineServerAlias("EC", null, handshake);
+        PrivateKey key = identity.getPrivateKey(alias);
+
+        replace(server, authority.issue("next", ADDRESS));
+
+        assertThat(identity.getPrivateKey(alias)).isEqualTo(key);
+        assertThat(identity.getPrivateKey(identity.chooseEngineServerAlias("EC", null, handshake)))
+                .isNotEqualTo(key);
     }
 
     @Test
