@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One WebSocket, as a web page opens it. It reads what the server sends, one message after the other, unless it is lazy. */
-final class WebPage implements WebSocket.Listener {
+public final class WebPage implements WebSocket.Listener {
     private static final int SECONDS = 60;
 
     private final boolean lazy;
@@ -34,7 +34,7 @@ final class WebPage implements WebSocket.Listener {
     }
 
     /** Opens a WebSocket for a call; fails with a {@link WebSocketHandshakeException} if the server refuses it. */
-    static WebPage open(WebSocket.Builder builder, URI url, boolean lazy, String... subprotocols)
+    public static WebPage open(WebSocket.Builder builder, URI url, boolean lazy, String... subprotocols)
             throws WebSocketHandshakeException {
         WebPage page = new WebPage(lazy);
         try {
@@ -51,20 +51,20 @@ final class WebPage implements WebSocket.Listener {
         }
     }
 
-    static WebPage open(HttpClient client, URI url) throws WebSocketHandshakeException {
+    public static WebPage open(HttpClient client, URI url) throws WebSocketHandshakeException {
         return open(client.newWebSocketBuilder(), url, false, "morphogen");
     }
 
-    WebSocket socket() {
+    public WebSocket socket() {
         return Objects.requireNonNull(socket);
     }
 
-    CompletableFuture<WebSocket> send(MessageLite message) {
+    public CompletableFuture<WebSocket> send(MessageLite message) {
         return socket().sendBinary(ByteBuffer.wrap(message.toByteArray()), true);
     }
 
     /** Returns the next thing that the server sends. */
-    Object next() throws InterruptedException {
+    public Object next() throws InterruptedException {
         Object next = read.poll(SECONDS, TimeUnit.SECONDS);
         if (next == null) {
             throw new AssertionError("the server sends nothing");
