@@ -94,7 +94,8 @@ public final class EpochCostBench implements AutoCloseable {
             epochs.add(DeltaCodec.read(serving.getHead()));
             serving.getShards(0)
                     .getReplicasList()
-                    .forEach(replica -> loads.add(new QuerySender(Endpoint.parse(replica.getEndpoint()), 1)));
+                    .forEach(replica ->
+                            loads.add(new QuerySender(Endpoint.parse(replica.getEndpoint()), TlsSettings.NONE, 1)));
             Endpoint follower =
                     Endpoint.parse(serving.getShards(0).getReplicas(0).getEndpoint());
             Endpoint baseline =

@@ -26,9 +26,9 @@ final class QuerySender implements AutoCloseable {
     private volatile String lastFailure = "";
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
 
-    QuerySender(Endpoint node, int streamCount) {
+    QuerySender(Endpoint node, TlsSettings tls, int streamCount) {
         for (int i = 0; i < streamCount; i++) {
-            ManagedChannel channel = GrpcChannels.channel(node, TlsSettings.NONE, executor);
+            ManagedChannel channel = GrpcChannels.channel(node, tls, executor);
             channels.add(channel);
             streams.add(QueryServiceGrpc.newStub(channel).query(new Answers()));
         }

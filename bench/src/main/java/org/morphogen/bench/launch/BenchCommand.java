@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             DpfCommand.class,
             CuckooCommand.class,
             EndToEndLookupCommand.class,
+            IngressCommand.class,
             EpochCostCommand.class,
             FollowChainCommand.class,
             EnduranceCommand.class,

@@ -136,6 +136,15 @@ class BenchCommandTest {
 
     @Test
     @Tag("long")
+    void theIngressIsComparedWithANodesOwnPort() {
+        int code = run("ingress", "--memory=16MiB", "--seconds=1", "--iterations=1");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("both with TLS", "goal at least 0.95");
+    }
+
+    @Test
+    @Tag("long")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void aWalletMakesItsJourneys() {
         int code = run("wallet", "--leaves=300000", "--minutes=2", "--line=1000,1000,2");
