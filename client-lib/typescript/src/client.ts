@@ -12,7 +12,7 @@ import { BlockPartFetcher } from './transport/block-part-fetcher.js';
 import { Nodes } from './transport/nodes.js';
 import { Overflows } from './pir/overflows.js';
 import { Party } from './transport/party.js';
-import { type PartyNames, urlsOf } from './transport/party-name.js';
+import { type PartyNames, type PartyUrls, urlsOf } from './transport/party-name.js';
 import { PAUSE_MILLIS } from './read/pause.js';
 import { askForAccounts, askForCode, type Wanted } from './read/question.js';
 import { rehearse } from './read/rehearsal.js';
@@ -23,12 +23,12 @@ import type { BlockInfo } from './view/view.js';
 import { warnOnce } from './warning.js';
 import { type ProvenWave, type Wave, WaveRead } from './read/wave.js';
 
-export interface Settings {
+export interface Settings<Parties extends PartyNames = PartyUrls> {
   /**
    * The two parties in either order: `['pir.a.example', 'https://pir.b.example:8443']`. Or the URLs of party 0's
    * coordinators, and of party 1's: `[['https://a.example'], ['https://b.example']]`.
    */
-  readonly parties: PartyNames;
+  readonly parties: Parties;
   /** Which state roots to trust. Without this, both parties together could lie. */
   readonly headers?: Headers | undefined;
   /** What the operators have given to this client, if they want to know who asks; in the order of `parties`. */
@@ -104,7 +104,7 @@ export class Client implements Reader {
   private readonly asked = new AbortController();
 
   /** Use `connect`. */
-  constructor(settings: Settings) {
+  constructor(settings: Settings<PartyNames>) {
     const coordinators = urlsOf(settings.parties).map((urls) => urls.map(webSocketUrl)) as [string[], string[]];
     if (coordinators.length !== 2 || coordinators.some((urls) => urls.length === 0)) {
       throw new MorphogenError('REQUEST_INVALID', 'parties: name a coordinator of each party.');
@@ -344,7 +344,7 @@ export class Client implements Reader {
 }
 
 /** Returns a client that has found out what both parties serve. */
-export async function connect(settings: Settings): Promise<Client> {
+export async function connect(settings: Settings<PartyNames>): Promise<Client> {
   const { parties } = settings;
   const areNames = parties.every((party) => typeof party === 'string');
   // A party sees a wrong guess. So all users guess alike, and the order of their names does not tell them apart.
@@ -367,7 +367,7 @@ export async function connect(settings: Settings): Promise<Client> {
 }
 
 /** A token and a Tor circuit stay with the name for which they were given. */
-function swapped(settings: Settings): Settings {
+function swapped(settings: Settings<PartyNames>): Settings<PartyNames> {
   const reversed = <T>(pair: T): T => (Array.isArray(pair) ? ([...pair].reverse() as T) : pair);
   const { parties, tokens, webSocket } = settings;
   return {
@@ -397,7 +397,7 @@ export function wantedOf({ address, slots = [] }: AccountSlots): Wanted {
 }
 
 /** Returns the class of each party's connections. */
-function webSocketsOf(settings: Settings): readonly WebSocketClass[] {
+function webSocketsOf(settings: Settings<PartyNames>): readonly WebSocketClass[] {
   const webSocket = settings.webSocket ?? globalThis.WebSocket;
   const classes = typeof webSocket === 'object' ? webSocket : [webSocket, webSocket];
   if (settings.tor && bypassesTor() && classes[0] === classes[1]) {

@@ -10,3 +10,4 @@ export type { Hex } from './hex.js';
 export { type Events, provider, type ProviderSettings } from './provider.js';
 export { ProviderError } from './wallet/rpc/rpc-error.js';
 export type { ProvenWave, Wave, WaveShape } from './read/wave.js';
+export type { PartyNames } from './transport/party-name.js';

@@ -5,6 +5,9 @@ import { isOnion } from './tor.js';
 /** Two names in either order; or the URLs of party 0's coordinators, and those of party 1's. */
 export type PartyNames = readonly (string | readonly string[])[];
 
+/** The second of those forms alone. It is the settings' default type, since programs that read `parties` rely on it. */
+export type PartyUrls = readonly (readonly string[])[];
+
 const FORM = /^(https?:\/\/)?((?:([a-z\d][a-z\d.-]{0,253})|\[[\da-f:.]+\])(?::\d{1,5})?)\/?$/;
 
 /** Returns the URLs of each party's coordinators. */

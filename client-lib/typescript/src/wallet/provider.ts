@@ -1,4 +1,5 @@
 import { type Client, connect } from '../client.js';
+import type { PartyNames } from '../transport/party-name.js';
 import type { Events } from '../provider.js';
 import { usualNotes } from '../read/corruption.js';
 import { plainReader } from '../read/plain-reader.js';
@@ -53,7 +54,7 @@ const TIMEOUT_MILLIS = 12_000;
  * const ethereum = await connectProvider({ parties: ['pir.a.example', 'pir.b.example'] });
  * const balance = await createPublicClient({ transport: custom(ethereum) }).getBalance({ address });
  */
-export async function connectProvider(settings: WalletSettings): Promise<WalletProvider> {
+export async function connectProvider(settings: WalletSettings<PartyNames>): Promise<WalletProvider> {
   requireValid(settings);
   const client = await connect(settings);
   try {
@@ -81,7 +82,7 @@ class Provider implements WalletProvider {
 
   constructor(
     readonly client: Client,
-    settings: WalletSettings,
+    settings: WalletSettings<PartyNames>,
   ) {
     this.fallback = requestsOf(settings.fallback);
     const parties: Peers['parties'] = { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) };

@@ -1,4 +1,5 @@
 import type { Settings } from '../client.js';
+import type { PartyNames, PartyUrls } from '../transport/party-name.js';
 import { MorphogenError } from '../failure.js';
 import type { Events } from '../provider.js';
 import { urlsOf } from '../transport/party-name.js';
@@ -12,7 +13,7 @@ import { logContractsOf } from './history/log-contract.js';
 
 const MAX_COVER_SECONDS = 60;
 
-export interface WalletSettings extends Settings {
+export interface WalletSettings<Parties extends PartyNames = PartyUrls> extends Settings<Parties> {
   /**
    * The chain id to report. Nothing is sent while a PIR server or `fallback` states another. Default: the one that both
    * PIR servers state, or else 1 (mainnet).
@@ -75,7 +76,7 @@ export interface WalletSettings extends Settings {
   readonly fork?: Fork | undefined;
 }
 
-export function requireValid(settings: WalletSettings): void {
+export function requireValid(settings: WalletSettings<PartyNames>): void {
   const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
   requireNoFlagNames(settings);
   requireValidCover(settings);
@@ -117,7 +118,7 @@ function requireNoFlagNames(settings: object): void {
   }
 }
 
-function requireValidCover({ coverSeconds, upstream, publicLogs }: WalletSettings): void {
+function requireValidCover({ coverSeconds, upstream, publicLogs }: WalletSettings<PartyNames>): void {
   if (coverSeconds === undefined) {
     return;
   }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { after, afterEach, before } from 'node:test';
 import { WebSocket } from 'ws';
-import { type Client, connect, type Settings } from '../../src/index.js';
+import { type Client, connect, type PartyNames, type Settings } from '../../src/index.js';
 import { connectProvider, type WalletProvider, type WalletSettings } from '../../src/wallet/index.js';
 import { FakeParty } from './party.js';
 import type { FakeState } from './state.js';
@@ -25,13 +25,13 @@ export class TwoParties {
     after(() => this.parties.forEach((party) => party.close()));
   }
 
-  async connect(settings: Partial<Settings> = {}): Promise<Client> {
+  async connect(settings: Partial<Settings<PartyNames>> = {}): Promise<Client> {
     const client = await connect({ ...this.settings(), ...settings });
     this.clients.push(client);
     return client;
   }
 
-  async provider(settings: Partial<WalletSettings> = {}): Promise<WalletProvider> {
+  async provider(settings: Partial<WalletSettings<PartyNames>> = {}): Promise<WalletProvider> {
     const provider = await connectProvider({ ...this.settings(), ...settings });
     this.clients.push(provider);
     return provider;
