@@ -44,7 +44,8 @@ final class NamedPartiesTest {
     void theSettingsKeepTheirComponents() {
         Object settings = ClientSettings.named("a.onion", "b.onion");
 
-        assertThat(settings instanceof ClientSettings(_, _, _, _, _, _, _, _, _)).isTrue();
+        assertThat(settings instanceof ClientSettings(var _, var _, var _, var _, var _, var _, var _, var _, var _))
+                .isTrue();
     }
 
     @ParameterizedTest

@@ -115,7 +115,9 @@ final class Maintenance implements AutoCloseable {
                 settledAfter(),
                 // Without a look at the other party, the old generation could end before that party has the next one.
                 // But one that waits for a join must keep to the schedule by which the joining party will renew.
-                followsChain && (settings.otherParty().isPresent() || settings.joinToken().isPresent()),
+                followsChain
+                        && (settings.otherParty().isPresent()
+                                || settings.joinToken().isPresent()),
                 library,
                 saver,
                 state::notLeader,

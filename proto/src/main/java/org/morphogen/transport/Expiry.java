@@ -66,7 +66,9 @@ public final class Expiry {
     static void warn(Instant now) {
         LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
         ENDS.replaceAll((file, end) -> {
-            if (RENEWED.contains(file) || end.warned().equals(today) || !end.validity().isOverdue(now)) {
+            if (RENEWED.contains(file)
+                    || end.warned().equals(today)
+                    || !end.validity().isOverdue(now)) {
                 return end;
             }
             long days = Duration.between(now, end.at()).toDays();

@@ -66,7 +66,10 @@ public final class Identity extends X509ExtendedKeyManager {
     }
 
     private Pair pair(String alias) {
-        return recent.stream().filter(pair -> pair.alias().equals(alias)).findFirst().orElseGet(files::get);
+        return recent.stream()
+                .filter(pair -> pair.alias().equals(alias))
+                .findFirst()
+                .orElseGet(files::get);
     }
 
     @Override

@@ -93,7 +93,8 @@ public final class IngressBench implements AutoCloseable {
                   listen: %s
                   certificate: '%s'
                   privateKey: '%s'
-                """.formatted(own, files.certificate().orElseThrow(), files.privateKey().orElseThrow());
+                """.formatted(
+                own, files.certificate().orElseThrow(), files.privateKey().orElseThrow());
         String behindIngress = """
                 checkRate: 0
                 clients:

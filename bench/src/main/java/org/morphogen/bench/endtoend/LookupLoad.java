@@ -151,8 +151,8 @@ final class LookupLoad implements AutoCloseable {
     }
 
     private IllegalStateException timeout() {
-        return new IllegalStateException(
-                sender.unanswered() + " lookups have no answer after " + ANSWER_SECONDS + " s: " + sender.lastFailure());
+        return new IllegalStateException(sender.unanswered() + " lookups have no answer after " + ANSWER_SECONDS
+                + " s: " + sender.lastFailure());
     }
 
     @Override

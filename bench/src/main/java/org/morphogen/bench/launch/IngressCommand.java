@@ -45,7 +45,8 @@ final class IngressCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        RandomTable table = new RandomTable("noise", rowBytes, ByteSize.parse(memory).bytes(), 1);
+        RandomTable table =
+                new RandomTable("noise", rowBytes, ByteSize.parse(memory).bytes(), 1);
         Path folder = Files.createTempDirectory("morphogen-bench-");
         try (IngressBench bench = new IngressBench()) {
             bench.start(folder, table);

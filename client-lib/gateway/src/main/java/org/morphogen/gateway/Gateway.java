@@ -100,14 +100,20 @@ public final class Gateway implements AutoCloseable {
         Gauge.builder(
                         "morphogen.gateway.asking",
                         wallet,
-                        asked -> asked.node().filter(node -> node.state().isAsking()).isPresent() ? 1 : 0)
+                        asked -> asked.node()
+                                        .filter(node -> node.state().isAsking())
+                                        .isPresent()
+                                ? 1
+                                : 0)
                 .description("1 while a burst of reads, or a wave of cover traffic, is sent to the parties.")
                 .register(registry);
         for (StateDiffOutcome outcome : StateDiffOutcome.values()) {
             FunctionCounter.builder(
                             "morphogen.gateway.lists",
                             wallet,
-                            of -> of.node().map(node -> node.state().stateDiffs().count(outcome)).orElse(0L))
+                            of -> of.node()
+                                    .map(node -> node.state().stateDiffs().count(outcome))
+                                    .orElse(0L))
                     .description("Blocks whose access list or change list was wanted, by what came of it.")
                     .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                     .register(registry);

@@ -25,7 +25,10 @@ final class NodeConnections implements AutoCloseable {
 
     NodeConnections(GatewaySettings.Peers peers) {
         this.peers = peers;
-        if (peers.helios().map(HeliosSettings::consensus).filter(peers.proxy()::covers).isPresent()) {
+        if (peers.helios()
+                .map(HeliosSettings::consensus)
+                .filter(peers.proxy()::covers)
+                .isPresent()) {
             throw FailureReason.SETTINGS_INVALID.because("--consensus: Helios cannot use the proxy. If the consensus"
                     + " client is your own, name it in --proxy-except; else use --headers instead.");
         }

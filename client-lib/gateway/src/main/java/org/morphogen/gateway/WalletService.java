@@ -88,7 +88,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         nodes.headers().ifPresent(sources::add);
         if (settings.peers().helios().isPresent()) {
             HeliosSettings helios = settings.peers().helios().get();
-            sources.add(parts.add(Helios.start(helios, chainId, settings.folder().resolve("helios"), packages())));
+            sources.add(
+                    parts.add(Helios.start(helios, chainId, settings.folder().resolve("helios"), packages())));
         }
         return sources;
     }
@@ -96,7 +97,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     /** Starts the background tasks. */
     void start() {
         // Whoever starts the gateway shows the description, which has the first warning.
-        AtomicReference<Optional<String>> warned = new AtomicReference<>(node.chainId().warning());
+        AtomicReference<Optional<String>> warned =
+                new AtomicReference<>(node.chainId().warning());
         repeat("chain-id", HEALTH_POLL, () -> {
             Optional<String> warning = node.chainId().warning();
             if (!warned.getAndSet(warning).equals(warning)) {
@@ -173,8 +175,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     public List<String> description() {
         HeaderTrust trust = node.trust();
         return Stream.of(
-                        List.of(node.chainId().description() + " Answers rest on the word of "
-                                + trust.describeSources() + "."),
+                        List.of(node.chainId().description() + " Answers rest on the word of " + trust.describeSources()
+                                + "."),
                         node.chainId().warning().stream().toList(),
                         trust.caveats(),
                         List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),

@@ -123,7 +123,8 @@ final class WalletStarter implements GatewayStatus, AutoCloseable {
                 () -> awaitNode().head().latest(),
                 Optional::empty,
                 (method, parameters) -> awaitNode().methods().answer(method, parameters));
-        return (method, parameters) -> node().map(WalletNode::methods).orElse(waiting).answer(method, parameters);
+        return (method, parameters) ->
+                node().map(WalletNode::methods).orElse(waiting).answer(method, parameters);
     }
 
     @Override

@@ -18,7 +18,12 @@ import org.morphogen.gateway.disk.UrlSecret;
 /** The gateway goes on with the folder of each earlier release. The provider's test of the same name reads the same records. */
 class EarlierReleaseTest {
     @ParameterizedTest
-    @CsvSource({"0.4.0,earlier-release", "0.5.0,earlier-release", "0.5.0,earlier-public-code", "0.5.0,earlier-default-id"})
+    @CsvSource({
+        "0.4.0,earlier-release",
+        "0.5.0,earlier-release",
+        "0.5.0,earlier-public-code",
+        "0.5.0,earlier-default-id"
+    })
     void knowsWhatWasReadAndSent(String release, String name, @TempDir Path folder) throws IOException {
         JsonNode record = Story.read(Story.VECTORS.resolve("../../releases/" + release + "-wallets.json"))
                 .path("gateway");

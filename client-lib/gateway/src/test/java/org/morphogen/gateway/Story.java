@@ -232,7 +232,8 @@ final class Story implements AutoCloseable {
             case "relay" -> relayReply = JSON.createObjectNode().set("error", value);
             case "relayChain" -> relayChain = value;
             case "relayed" -> assertThat(relayed).hasValue(value.asInt());
-            case "chainWarning" -> assertThat(wallet.chainId().warning().orElse("none")).startsWith(value.asText());
+            case "chainWarning" ->
+                assertThat(wallet.chainId().warning().orElse("none")).startsWith(value.asText());
             case "serving" -> {
                 parties.serve = value.asBoolean();
                 pass(4);

@@ -99,7 +99,8 @@ class WalletStarterTest {
 
     private static void assertRefuses(WalletStarter wallet, String words) {
         assertThatThrownBy(() -> call(wallet, "eth_chainId"))
-                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text()).contains(words));
+                .isInstanceOfSatisfying(
+                        RpcError.class, e -> assertThat(e.text()).contains(words));
         assertThat(wallet.problems().values()).singleElement().asString().contains(words);
     }
 

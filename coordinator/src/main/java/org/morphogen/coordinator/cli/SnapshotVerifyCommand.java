@@ -94,9 +94,6 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
                     snapshot, work.orElseGet(() -> folder.toAbsolutePath().resolveSibling(".")), progress);
         }
         new CommandOutput(spec.commandLine().getOut(), output)
-                .print(
-                        VerifiedSnapshot.of(
-                                files, state, snapshot.manifest(), knownBlock),
-                        VerifiedSnapshot::text);
+                .print(VerifiedSnapshot.of(files, state, snapshot.manifest(), knownBlock), VerifiedSnapshot::text);
     }
 }

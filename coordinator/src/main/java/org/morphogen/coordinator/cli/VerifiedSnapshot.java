@@ -43,7 +43,8 @@ record VerifiedSnapshot(
     }
 
     private static List<String> unproved(Manifest manifest, StateProof.Proved state) {
-        List<String> unproved = new ArrayList<>(List.of("the maker's choice of seeds, sizes, trie pieces and renewals"));
+        List<String> unproved =
+                new ArrayList<>(List.of("the maker's choice of seeds, sizes, trie pieces and renewals"));
         manifest.saved().ifPresent(saved -> unproved.add("the digest of epoch " + saved.epoch()));
         if (state.unusedPages() > 0) {
             unproved.add(state.unusedPages() + " pages of code that no account has");
@@ -65,6 +66,8 @@ record VerifiedSnapshot(
                                         .formatted(found.accounts(), found.slots(), found.codes(), stateRoot))
                                 .orElse("none: the tables are the maker's own, and nothing proves what they say"),
                 "block  " + block);
-        return unproved.isEmpty() ? lines : "%s%nrest   taken as it is: %s".formatted(lines, String.join("; ", unproved));
+        return unproved.isEmpty()
+                ? lines
+                : "%s%nrest   taken as it is: %s".formatted(lines, String.join("; ", unproved));
     }
 }

@@ -56,7 +56,10 @@ public final class JoinClient implements AutoCloseable {
     public JoinOffer describe() {
         return call(service -> {
             JoinDescription answer = service.describe(DescribeJoinRequest.getDefaultInstance());
-            return new JoinOffer(answer.getParty(), answer.getMatrixBytes(), DeltaCodec.read(answer.getSettled()).block());
+            return new JoinOffer(
+                    answer.getParty(),
+                    answer.getMatrixBytes(),
+                    DeltaCodec.read(answer.getSettled()).block());
         });
     }
 
@@ -73,7 +76,8 @@ public final class JoinClient implements AutoCloseable {
     }
 
     SnapshotSource source(Bytes32 snapshot) {
-        return new CoordinatorSource(party, snapshot, (request, deadline) -> within(deadline).fetch(request));
+        return new CoordinatorSource(
+                party, snapshot, (request, deadline) -> within(deadline).fetch(request));
     }
 
     private JoinServiceGrpc.JoinServiceBlockingStub within(Duration deadline) {
@@ -100,7 +104,8 @@ public final class JoinClient implements AutoCloseable {
         if (Throwables.getCausalChain(failure).stream().anyMatch(CertificateException.class::isInstance)) {
             return FailureReason.SETTINGS_INVALID
                     .because(message)
-                    .advising("The token was not sent. Check the party's name, and ask its operator about the certificate.")
+                    .advising(
+                            "The token was not sent. Check the party's name, and ask its operator about the certificate.")
                     .causedBy(failure);
         }
         if (reason == FailureReason.NOT_ALLOWED) {

@@ -56,8 +56,9 @@ public final class JoinCopy {
         long needed = matrixBytes + matrixBytes / RESERVED_PART;
         long free = freeBytes.getAsLong();
         if (free < needed) {
-            throw FailureReason.CAPACITY_LACKING.because("This party must save its rows for the join, and its disk lacks "
-                    + new ByteSize(needed - free).display() + " for that.");
+            throw FailureReason.CAPACITY_LACKING.because(
+                    "This party must save its rows for the join, and its disk lacks "
+                            + new ByteSize(needed - free).display() + " for that.");
         }
     }
 

@@ -62,8 +62,9 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
 
     @Override
     public void prepare(PrepareJoinRequest request, StreamObserver<JoinPreparation> reply) {
-        reply.onNext(snapshots.prepare(
-                Optional.of(request.getBegunDigest()).filter(digest -> !digest.isEmpty()).map(DeltaCodec::snapshotDigest)));
+        reply.onNext(snapshots.prepare(Optional.of(request.getBegunDigest())
+                .filter(digest -> !digest.isEmpty())
+                .map(DeltaCodec::snapshotDigest)));
         reply.onCompleted();
     }
 

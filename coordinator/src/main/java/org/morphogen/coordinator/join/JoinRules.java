@@ -64,7 +64,8 @@ public record JoinRules(
      */
     boolean awaitsRenewal() {
         long notice = Math.min(RENEWAL_NOTICE_BLOCKS, published.manifest().renewBlocks() / NOTICE_PART);
-        long byLoad = load.filter(TableLoad::needsRenewal).flatMap(_ -> checkBlocks()).orElse(0L);
+        long byLoad =
+                load.filter(TableLoad::needsRenewal).flatMap(_ -> checkBlocks()).orElse(0L);
         return renewal.getBlock() != 0 && renewal.getBlock() - head() <= Math.max(notice, byLoad);
     }
 
@@ -100,14 +101,16 @@ public record JoinRules(
      * because a party whose first check finds a full table does not renew by itself.
      */
     Optional<EpochBinding> epochToSave() {
-        long beforeCheck = checkBlocks().flatMap(_ -> load).map(last -> last.block() - 1).orElse(Long.MAX_VALUE);
+        long beforeCheck =
+                checkBlocks().flatMap(_ -> load).map(last -> last.block() - 1).orElse(Long.MAX_VALUE);
         return epochAt(Math.min(settled().getBlockNumber(), beforeCheck))
                 .filter(at -> !catchingUp && leadsToHead(at.getBlockNumber()));
     }
 
     /** Returns the newest epoch that reorgs do not reach, as far as the window has one. */
     EpochBinding settled() {
-        long block = Math.max(head() - settledAfter, published.manifest().block().number());
+        long block =
+                Math.max(head() - settledAfter, published.manifest().block().number());
         // The oldest epoch of a shortened window could be gone before a save has pinned it.
         return epochAt(block).orElseGet(() -> serving.getWindow(serving.getWindowCount() / 4));
     }
@@ -125,7 +128,9 @@ public record JoinRules(
     }
 
     private Optional<EpochBinding> epochAt(long block) {
-        return serving.getWindowList().stream().filter(epoch -> epoch.getBlockNumber() == block).findFirst();
+        return serving.getWindowList().stream()
+                .filter(epoch -> epoch.getBlockNumber() == block)
+                .findFirst();
     }
 
     private long head() {

@@ -94,13 +94,16 @@ public final class JoinSnapshots implements AutoCloseable {
                 .or(() -> copy.snapshot().flatMap(saved -> useful(now, saved.digest())))
                 .or(() -> Optional.of(now.published()).filter(_ -> now.offersPublished()))
                 .map(offered -> JoinPreparation.newBuilder().setSnapshotDigest(DeltaCodec.bytes(offered.digest())))
-                .orElseGet(() -> obstacle(now).map(JoinPreparation.newBuilder()::setWaiting).orElseGet(() -> request(now)))
+                .orElseGet(() -> obstacle(now)
+                        .map(JoinPreparation.newBuilder()::setWaiting)
+                        .orElseGet(() -> request(now)))
                 .build();
     }
 
     private Optional<String> obstacle(JoinRules now) {
         if (now.awaitsRenewal()) {
-            return Optional.of("The party renews its tables at block " + now.renewal().getBlock()
+            return Optional.of("The party renews its tables at block "
+                    + now.renewal().getBlock()
                     + ". The join goes on once it serves the new ones."
                     + (now.renewal().getProblem().isEmpty() ? "" : " The renewal has a problem; tell its operator."));
         }
@@ -132,7 +135,9 @@ public final class JoinSnapshots implements AutoCloseable {
 
     /** Deletes a copy that is of no more use, and saves one that was asked for. May take long; one thread calls this. */
     public void step() {
-        if (copy.snapshot().filter(saved -> copy.isUnused() || holds(now -> !now.isUseful(saved))).isPresent()) {
+        if (copy.snapshot()
+                .filter(saved -> copy.isUnused() || holds(now -> !now.isUseful(saved)))
+                .isPresent()) {
             LOG.info("Deleting the snapshot that was saved for a join");
             copy.delete();
         }

@@ -54,7 +54,8 @@ public final class JoinToken {
         }
         if (lines.size() != 1 || !TOKEN.matcher(lines.getFirst()).matches()) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(setting + ": " + file + (lines.isEmpty() ? " is empty." : " holds more or less than a token."))
+                    .because(setting + ": " + file
+                            + (lines.isEmpty() ? " is empty." : " holds more or less than a token."))
                     .advising("Save the join token alone, as one line of plain text in UTF-8. It has 16 to 256"
                             + " letters, digits or characters of ._~+/=:-");
         }

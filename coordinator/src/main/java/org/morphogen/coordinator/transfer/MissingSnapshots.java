@@ -92,7 +92,9 @@ public final class MissingSnapshots {
             ManagedChannel channel = connect.apply(other);
             try {
                 new SnapshotFetch(
-                                CoordinatorSource.ofParty(other, channel, snapshot.digest()), folder(snapshot), FIRST_RETRY)
+                                CoordinatorSource.ofParty(other, channel, snapshot.digest()),
+                                folder(snapshot),
+                                FIRST_RETRY)
                         .run(snapshot.digest(), CONNECTIONS, BuildListener.SILENT);
                 LOG.info("Took snapshot {} from coordinator {}", snapshot.name(), other);
                 return;

@@ -20,8 +20,11 @@ import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.rlp.Rlp;
 
 class ChainFactsWatchTest {
-    private static final ClusterView EARLIER =
-            ClusterView.newBuilder().setServesBlocks(true).setSafeBlock(3).setChainId(5).build();
+    private static final ClusterView EARLIER = ClusterView.newBuilder()
+            .setServesBlocks(true)
+            .setSafeBlock(3)
+            .setChainId(5)
+            .build();
 
     private final RawChain chain = new RawChain(20, 10);
     private JsonRpcServer node;
@@ -88,7 +91,8 @@ class ChainFactsWatchTest {
             both.poll();
 
             assertThat(stated(both, EARLIER).getChainId()).isEqualTo(afterFive);
-            assertThat(stated(both, ClusterView.getDefaultInstance()).getChainId()).isEqualTo(afterNone);
+            assertThat(stated(both, ClusterView.getDefaultInstance()).getChainId())
+                    .isEqualTo(afterNone);
         }
     }
 

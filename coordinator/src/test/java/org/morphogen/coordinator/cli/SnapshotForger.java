@@ -49,7 +49,8 @@ final class SnapshotForger {
             row++;
         }
         int at = row * table.rowBytes();
-        overflow.add(OverflowEntry.of(name, row, table.rowSchema(), Arrays.copyOfRange(rows, at, at + table.rowBytes())));
+        overflow.add(
+                OverflowEntry.of(name, row, table.rowSchema(), Arrays.copyOfRange(rows, at, at + table.rowBytes())));
         Arrays.fill(rows, at, at + table.rowBytes(), (byte) 0);
         write(table, rows, row, -1);
     }
@@ -69,9 +70,11 @@ final class SnapshotForger {
     private void write(TableManifest table, byte[] rows, int changed, int moreKeys) throws IOException {
         table.rowSchema().seal().write(0, changed, rows, changed * table.rowBytes(), table.rowBytes());
         Path file = Files.write(built.path(table.chunk(0, 0).file()), rows);
-        ObjectNode entry = manifest.withObject("/tables/" + built.manifest().tables().indexOf(table));
+        ObjectNode entry =
+                manifest.withObject("/tables/" + built.manifest().tables().indexOf(table));
         entry.put("keys", entry.get("keys").asLong() + moreKeys);
-        entry.withObject("/chunks/0").put("sha256", ChunkDigest.of(file, table.rowBytes()).hex());
+        entry.withObject("/chunks/0")
+                .put("sha256", ChunkDigest.of(file, table.rowBytes()).hex());
     }
 
     /** Writes the small files, and returns the folder. */

@@ -34,9 +34,17 @@ class VerifySavedSnapshotTest {
 
     @BeforeAll
     static void build() throws IOException {
-        Path export = Files.write(shared.resolve("export"), SyntheticState.random(3, 300, 50).export());
+        Path export = Files.write(
+                shared.resolve("export"), SyntheticState.random(3, 300, 50).export());
         Outcome built = SnapshotMain.run(
-                "build", "--out", shared.resolve("built"), "--state", export, "--accounts", "--block-number=7", "--block-hash=0x" + "ab".repeat(32));
+                "build",
+                "--out",
+                shared.resolve("built"),
+                "--state",
+                export,
+                "--accounts",
+                "--block-number=7",
+                "--block-hash=0x" + "ab".repeat(32));
         assertThat(built.exitCode()).as(built.err()).isZero();
     }
 
@@ -92,7 +100,8 @@ class VerifySavedSnapshotTest {
     @Test
     void anInventedAccountInTheOverflowIsRefused() throws IOException {
         forger.evict("accounts");
-        forger.overflow.add(new OverflowEntry("accounts", 1, 77, forger.overflow.getFirst().content()));
+        forger.overflow.add(
+                new OverflowEntry("accounts", 1, 77, forger.overflow.getFirst().content()));
 
         assertRefused("accounts has 301 keys, but 300 belong to the state");
     }
@@ -106,7 +115,8 @@ class VerifySavedSnapshotTest {
 
     @Test
     void pagesThatHideACodeFromClientsAreRefused() throws IOException {
-        byte[] exported = SyntheticState.random(3, 300, 50).codeEntries().getFirst().key();
+        byte[] exported =
+                SyntheticState.random(3, 300, 50).codeEntries().getFirst().key();
         byte[] key = Arrays.copyOfRange(exported, 1, Bytes32.LENGTH + 2);
         TableAddressing addressing = forger.table("code").addressing();
         for (int decoy = 0; decoy < 300; decoy++) {
@@ -152,7 +162,8 @@ class VerifySavedSnapshotTest {
         Path saved = forger.finish();
 
         assertThat(SnapshotMain.run("verify", saved, "--strict").exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(SnapshotMain.run("verify", saved, "--strict", "--state-root", root, "--work", folder.resolve("none")).exitCode())
+        assertThat(SnapshotMain.run("verify", saved, "--strict", "--state-root", root, "--work", folder.resolve("none"))
+                        .exitCode())
                 .isEqualTo(ExitCode.FAILED);
     }
 }

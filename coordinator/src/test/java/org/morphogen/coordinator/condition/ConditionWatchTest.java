@@ -328,8 +328,7 @@ class ConditionWatchTest {
         PartyWarning warning = PartyWarning.newBuilder()
                 .setKind(PartyWarning.Kind.CERTIFICATE_EXPIRING)
                 .build();
-        probes = new ProbeResults(
-                Set.of(OWN_NODE, OTHER_NODE), Map.of(), Map.of(), Optional.empty(), List.of(warning));
+        probes = new ProbeResults(Set.of(OWN_NODE, OTHER_NODE), Map.of(), Map.of(), Optional.empty(), List.of(warning));
 
         PartyCondition condition = beside(otherWithNode());
 

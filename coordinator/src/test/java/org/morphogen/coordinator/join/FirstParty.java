@@ -62,7 +62,8 @@ final class FirstParty {
     private SnapshotDirectory publish(long block) {
         SnapshotDirectory built = TestSnapshots.write(folder, "at-" + block, block);
         List<SourceInfo> limits = List.of(new LoadLimit(TestSnapshots.TABLE, 100, 900).source());
-        Manifest manifest = Manifest.of(built.manifest().block(), limits, List.of(), built.manifest().tables());
+        Manifest manifest = Manifest.of(
+                built.manifest().block(), limits, List.of(), built.manifest().tables());
         try {
             Files.write(built.path(Manifest.FILE), ManifestCodec.encode(manifest));
         } catch (IOException e) {
@@ -80,7 +81,8 @@ final class FirstParty {
 
     /** Returns what a coordinator has after a start. */
     JoinSnapshots start() {
-        return new JoinSnapshots(this::rules, this::save, new JoinCopy(copyFolder, () -> freeBytes, () -> now), () -> now);
+        return new JoinSnapshots(
+                this::rules, this::save, new JoinCopy(copyFolder, () -> freeBytes, () -> now), () -> now);
     }
 
     private Optional<JoinRules> rules() {
@@ -106,17 +108,27 @@ final class FirstParty {
             Consumer<SaveProgress> progress,
             BooleanSupplier cancelled) {
         saves.incrementAndGet();
-        progress.accept(SaveProgress.newBuilder().setChunks(TestSnapshots.CHUNKS).build());
+        progress.accept(
+                SaveProgress.newBuilder().setChunks(TestSnapshots.CHUNKS).build());
         if (savesFail || cancelled.getAsBoolean()) {
             throw FailureReason.UNAVAILABLE.because("Node secret-name does not answer.");
         }
         Manifest first = published.manifest();
-        SavedEpoch epoch = new SavedEpoch(DeltaCodec.snapshotDigest(serving.getSnapshotDigest()), at.getEpoch(), Bytes32.ZERO);
+        SavedEpoch epoch =
+                new SavedEpoch(DeltaCodec.snapshotDigest(serving.getSnapshotDigest()), at.getEpoch(), Bytes32.ZERO);
         Manifest saved = new Manifest(
-                first.format(), DeltaCodec.read(at).block(), first.renewBlocks(), first.renewAt(), first.sources(),
-                first.tries(), first.tables(), Optional.empty(), Optional.of(epoch));
+                first.format(),
+                DeltaCodec.read(at).block(),
+                first.renewBlocks(),
+                first.renewAt(),
+                first.sources(),
+                first.tries(),
+                first.tables(),
+                Optional.empty(),
+                Optional.of(epoch));
         try {
-            Path work = TestSnapshots.write(folder, "work", first.block().number()).folder();
+            Path work =
+                    TestSnapshots.write(folder, "work", first.block().number()).folder();
             Files.copy(published.path(Manifest.FILE), work.resolve(Manifest.FIRST_FILE));
             Files.write(work.resolve(Manifest.FILE), ManifestCodec.encode(saved));
             target.finish(work);

@@ -97,8 +97,9 @@ class JoinFetchTest {
             party.serves = true;
             snapshots.step();
         };
-        SnapshotDirectory fetched =
-                new JoinFetch(client, folder.resolve("out"), BuildListener.SILENT, waiting, Duration.ofMillis(1)).run(1);
+        SnapshotDirectory fetched = new JoinFetch(
+                        client, folder.resolve("out"), BuildListener.SILENT, waiting, Duration.ofMillis(1))
+                .run(1);
         fetched.verify(SnapshotDirectory.Progress.SILENT);
         return fetched;
     }
@@ -127,7 +128,9 @@ class JoinFetchTest {
 
         SnapshotDirectory fetched = fetch();
 
-        assertThat(offer).isEqualTo(new JoinOffer(1, TestSnapshots.bytes(), fetched.manifest().block()));
+        assertThat(offer)
+                .isEqualTo(new JoinOffer(
+                        1, TestSnapshots.bytes(), fetched.manifest().block()));
         assertThat(fetched.first().digest()).isEqualTo(party.published.digest());
         assertThat(notices).startsWith("The party is saving its rows.");
     }
@@ -213,7 +216,10 @@ class JoinFetchTest {
         Bytes32 digest = party.published.digest();
         SnapshotFetch fetch = new SnapshotFetch(client.source(digest), folder.resolve("out"), Duration.ofMillis(1));
 
-        assertFails(() -> fetch.runOffered(digest, 100, 1, BuildListener.SILENT), FailureReason.PARTY_MISBEHAVES, "100 were offered");
+        assertFails(
+                () -> fetch.runOffered(digest, 100, 1, BuildListener.SILENT),
+                FailureReason.PARTY_MISBEHAVES,
+                "100 were offered");
         assertThat(files).hasValue(1);
     }
 

@@ -20,16 +20,29 @@ class JoinTokenTest {
     Path folder;
 
     private String read(String form, Charset charset) throws IOException {
-        return JoinToken.read("token-file", Files.writeString(folder.resolve("token"), form.replace("@", TOKEN), charset));
+        return JoinToken.read(
+                "token-file", Files.writeString(folder.resolve("token"), form.replace("@", TOKEN), charset));
     }
 
     @Test
     void aTokenIsReadAsEditorsShellsAndMailLeaveIt() throws IOException {
         for (String form : List.of(
-                "@", "@\n", "@\r", "\r\n\t @ \r\n\r\n", "\"@\" \r\n", "`@`", "“@”", "# of party A\n@", "\u00a0@\u200b", "@\r\n\u001a")) {
+                "@",
+                "@\n",
+                "@\r",
+                "\r\n\t @ \r\n\r\n",
+                "\"@\" \r\n",
+                "`@`",
+                "“@”",
+                "# of party A\n@",
+                "\u00a0@\u200b",
+                "@\r\n\u001a")) {
             assertThat(read(form, StandardCharsets.UTF_8)).as(form).isEqualTo(TOKEN);
-            for (Charset marked : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-                assertThat(read("\ufeff" + form, marked)).as("%s in %s", form, marked).isEqualTo(TOKEN);
+            for (Charset marked :
+                    List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+                assertThat(read("\ufeff" + form, marked))
+                        .as("%s in %s", form, marked)
+                        .isEqualTo(TOKEN);
             }
         }
     }
@@ -39,9 +52,11 @@ class JoinTokenTest {
         for (String form : List.of("", "short", "@\n@", "token: @", "{\\rtf1 @}", "@é", "@".repeat(20))) {
             assertThatThrownBy(() -> read(form, StandardCharsets.UTF_8))
                     .as(form)
-                    .isInstanceOfSatisfying(MorphogenException.class, failure -> assertThat(failure.explain())
-                            .contains("Save the join token alone")
-                            .doesNotContain(TOKEN));
+                    .isInstanceOfSatisfying(
+                            MorphogenException.class,
+                            failure -> assertThat(failure.explain())
+                                    .contains("Save the join token alone")
+                                    .doesNotContain(TOKEN));
         }
         assertThatThrownBy(() -> JoinToken.check(folder.resolve("none"))).hasMessageContaining("it is not there");
     }

@@ -74,8 +74,12 @@ public final class CertificateChecks {
 
     private void publicPort(Endpoint listen, Optional<Endpoint> advertise, boolean isInView) {
         Endpoint address = advertise.orElse(listen);
-        Port port = new Port(address, isInView || advertise.isPresent(), probe.tls().trusted(), probe.namesTrust());
-        boolean isTried = !isOffline && advertise.isPresent() && !address.isOnion() && probe.proxy().isEmpty();
+        Port port =
+                new Port(address, isInView || advertise.isPresent(), probe.tls().trusted(), probe.namesTrust());
+        boolean isTried = !isOffline
+                && advertise.isPresent()
+                && !address.isOnion()
+                && probe.proxy().isEmpty();
         List<X509Certificate> there = isTried ? shown.computeIfAbsent(address, RecordingTrust::chainAt) : List.of();
         Optional<Path> file = settings.clients().flatMap(ClientListenerSettings::certificate);
         if (file.isPresent()) {

@@ -31,7 +31,8 @@ public final class ChildProcess {
 
     /** Starts {@code morphogen ARGUMENTS} and appends its output to {@code log}. */
     public static ChildProcess start(Path launcher, String name, Path log, List<String> arguments) {
-        ProcessBuilder builder = builder(launcher, arguments).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        ProcessBuilder builder =
+                builder(launcher, arguments).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.command().add("--exit-with=" + ProcessHandle.current().pid());
         try {
             Process process = builder.start();

@@ -32,7 +32,16 @@ final class MorphogenCommand {
             Group.of("Try it", "demo"),
             Group.of("Read privately", "gateway", "query", "tokens", "round"),
             Group.of("Run a party", "party", "admin", "probe"),
-            Group.of("Run a cluster", "coordinator", "node", "zookeeper", "snapshot", "record", "certificates", "settings", "check"));
+            Group.of(
+                    "Run a cluster",
+                    "coordinator",
+                    "node",
+                    "zookeeper",
+                    "snapshot",
+                    "record",
+                    "certificates",
+                    "settings",
+                    "check"));
 
     @Spec
     void arrangeHelp(CommandSpec spec) {

@@ -1,15 +1,15 @@
 package org.morphogen.deploy.launch;
 
 import java.util.concurrent.Callable;
-import org.morphogen.deploy.cluster.ClusterPlan;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import org.morphogen.coordinator.cli.ExitCode;
-import picocli.CommandLine.Mixin;
-import org.morphogen.deploy.party.PartyOptions;
-import picocli.CommandLine.Spec;
+import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.deploy.party.Party;
+import org.morphogen.deploy.party.PartyOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "party",
@@ -31,7 +31,14 @@ final class PartyCommand implements Callable<Integer> {
     private static final HelpGroups OPTION_GROUPS = new HelpGroups(
             Group.of("Chain and snapshot", "--ethereum-node", "--state", "--other", "--join", "--token-file"),
             Group.of("Public port", "--domain", "--listen", "--trusted-proxy"),
-            Group.of("Certificate", "--accept-terms", "--email", "--acme-directory", "--acme-trusted", "--certificate", "--private-key"),
+            Group.of(
+                    "Certificate",
+                    "--accept-terms",
+                    "--email",
+                    "--acme-directory",
+                    "--acme-trusted",
+                    "--certificate",
+                    "--private-key"),
             Group.of("This machine", "--folder", "--memory", "--private-ports", "--set"),
             Group.of("Growing into a cluster", "--write-settings", "--ingress-only"));
 
@@ -51,7 +58,8 @@ final class PartyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Party party = new Party(options, ClusterPlan.ownLauncher(), spec.commandLine().getOut());
+        Party party =
+                new Party(options, ClusterPlan.ownLauncher(), spec.commandLine().getOut());
         process.run(party::run, party::close);
         return ExitCode.OK;
     }

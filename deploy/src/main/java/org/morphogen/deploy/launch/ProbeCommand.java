@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
             "The probe reads a random account with its proof, as a new client does. Run it outside"
                     + " both parties' networks."
         },
-        customSynopsis = {"morphogen probe PARTY PARTY [OPTION...]", "       morphogen probe --config=FILE [OPTION...]"},
+        customSynopsis = {"morphogen probe PARTY PARTY [OPTION...]", "       morphogen probe --config=FILE [OPTION...]"
+        },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:the read succeeded, and its block is new enough",

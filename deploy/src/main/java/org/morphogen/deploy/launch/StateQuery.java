@@ -136,8 +136,8 @@ final class StateQuery {
                 .map(url -> new NodeHeaders(
                         new EthereumNodeClient(url, nodes),
                         Route.stretched(settings.lookupDeadline().dividedBy(2), settings.proxy())));
-        try (MorphogenClient client = node.map(source -> parties.connect(settings, source))
-                .orElseGet(() -> parties.connect(settings))) {
+        try (MorphogenClient client =
+                node.map(source -> parties.connect(settings, source)).orElseGet(() -> parties.connect(settings))) {
             BlockInfo block = client.atBlock(choice).asOf().block();
             BlockLookups lookups = client.atBlock(block.hash());
             List<AccountSlots> wanted = new ArrayList<>();

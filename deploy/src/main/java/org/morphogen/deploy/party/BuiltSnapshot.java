@@ -1,17 +1,17 @@
 package org.morphogen.deploy.party;
 
-import java.util.IntSummaryStatistics;
-import java.util.ArrayList;
-import org.morphogen.hash.Bytes32;
-import org.morphogen.coordinator.building.state.ExportSurvey;
-import org.morphogen.failure.FailureReason;
-import org.morphogen.coordinator.placement.Forecast;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
+import org.morphogen.coordinator.building.state.ExportSurvey;
 import org.morphogen.coordinator.feed.live.StateLookup;
-import java.net.URI;
+import org.morphogen.coordinator.placement.Forecast;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
 
 /** The first party's snapshot, built from an export or a genesis file. */
 record BuiltSnapshot(Path state, Optional<URI> client, SnapshotCommands commands, PartyProgress progress)
@@ -50,7 +50,8 @@ record BuiltSnapshot(Path state, Optional<URI> client, SnapshotCommands commands
     @Override
     public void make() throws IOException, InterruptedException {
         progress.phase("Building the snapshot.");
-        List<String> arguments = new ArrayList<>(List.of("build", "--state=" + state, "--out=" + commands.folder().firstSnapshot()));
+        List<String> arguments = new ArrayList<>(List.of(
+                "build", "--state=" + state, "--out=" + commands.folder().firstSnapshot()));
         if (client.isEmpty()) {
             // Without a chain, the block is only a label.
             arguments.addAll(List.of("--block-number=1", "--block-hash=0x" + "11".repeat(Bytes32.LENGTH)));

@@ -1,17 +1,17 @@
 package org.morphogen.deploy.party;
 
-import java.util.ArrayList;
-import org.morphogen.settings.ByteSize;
-import org.morphogen.failure.FailureReason;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.lang.management.ManagementFactory;
-import java.util.regex.Matcher;
 import com.sun.management.OperatingSystemMXBean;
-import java.util.Optional;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.settings.ByteSize;
 
 /** The memory and disk that a party may use, and the snapshots that fit them. docs/operating/first-party.md has the rules. */
 record Capacity(long memoryBytes, long diskBytes) {
@@ -42,7 +42,8 @@ record Capacity(long memoryBytes, long diskBytes) {
      * operator says so: the node may hold that much.
      */
     static long memoryBytes(Optional<ByteSize> explicit, long lastBytes) throws IOException {
-        long total = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        long total =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         Path meminfo = Path.of("/proc/meminfo");
         Matcher found = AVAILABLE.matcher(Files.exists(meminfo) ? Files.readString(meminfo) : "");
         long available = found.find() ? Long.parseLong(found.group(1)) << 10 : total;
@@ -75,7 +76,8 @@ record Capacity(long memoryBytes, long diskBytes) {
         }
         if (!lacks.isEmpty()) {
             throw FailureReason.CAPACITY_LACKING
-                    .because("For a snapshot of about " + text(rows) + ", the party needs " + String.join("; it needs ", lacks))
+                    .because("For a snapshot of about " + text(rows) + ", the party needs "
+                            + String.join("; it needs ", lacks))
                     .advising(String.join(" ", remedies) + " Then give the same command again.");
         }
     }
@@ -85,10 +87,12 @@ record Capacity(long memoryBytes, long diskBytes) {
         List<String> warnings = new ArrayList<>();
         long forTwo = memoryFor(rows * RENEWAL_GENERATIONS);
         if (forTwo > memoryBytes) {
-            warnings.add("Memory holds only one generation. At each renewal, about twice a year, you must run 'morphogen"
-                    + " admin publish renewed-BLOCK --pause', and wallets get no answers until " + text(rows)
-                    + " are loaded and have caught up. With " + text(forTwo) + " in place of " + text(memoryBytes)
-                    + ", renewals need neither you nor a pause.");
+            warnings.add(
+                    "Memory holds only one generation. At each renewal, about twice a year, you must run 'morphogen"
+                            + " admin publish renewed-BLOCK --pause', and wallets get no answers until " + text(rows)
+                            + " are loaded and have caught up. With " + text(forTwo) + " in place of "
+                            + text(memoryBytes)
+                            + ", renewals need neither you nor a pause.");
         }
         if (diskFor(rows, RENEWAL_COPIES) > diskBytes) {
             warnings.add("A renewal, about twice a year, needs " + text(diskFor(rows, RENEWAL_COPIES))

@@ -1,11 +1,11 @@
 package org.morphogen.deploy.party;
 
+import java.net.URI;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
 import org.morphogen.failure.FailureReason;
-import java.util.stream.Stream;
-import java.net.URI;
 
 /** Tries the execution clients before a party relies on them. */
 record ChainCheck(PartyOptions options, Consumer<String> out) {
@@ -29,7 +29,8 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
             String stated = report.facts().getOrDefault("chain", chain);
             if (!chain.isEmpty() && !id(stated).equals(id(chain))) {
                 throw FailureReason.SETTINGS_INVALID
-                        .because(report.client() + " is on chain " + stated + ", and this party on chain " + chain + ".")
+                        .because(
+                                report.client() + " is on chain " + stated + ", and this party on chain " + chain + ".")
                         .advising("Correct --ethereum-node, or use another --folder for the other chain.");
             }
             chain = stated;

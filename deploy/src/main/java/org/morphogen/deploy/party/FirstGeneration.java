@@ -1,14 +1,14 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.coordinator.cli.admin.AdminClient;
-import org.morphogen.server.disk.DurableFile;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.UUID;
+import org.morphogen.coordinator.cli.admin.AdminClient;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PruneRequest;
 import org.morphogen.protocol.v1.PublishRequest;
-import java.util.UUID;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 
 /** Does for the first snapshot what an administrator would: publishes it, and deletes it after a renewal. For one thread. */
@@ -42,7 +42,11 @@ final class FirstGeneration {
     /** A real prune would also delete the snapshots that the operator has saved. */
     void deleteIfUnused(AdminClient admin) throws IOException {
         if (Files.exists(folder.firstSnapshot())
-                && admin.ask(party -> party.prune(PruneRequest.newBuilder().setDryRun(true).build())).getSnapshotsList().stream()
+                && admin
+                        .ask(party -> party.prune(
+                                PruneRequest.newBuilder().setDryRun(true).build()))
+                        .getSnapshotsList()
+                        .stream()
                         .anyMatch(unused -> unused.getSnapshot().equals(PartyFolder.FIRST_SNAPSHOT))) {
             WorkFolder.remove(folder.scratch());
             DurableFile.move(folder.firstSnapshot(), folder.scratch());

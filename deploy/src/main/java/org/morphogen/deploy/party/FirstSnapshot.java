@@ -1,12 +1,12 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.transport.PartyName;
-import org.morphogen.failure.FailureReason;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.Optional;
-import java.nio.file.Path;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.transport.PartyName;
 
 /** The way in which a new party gets its snapshot. Every step resumes where an earlier run has stopped. */
 interface FirstSnapshot {
@@ -19,9 +19,10 @@ interface FirstSnapshot {
         if (options.state.isPresent()) {
             return new BuiltSnapshot(readable("--state", options.state.get()), client, commands, progress);
         }
-        PartyName first = options.join().orElseThrow(() -> FailureReason.SETTINGS_INVALID
-                .because("There is no party in " + commands.folder().root() + " yet.")
-                .advising("Build the first of two with --state, join one with --join, or correct --folder."));
+        PartyName first = options.join()
+                .orElseThrow(() -> FailureReason.SETTINGS_INVALID
+                        .because("There is no party in " + commands.folder().root() + " yet.")
+                        .advising("Build the first of two with --state, join one with --join, or correct --folder."));
         Path token = options.tokenFile.orElseThrow(() -> FailureReason.SETTINGS_INVALID
                 .because("--join needs --token-file.")
                 .advising("Ask the other operator for the file join-token in their party's folder."));

@@ -1,28 +1,29 @@
 package org.morphogen.deploy.party;
 
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.morphogen.transport.PartyName;
-import org.morphogen.coordinator.cli.ExitCode;
-import org.morphogen.transport.Backoff;
-import org.morphogen.snapshot.BlockInfo;
-import org.morphogen.server.disk.DurableFile;
-import java.time.Duration;
-import org.morphogen.failure.FailureReason;
-import java.nio.file.Files;
-import org.morphogen.coordinator.placement.Forecast;
-import java.io.IOException;
-import org.morphogen.failure.MorphogenException;
 import java.util.Optional;
-import java.nio.file.Path;
+import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.feed.live.StateLookup;
-import java.net.URI;
-import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.coordinator.join.JoinClient;
 import org.morphogen.coordinator.join.JoinOffer;
+import org.morphogen.coordinator.placement.Forecast;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.Backoff;
+import org.morphogen.transport.PartyName;
 
 /** The second party's snapshot, fetched from the first and verified against the operator's own execution client. */
-record JoinedSnapshot(PartyName first, Path token, Optional<URI> client, SnapshotCommands commands, PartyProgress progress)
+record JoinedSnapshot(
+        PartyName first, Path token, Optional<URI> client, SnapshotCommands commands, PartyProgress progress)
         implements FirstSnapshot {
     private static final Backoff WAITING = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
 
@@ -71,16 +72,21 @@ record JoinedSnapshot(PartyName first, Path token, Optional<URI> client, Snapsho
         Path fetched = Files.createDirectories(folder.unverified()).resolve(PartyFolder.FIRST_SNAPSHOT);
         if (!Files.exists(fetched)) {
             progress.phase("Fetching the snapshot.");
-            SnapshotCommands.requireDone("The fetch", commands.run(Optional.empty(), "fetch", first.toString(), "--token-file=" + token, "--out=" + fetched));
+            SnapshotCommands.requireDone(
+                    "The fetch",
+                    commands.run(
+                            Optional.empty(), "fetch", first.toString(), "--token-file=" + token, "--out=" + fetched));
         }
         progress.phase("Verifying the snapshot.");
-        List<String> verify = new ArrayList<>(List.of("verify", fetched.toString(), "--work=" + Files.createDirectories(folder.scratch())));
+        List<String> verify = new ArrayList<>(
+                List.of("verify", fetched.toString(), "--work=" + Files.createDirectories(folder.scratch())));
         // A trial without a chain has nothing to prove the state root by.
         client.ifPresent(_ -> verify.add("--strict"));
         Supervisor.Exit verified = commands.run(client, verify.toArray(String[]::new));
         if (verified.code() == ExitCode.DEGRADED) {
             throw FailureReason.SNAPSHOT_INVALID
-                    .because("The snapshot from " + first + " is falsified or damaged, and is not served: " + verified.error())
+                    .because("The snapshot from " + first + " is falsified or damaged, and is not served: "
+                            + verified.error())
                     .advising("Tell the other operator. To fetch it again, delete " + folder.unverified() + ".");
         }
         SnapshotCommands.requireDone("The verification", verified);

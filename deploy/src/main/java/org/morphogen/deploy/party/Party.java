@@ -1,22 +1,22 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.coordinator.cli.admin.AdminSettings;
-import org.morphogen.server.lifecycle.ClosingStack;
-import java.util.concurrent.CountDownLatch;
-import java.time.Duration;
-import org.morphogen.failure.FailureReason;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
-import org.morphogen.failure.MorphogenException;
-import java.util.Optional;
-import java.nio.file.Path;
 import java.io.PrintWriter;
-import org.morphogen.settings.SettingsFile;
-import java.util.concurrent.TimeUnit;
 import java.io.UncheckedIOException;
-import org.morphogen.server.disk.WorkFolder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.deploy.party.PrivatePorts.Port;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.settings.SettingsFile;
 
 /**
  * A whole party as one service. It checks what it needs, gets its snapshot, and runs ZooKeeper, a coordinator and a node
@@ -51,7 +51,9 @@ public final class Party implements AutoCloseable {
                 watch(options.ingressOnly.isPresent() ? startIngress(options.ingressOnly.get()) : start());
             }
         } catch (IOException | UncheckedIOException e) {
-            throw FailureReason.STORAGE_FAILED.because("The party cannot use its files: " + e + ".").causedBy(e);
+            throw FailureReason.STORAGE_FAILED
+                    .because("The party cannot use its files: " + e + ".")
+                    .causedBy(e);
         } catch (MorphogenException e) {
             // Stopping the party ends its build or fetch, which is no failure.
             if (closed.getCount() > 0) {
@@ -73,7 +75,8 @@ public final class Party implements AutoCloseable {
         WorkFolder.remove(folder.scratch());
         options.ports().requireFree(options.listen());
         PartyRecord last = folder.read();
-        Capacity capacity = new Capacity(Capacity.memoryBytes(options.memory(), last.memoryBytes()), folder.diskBytes());
+        Capacity capacity =
+                new Capacity(Capacity.memoryBytes(options.memory(), last.memoryBytes()), folder.diskBytes());
         writeOwnSettings(last.party(), capacity);
         PublicPort port = parts.add(PublicPort.open(options, folder, progress));
         // The servers stop before the port does, so that running lookups get their answers.
@@ -93,13 +96,15 @@ public final class Party implements AutoCloseable {
 
     private void obtainCertificate(PublicPort port) {
         port.obtainCertificate();
-        progress.say("The front page is at " + (options.isPublic() ? "https://" : "http://") + options.name().endpoint() + "/");
+        progress.say("The front page is at " + (options.isPublic() ? "https://" : "http://")
+                + options.name().endpoint() + "/");
     }
 
     private void setUp(FirstSnapshot source, String chain, Capacity capacity) throws IOException, InterruptedException {
         if (options.join().isEmpty()) {
-            progress.say("Give " + folder.joinToken() + " to the other operator, who runs 'morphogen party' with --join "
-                    + options.name() + " --token-file FILE.");
+            progress.say(
+                    "Give " + folder.joinToken() + " to the other operator, who runs 'morphogen party' with --join "
+                            + options.name() + " --token-file FILE.");
         }
         FirstSnapshot.Forecast forecast = source.forecast();
         capacity.require(forecast.rowBytes());
@@ -115,11 +120,15 @@ public final class Party implements AutoCloseable {
         }
         warn(capacity, folder.snapshotBytes());
         if (options.other().isEmpty()) {
-            progress.say("warning: Without --other, this party cannot tell whether lookups work, and a renewal may drop what the other party still serves.");
+            progress.say(
+                    "warning: Without --other, this party cannot tell whether lookups work, and a renewal may drop what the other party still serves.");
         }
         writeOwnSettings(record.party(), capacity);
         progress.phase("Starting the servers of party " + record.party() + ".");
-        supervisor.keepRunning("zookeeper", "--data=" + folder.zooKeeper(), "--listen=" + options.ports().of(Port.ZOOKEEPER));
+        supervisor.keepRunning(
+                "zookeeper",
+                "--data=" + folder.zooKeeper(),
+                "--listen=" + options.ports().of(Port.ZOOKEEPER));
         for (String server : List.of(PartySettings.COORDINATOR, PartySettings.NODE)) {
             supervisor.keepRunning(server, "--config=" + PartySettings.file(folder.run(), server));
         }
@@ -150,7 +159,9 @@ public final class Party implements AutoCloseable {
     private void writeSettings(Path directory) throws IOException {
         PartyRecord record = requirePublished();
         if (Files.exists(directory)) {
-            throw FailureReason.SETTINGS_INVALID.because("--write-settings: " + directory + " exists.").advising("Name a new folder.");
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--write-settings: " + directory + " exists.")
+                    .advising("Name a new folder.");
         }
         PartySettings settings = settings(record.party(), new Capacity(record.memoryBytes(), 0));
         settings.write(Files.createDirectories(directory), "'morphogen check FILE' finds mistakes in this file.");
@@ -161,7 +172,8 @@ public final class Party implements AutoCloseable {
                   morphogen coordinator --config %1$s/coordinator.yaml
                   morphogen node --config %1$s/node.yaml
                 and your 'morphogen party' command with --ingress-only %1$s/admin.yaml\
-                """.formatted(directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
+                """.formatted(
+                directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
     }
 
     private AdminSettings startIngress(Path adminSettings) throws IOException {

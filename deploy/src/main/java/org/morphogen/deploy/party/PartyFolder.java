@@ -1,22 +1,22 @@
 package org.morphogen.deploy.party;
 
-import org.apache.commons.io.FileUtils;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.failure.FailureReason;
-import java.nio.file.Files;
-import java.util.HexFormat;
-import java.io.IOException;
 import com.fasterxml.jackson.core.JacksonException;
-import java.util.List;
-import org.morphogen.failure.MorphogenException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import org.morphogen.snapshot.SnapshotDirectory;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WriteLock;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /** The one folder of a party; docs/operating/first-party.md lists what it holds. */
 record PartyFolder(Path root) {
@@ -61,7 +61,8 @@ record PartyFolder(Path root) {
     }
 
     private void requireUnused() {
-        for (Path own : List.of(snapshots(), node(), zooKeeper(), logs(), run(), adminSettings(), unverified(), scratch())) {
+        for (Path own :
+                List.of(snapshots(), node(), zooKeeper(), logs(), run(), adminSettings(), unverified(), scratch())) {
             if (Files.exists(own)) {
                 throw FailureReason.SETTINGS_INVALID
                         .because("--folder: " + own + " exists, but 'morphogen party' has not made it.")
@@ -72,7 +73,9 @@ record PartyFolder(Path root) {
 
     PartyRecord read() throws IOException {
         try {
-            return Files.exists(recordFile()) ? JSON.readValue(recordFile().toFile(), PartyRecord.class) : PartyRecord.NEW;
+            return Files.exists(recordFile())
+                    ? JSON.readValue(recordFile().toFile(), PartyRecord.class)
+                    : PartyRecord.NEW;
         } catch (JacksonException e) {
             throw FailureReason.STORAGE_FAILED
                     .because(recordFile() + " is damaged.")

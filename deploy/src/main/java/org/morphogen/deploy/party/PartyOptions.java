@@ -1,17 +1,17 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.transport.PartyName;
+import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.failure.FailureReason;
-import java.util.function.Function;
-import java.util.List;
-import org.morphogen.failure.MorphogenException;
+import org.morphogen.transport.PartyName;
 import picocli.CommandLine.Option;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.net.URI;
 
 /** The options of {@code morphogen party}. Picocli sets the fields. */
 public final class PartyOptions {
@@ -85,7 +85,10 @@ public final class PartyOptions {
             defaultValue = "${env:MORPHOGEN_ACME_TRUSTED}")
     Optional<Path> acmeTrusted = Optional.empty();
 
-    @Option(names = "--certificate", paramLabel = "FILE", description = "Your own certificate chain, PEM, in place of ACME.")
+    @Option(
+            names = "--certificate",
+            paramLabel = "FILE",
+            description = "Your own certificate chain, PEM, in place of ACME.")
     Optional<Path> certificate = Optional.empty();
 
     @Option(names = "--private-key", paramLabel = "FILE", description = "Its key, PEM.")
@@ -107,8 +110,9 @@ public final class PartyOptions {
     @Option(
             names = "--set",
             paramLabel = "SETTING",
-            description = "A further setting of a server, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
-                    + " may be repeated.")
+            description =
+                    "A further setting of a server, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
+                            + " may be repeated.")
     List<String> settings = new ArrayList<>();
 
     @Option(
@@ -125,14 +129,32 @@ public final class PartyOptions {
 
     /** Fails with SETTINGS_INVALID if the options contradict each other. */
     void check() {
-        require(state.isEmpty() || join.isEmpty(), "--state and --join exclude each other.", "One party builds the snapshot with --state, and the other joins it.");
-        require(certificate.isPresent() == privateKey.isPresent(), "--certificate and --private-key go together.", "Give both, or neither for ACME.");
-        require(!other().equals(Optional.of(name())), "The other party has this party's own name.", "Name the other operator's party. For two on one machine, give each its own --listen and --folder.");
+        require(
+                state.isEmpty() || join.isEmpty(),
+                "--state and --join exclude each other.",
+                "One party builds the snapshot with --state, and the other joins it.");
+        require(
+                certificate.isPresent() == privateKey.isPresent(),
+                "--certificate and --private-key go together.",
+                "Give both, or neither for ACME.");
+        require(
+                !other().equals(Optional.of(name())),
+                "The other party has this party's own name.",
+                "Name the other operator's party. For two on one machine, give each its own --listen and --folder.");
         if (isPublic()) {
-            require(name().tls(), "--domain: " + name() + " is not a name for TLS.", "Write it like pir.example.org, or like https://pir.example.org:8443.");
-            require(!executionClients().isEmpty() || ingressOnly.isPresent(), "A public party must follow a chain.", "Name your execution client with --ethereum-node.");
+            require(
+                    name().tls(),
+                    "--domain: " + name() + " is not a name for TLS.",
+                    "Write it like pir.example.org, or like https://pir.example.org:8443.");
+            require(
+                    !executionClients().isEmpty() || ingressOnly.isPresent(),
+                    "A public party must follow a chain.",
+                    "Name your execution client with --ethereum-node.");
         } else {
-            require(listen().isLoopback() && certificate.isEmpty(), "Without --domain, a party speaks plain text on loopback.", "Add --domain with this machine's public name.");
+            require(
+                    listen().isLoopback() && certificate.isEmpty(),
+                    "Without --domain, a party speaks plain text on loopback.",
+                    "Add --domain with this machine's public name.");
         }
         require(listen().port() > 0, "--listen: clients cannot find port 0.", "Name a port.");
     }
@@ -161,7 +183,8 @@ public final class PartyOptions {
 
     Endpoint listen() {
         return parse("--listen", listen, Endpoint::parse)
-                .orElseGet(() -> isPublic() ? new Endpoint("0.0.0.0", name().endpoint().port()) : LOOPBACK);
+                .orElseGet(() ->
+                        isPublic() ? new Endpoint("0.0.0.0", name().endpoint().port()) : LOOPBACK);
     }
 
     PrivatePorts ports() {
@@ -177,7 +200,8 @@ public final class PartyOptions {
             return ethereumNodes.stream().map(URI::create).toList();
         } catch (IllegalArgumentException _) {
             // The URL may hold a password, so it is not quoted.
-            throw FailureReason.SETTINGS_INVALID.because("--ethereum-node: must be a URL such as http://127.0.0.1:8545.");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--ethereum-node: must be a URL such as http://127.0.0.1:8545.");
         }
     }
 
@@ -185,7 +209,9 @@ public final class PartyOptions {
         try {
             return text.map(parser);
         } catch (IllegalArgumentException | MorphogenException e) {
-            throw FailureReason.SETTINGS_INVALID.because(option + ": " + e.getMessage()).causedBy(e);
+            throw FailureReason.SETTINGS_INVALID
+                    .because(option + ": " + e.getMessage())
+                    .causedBy(e);
         }
     }
 }

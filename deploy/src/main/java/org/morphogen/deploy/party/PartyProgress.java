@@ -1,13 +1,13 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.transport.PartyName;
-import java.util.Queue;
 import com.google.common.collect.EvictingQueue;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import java.io.PrintWriter;
-import java.util.stream.Stream;
 import com.google.common.html.HtmlEscapers;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.morphogen.transport.PartyName;
 
 /** What a party says of itself: everything to its operator, and its chain and state on the public front page. Thread-safe. */
 final class PartyProgress {
@@ -75,13 +75,15 @@ final class PartyProgress {
     }
 
     String gatewayCommand() {
-        return "morphogen gateway " + options.name() + " " + options.other().map(PartyName::toString).orElse("OTHER_PARTY")
+        return "morphogen gateway " + options.name() + " "
+                + options.other().map(PartyName::toString).orElse("OTHER_PARTY")
                 + (chain.isEmpty() ? " --max-age 0" : " --relay URL");
     }
 
     String frontPage() {
-        return PAGE.formatted(Stream.of(options.name().toString(), chain.isEmpty() ? "none" : chain, state, gatewayCommand())
-                .map(HtmlEscapers.htmlEscaper()::escape)
-                .toArray());
+        return PAGE.formatted(
+                Stream.of(options.name().toString(), chain.isEmpty() ? "none" : chain, state, gatewayCommand())
+                        .map(HtmlEscapers.htmlEscaper()::escape)
+                        .toArray());
     }
 }

@@ -1,22 +1,22 @@
 package org.morphogen.deploy.party;
 
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.base.Splitter;
-import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.failure.FailureReason;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.deploy.party.PrivatePorts.Port;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.NodeSettings;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Objects;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.util.Set;
 import org.morphogen.settings.SettingsFile;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.fasterxml.jackson.core.JsonPointer;
-import org.morphogen.deploy.party.PrivatePorts.Port;
 
 /** Derives the settings files of a party's servers from its options. */
 record PartySettings(PartyOptions options, PartyFolder folder, int party, long rowBytes) {
@@ -27,7 +27,8 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
     private static final Pattern SETTING = Pattern.compile("(coordinator|node)((?:\\.[A-Za-z]\\w*)+)=(.*)");
 
     /** The derived settings that an operator may replace. All others tie the servers to each other and to the ingress. */
-    private static final Set<String> DEFAULTS = Set.of("/replicas", "/memory", "/httpListen", "/probe/tls/publicTrust", "/otherParty/tls/publicTrust");
+    private static final Set<String> DEFAULTS =
+            Set.of("/replicas", "/memory", "/httpListen", "/probe/tls/publicTrust", "/otherParty/tls/publicTrust");
 
     /** Writes coordinator.yaml and node.yaml; fails with SETTINGS_INVALID if a server would refuse its file. */
     void write(Path directory, String comment) throws IOException {
@@ -37,7 +38,8 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
         }
         for (Map.Entry<String, ObjectNode> server : servers.entrySet()) {
             PartyFolder.writePrivate(
-                    file(directory, server.getKey()), "# " + comment + "\n" + YAML.writeValueAsString(server.getValue()));
+                    file(directory, server.getKey()),
+                    "# " + comment + "\n" + YAML.writeValueAsString(server.getValue()));
         }
         try {
             var _ = SettingsFile.load(file(directory, COORDINATOR), CoordinatorSettings.class);
@@ -56,13 +58,16 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
     }
 
     private ObjectNode coordinator() {
-        ObjectNode settings = server(Port.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
+        ObjectNode settings = server(
+                        Port.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
                 .put("coordinatorId", "coordinator-a")
                 .put("snapshots", folder.snapshots().toString())
                 .put("replicas", 1)
                 .put("joinToken", folder.joinToken().toString());
         options.ethereumNodes.stream().findFirst().ifPresent(url -> settings.put("ethereumNode", url));
-        options.ethereumNodes.stream().skip(1).forEach(url -> settings.withArrayProperty("spareEthereumNodes").add(url));
+        options.ethereumNodes.stream()
+                .skip(1)
+                .forEach(url -> settings.withArrayProperty("spareEthereumNodes").add(url));
         if (options.isPublic()) {
             settings.withObject("/probe/tls").put("publicTrust", true);
         }
@@ -85,7 +90,10 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
     }
 
     private ObjectNode server(Port own, Port http, Port clients, Port web) {
-        ObjectNode settings = YAML.createObjectNode().put("party", party).put("listen", at(own)).put("httpListen", at(http));
+        ObjectNode settings = YAML.createObjectNode()
+                .put("party", party)
+                .put("listen", at(own))
+                .put("httpListen", at(http));
         settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));
         behindIngress(settings.putObject("clients"), clients);
         behindIngress(settings.putObject("web"), web);
@@ -128,7 +136,10 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
         String value = parts.group(3);
         String name = path.last().getMatchingProperty();
         if (value.startsWith("[") && value.endsWith("]")) {
-            Splitter.on(',').trimResults().omitEmptyStrings().split(value.substring(1, value.length() - 1))
+            Splitter.on(',')
+                    .trimResults()
+                    .omitEmptyStrings()
+                    .split(value.substring(1, value.length() - 1))
                     .forEach(block.putArray(name)::add);
         } else {
             block.put(name, value);

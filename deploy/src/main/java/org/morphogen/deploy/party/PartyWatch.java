@@ -1,21 +1,21 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.protocol.v1.AbandonRequest;
-import org.morphogen.protocol.v1.ClusterView;
-import org.morphogen.server.disk.DurableFile;
+import java.io.IOException;
 import java.nio.file.Files;
-import org.morphogen.protocol.v1.Problem;
-import org.morphogen.protocol.v1.ServedGeneration;
+import java.time.Duration;
 import org.morphogen.coordinator.cli.admin.AdminClient;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
-import java.time.Duration;
 import org.morphogen.failure.FactNames;
 import org.morphogen.failure.FailureReason;
-import java.io.IOException;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.AbandonRequest;
+import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.server.disk.DurableFile;
 
 /** Follows the status of a running party, and takes the steps that it calls for. For one thread. */
 final class PartyWatch {
@@ -74,7 +74,8 @@ final class PartyWatch {
             first.publish(status, admin);
             published = folder.read().published();
         } catch (MorphogenException e) {
-            boolean passes = e.reason().isRetryableAtAnotherCoordinator() || e.reason() == FailureReason.CHANGE_IN_PROGRESS;
+            boolean passes =
+                    e.reason().isRetryableAtAnotherCoordinator() || e.reason() == FailureReason.CHANGE_IN_PROGRESS;
             if (!passes || e.facts().containsKey(FactNames.FAILED_GENERATION)) {
                 throw e;
             }
@@ -105,10 +106,13 @@ final class PartyWatch {
         PartyCondition condition = status.getCondition();
         if (condition.hasCommonBlock()) {
             DurableFile.write(folder.paired(), new byte[0]);
-        } else if (condition.getProblemsList().stream().anyMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)) {
+        } else if (condition.getProblemsList().stream()
+                .anyMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)) {
             for (ServedGeneration earlier : status.getView().getEarlierList()) {
-                var _ = admin.askLeader(leader -> leader.abandon(
-                        AbandonRequest.newBuilder().setGeneration(earlier.getGeneration()).setForce(true).build()));
+                var _ = admin.askLeader(leader -> leader.abandon(AbandonRequest.newBuilder()
+                        .setGeneration(earlier.getGeneration())
+                        .setForce(true)
+                        .build()));
             }
         }
     }

@@ -1,10 +1,10 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.transport.Endpoint;
-import org.morphogen.failure.FailureReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.transport.Endpoint;
 
 /** The consecutive loopback ports of a party's servers. */
 record PrivatePorts(int first) {
@@ -46,7 +46,8 @@ record PrivatePorts(int first) {
             if (endpoint.port() == publicPort.port() || !isFree(endpoint)) {
                 throw FailureReason.SETTINGS_INVALID
                         .because("The party's servers need " + endpoint + ", which is taken.")
-                        .advising("Stop what listens there, or name the first of nine free ports with --private-ports.");
+                        .advising(
+                                "Stop what listens there, or name the first of nine free ports with --private-ports.");
             }
         }
     }

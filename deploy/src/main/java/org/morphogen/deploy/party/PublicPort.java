@@ -1,16 +1,16 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.deploy.check.CertificateChain;
-import org.morphogen.failure.FailureReason;
 import java.nio.file.Files;
-import org.morphogen.transport.PemFiles;
-import java.util.Optional;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.morphogen.deploy.acme.AcmeCertificate;
 import org.morphogen.deploy.acme.AcmeSettings;
+import org.morphogen.deploy.check.CertificateChain;
 import org.morphogen.deploy.party.PrivatePorts.Port;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.server.ingress.Ingress;
 import org.morphogen.server.ingress.IngressSettings;
+import org.morphogen.transport.PemFiles;
 
 /** A party's ingress with its certificate. */
 record PublicPort(Ingress ingress, Optional<AcmeCertificate> acme) implements AutoCloseable {

@@ -1,12 +1,12 @@
 package org.morphogen.deploy.party;
 
-import java.util.ArrayList;
-import org.morphogen.coordinator.cli.ExitCode;
-import org.morphogen.failure.FailureReason;
 import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.net.URI;
+import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.failure.FailureReason;
 
 /** Runs {@code morphogen snapshot} in a process of its own, which returns its large heap when it ends. */
 record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
@@ -15,7 +15,9 @@ record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
         command.addAll(List.of(arguments));
         if (client.isPresent()) {
             // The URL may hold a password, and every user can read a command line.
-            command.add("@" + PartyFolder.writePrivate(folder.run().resolve("snapshot.args"), "\"--ethereum-node=" + client.get() + "\"\n"));
+            command.add("@"
+                    + PartyFolder.writePrivate(
+                            folder.run().resolve("snapshot.args"), "\"--ethereum-node=" + client.get() + "\"\n"));
         }
         return supervisor.run(command);
     }

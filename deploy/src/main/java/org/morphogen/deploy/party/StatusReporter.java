@@ -1,17 +1,17 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.server.cluster.CatchUpText;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.function.LongSupplier;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.RenewalStatus;
-import java.util.SequencedMap;
-import java.util.Set;
 import org.morphogen.protocol.v1.StagedGeneration;
+import org.morphogen.server.cluster.CatchUpText;
 
 /** Turns a party's status into a line for each change, and one a minute while something makes progress. For one thread. */
 final class StatusReporter {
@@ -38,9 +38,13 @@ final class StatusReporter {
                 .forEach(problem -> lines.put(
                         problem.getKind() + problem.getSubject(),
                         "  " + problem.getKind() + ": " + problem.getDescription() + " " + problem.getAdvice()));
-        condition.getWarningsList().forEach(warning -> lines.put(
-                warning.getKind() + warning.getSubject(), "warning: " + warning.getDescription() + " " + warning.getAdvice()));
-        progress(status).ifPresent(line -> lines.put("progress " + nanos.getAsLong() / PROGRESS_INTERVAL.toNanos(), line));
+        condition
+                .getWarningsList()
+                .forEach(warning -> lines.put(
+                        warning.getKind() + warning.getSubject(),
+                        "warning: " + warning.getDescription() + " " + warning.getAdvice()));
+        progress(status)
+                .ifPresent(line -> lines.put("progress " + nanos.getAsLong() / PROGRESS_INTERVAL.toNanos(), line));
         if (condition.getState() == PartyCondition.State.SERVING) {
             lines.put("command", "Wallets read with: " + out.gatewayCommand());
         }
@@ -62,21 +66,29 @@ final class StatusReporter {
         return switch (condition.getState()) {
             case SERVING -> "SERVING at block " + block + ".";
             case DEGRADED -> "DEGRADED at block " + block + ": lookups work.";
-            default -> condition.getProblemsList().stream().allMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)
-                    ? "Ready at block " + block + ", and waiting for the other party."
-                    : "DOWN at block " + block + ": lookups fail.";
+            default ->
+                condition.getProblemsList().stream()
+                                .allMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)
+                        ? "Ready at block " + block + ", and waiting for the other party."
+                        : "DOWN at block " + block + ": lookups fail.";
         };
     }
 
     private static Optional<String> progress(PartyStatus status) {
         RenewalStatus renewal = status.getRenewal();
         if (status.getCondition().getCatchUpsCount() > 0) {
-            return Optional.of("  catching up: " + CatchUpText.of(status.getCondition().getCatchUps(0)));
+            return Optional.of(
+                    "  catching up: " + CatchUpText.of(status.getCondition().getCatchUps(0)));
         }
         if (status.hasStaged()) {
             StagedGeneration staged = status.getStaged();
             return Optional.of("  publishing %s: %s, %d of %d chunks. %s"
-                    .formatted(staged.getSnapshot(), staged.getPhase(), staged.getChunksReady(), staged.getChunksWanted(), staged.getStalled())
+                    .formatted(
+                            staged.getSnapshot(),
+                            staged.getPhase(),
+                            staged.getChunksReady(),
+                            staged.getChunksWanted(),
+                            staged.getStalled())
                     .stripTrailing());
         }
         return renewal.getStep().isEmpty()

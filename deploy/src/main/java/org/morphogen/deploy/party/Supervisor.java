@@ -1,24 +1,24 @@
 package org.morphogen.deploy.party;
 
-import java.util.ArrayList;
-import org.morphogen.transport.Backoff;
+import com.google.common.primitives.Longs;
 import java.io.BufferedReader;
-import org.morphogen.deploy.cluster.ChildProcess;
-import java.util.function.Consumer;
-import java.util.concurrent.CountDownLatch;
-import java.nio.file.DirectoryStream;
-import java.time.Duration;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import com.google.common.primitives.Longs;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.SequencedMap;
-import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.morphogen.deploy.cluster.ChildProcess;
+import org.morphogen.transport.Backoff;
 
 /** Runs {@code morphogen} commands as child processes, restarts servers that end, and stops them all. Thread-safe. */
 final class Supervisor implements AutoCloseable {
@@ -64,7 +64,8 @@ final class Supervisor implements AutoCloseable {
 
     /** The start time tells a process from a later one with the same id. */
     private static String identity(ProcessHandle process) {
-        return process.pid() + " " + process.info().startInstant().map(Instant::toString).orElse("");
+        return process.pid() + " "
+                + process.info().startInstant().map(Instant::toString).orElse("");
     }
 
     /** Runs a command to its end, and shows its output but for its error. */
@@ -78,7 +79,8 @@ final class Supervisor implements AutoCloseable {
 
     /** Starts a server, and starts it again whenever it ends. Servers are stopped in the reverse order. */
     void keepRunning(String server, String... options) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of(server, "--exit-with=" + ProcessHandle.current().pid()));
+        List<String> arguments = new ArrayList<>(
+                List.of(server, "--exit-with=" + ProcessHandle.current().pid()));
         arguments.addAll(List.of(options));
         Process first = start(arguments);
         Thread.ofPlatform().daemon().name(server).start(() -> supervise(first, arguments));
@@ -91,7 +93,8 @@ final class Supervisor implements AutoCloseable {
                 long startNanos = System.nanoTime();
                 String why;
                 try {
-                    why = await(failures == 0 ? first : start(arguments), log::append).error();
+                    why = await(failures == 0 ? first : start(arguments), log::append)
+                            .error();
                 } catch (IOException e) {
                     why = e + ".";
                 }
@@ -143,7 +146,10 @@ final class Supervisor implements AutoCloseable {
     }
 
     private static boolean ends(ProcessHandle process) {
-        return process.onExit().thenApply(_ -> true).completeOnTimeout(false, GRACE.toSeconds(), TimeUnit.SECONDS).join();
+        return process.onExit()
+                .thenApply(_ -> true)
+                .completeOnTimeout(false, GRACE.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     @Override

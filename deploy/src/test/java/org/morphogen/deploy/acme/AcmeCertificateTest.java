@@ -74,7 +74,8 @@ class AcmeCertificateTest extends AcmeRig {
     @Test
     void namesTheTerms() {
         assertThat(failure(settings(DOMAIN, false))).contains("data:text/plain,", "--accept-terms", "--certificate");
-        assertThat(authority.requests("/")).noneMatch(request -> request.payload().contains("termsOfServiceAgreed"));
+        assertThat(authority.requests("/"))
+                .noneMatch(request -> request.payload().contains("termsOfServiceAgreed"));
     }
 
     @Test

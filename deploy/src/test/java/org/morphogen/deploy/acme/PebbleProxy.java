@@ -92,7 +92,8 @@ final class PebbleProxy implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             String body = text(exchange.getRequestBody().readAllBytes());
-            String payload = body.isEmpty() ? "" : JSON.parse(body).get("payload").asString();
+            String payload =
+                    body.isEmpty() ? "" : JSON.parse(body).get("payload").asString();
             Request request = new Request(
                     exchange.getRequestURI().getPath(),
                     text(Base64.getUrlDecoder().decode(payload)));

@@ -26,14 +26,20 @@ import picocli.CommandLine;
 class JoinCertificateTest {
     @Test
     void anUntrustedCertificateIsNotTakenForAnOutage(@TempDir Path folder) throws IOException {
-        assertThat(new CommandLine(new CertificatesCommand()).execute("make", "--folder=" + folder, "coordinator:c1@127.0.0.1"))
+        assertThat(new CommandLine(new CertificatesCommand())
+                        .execute("make", "--folder=" + folder, "coordinator:c1@127.0.0.1"))
                 .isZero();
         TlsSettings tls = new TlsSettings(
-                Optional.of(folder.resolve("c1.pem")), Optional.of(folder.resolve("c1.key")),
-                Optional.empty(), Optional.empty(), Optional.empty(), false);
+                Optional.of(folder.resolve("c1.pem")),
+                Optional.of(folder.resolve("c1.key")),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false);
         Path token = Files.writeString(folder.resolve("token"), "0123456789abcdef");
         TrustSettings publicTrust = new TrustSettings(Optional.empty(), true, Optional.empty());
-        Server server = GrpcServers.server(new Endpoint("127.0.0.1", 0), tls, List.of(), List.of(), Thread::startVirtualThread)
+        Server server = GrpcServers.server(
+                        new Endpoint("127.0.0.1", 0), tls, List.of(), List.of(), Thread::startVirtualThread)
                 .start();
         try (JoinClient client = new JoinClient(new Endpoint("127.0.0.1", server.getPort()), publicTrust, token)) {
             assertThatThrownBy(client::describe)

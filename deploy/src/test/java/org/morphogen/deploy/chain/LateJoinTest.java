@@ -58,7 +58,8 @@ class LateJoinTest {
             assertThat(new CommandLine(new SnapshotCommand())
                             .execute("fetch", name.toString(), "--token-file=" + token, "--out=" + out))
                     .isEqualTo(ExitCode.OK);
-            assertThat(new CommandLine(new SnapshotCommand()).execute("verify", out.toString(), "--ethereum-node=" + ethereum.url()))
+            assertThat(new CommandLine(new SnapshotCommand())
+                            .execute("verify", out.toString(), "--ethereum-node=" + ethereum.url()))
                     .isEqualTo(ExitCode.OK);
             assertThat(SnapshotDirectory.open(out).manifest().saved()).isPresent();
             follow(first, 110);
@@ -68,7 +69,8 @@ class LateJoinTest {
                 admin.awaitNodes(1, Waits.TIMEOUT);
                 admin.publish("joined", _ -> {});
             }
-            assertThat(Progress.window(awaitHead(second)).getLast()).isEqualTo(Progress.window(awaitHead(first)).getLast());
+            assertThat(Progress.window(awaitHead(second)).getLast())
+                    .isEqualTo(Progress.window(awaitHead(first)).getLast());
             Progress.assertSameChunks(awaitHead(first), awaitHead(second), "seed " + SEED);
         }
     }
@@ -97,9 +99,13 @@ class LateJoinTest {
                 .setParentNumber(parent.number())
                 .setParentHash(DeltaCodec.bytes(parent.hash()))
                 .build();
-        ManagedChannel channel = GrpcChannels.channel(parts.party().coordinator(), TlsSettings.NONE, Thread::startVirtualThread);
+        ManagedChannel channel =
+                GrpcChannels.channel(parts.party().coordinator(), TlsSettings.NONE, Thread::startVirtualThread);
         try {
-            await("the archive").until(() -> BlockArchiveServiceGrpc.newBlockingStub(channel).fetch(request).hasNext());
+            await("the archive")
+                    .until(() -> BlockArchiveServiceGrpc.newBlockingStub(channel)
+                            .fetch(request)
+                            .hasNext());
         } finally {
             channel.shutdownNow();
         }

@@ -1,41 +1,42 @@
 package org.morphogen.deploy.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterEach;
-import org.morphogen.deploy.ethereum.Anvil;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import org.morphogen.server.lifecycle.ClosingStack;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import org.morphogen.transport.Endpoint;
-import org.morphogen.coordinator.cli.ExitCode;
-import java.nio.file.Files;
-import org.morphogen.deploy.ethereum.Geth;
-import org.morphogen.deploy.ethereum.GethGenesis;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.io.InputStream;
-import java.util.stream.IntStream;
-import org.morphogen.deploy.launch.Launched;
 import java.util.List;
 import java.util.Map;
-import org.morphogen.node.NodeSettings;
-import java.nio.file.Path;
-import java.net.ServerSocket;
-import org.morphogen.settings.SettingsFile;
-import java.nio.charset.StandardCharsets;
-import org.morphogen.coordinator.building.state.SyntheticState;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.morphogen.deploy.TestLauncher;
-import org.morphogen.fixture.Tier;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import java.net.URI;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.ethereum.Anvil;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.deploy.ethereum.GethGenesis;
+import org.morphogen.deploy.launch.Launched;
+import org.morphogen.fixture.Tier;
+import org.morphogen.node.NodeSettings;
 import org.morphogen.server.disk.WorkFolder;
-import static org.awaitility.Awaitility.await;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.settings.SettingsFile;
+import org.morphogen.transport.Endpoint;
 
 /** Runs {@code morphogen party} on loopback, with a real geth whose state is exported as the manual says. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -68,7 +69,9 @@ class PartyCommandIT {
         PartyService a = party("a");
         PartyService b = party("b");
         String node = "--ethereum-node=" + geth.url();
-        String[] first = {node, STILL_CHAIN, MEMORY, "--state=" + folder.resolve("state.rlp.gz"), "--other=" + b.listen()};
+        String[] first = {
+            node, STILL_CHAIN, MEMORY, "--state=" + folder.resolve("state.rlp.gz"), "--other=" + b.listen()
+        };
         String[] second = {node, STILL_CHAIN, MEMORY, "--join=" + a.listen(), "--token-file=" + a.file("join-token")};
 
         startAndKill(a, first, "Building the snapshot", "Starting the servers", " at block ");
@@ -78,7 +81,9 @@ class PartyCommandIT {
         b.awaitLine("SERVING");
         agreeOnANewBlock(geth, a, b);
         assertThat(frontPage(a)).contains("1337", "morphogen gateway " + a.listen() + " " + b.listen());
-        assertThat(Launched.inJvm("admin", "--coordinator=" + a.listen(), "generations").code()).isEqualTo(ExitCode.FAILED);
+        assertThat(Launched.inJvm("admin", "--coordinator=" + a.listen(), "generations")
+                        .code())
+                .isEqualTo(ExitCode.FAILED);
         if (!Tier.IS_LONG) {
             return;
         }
@@ -105,7 +110,8 @@ class PartyCommandIT {
     private static void startAndKill(PartyService party, String[] options, String... phases) throws IOException {
         party.start(options);
         for (String phase : List.of(phases).subList(0, Tier.size(1, phases.length))) {
-            await().atMost(PartyService.TIMEOUT).untilAsserted(() -> assertThat(party.output()).containsAnyOf(phase, " at block ", "error: "));
+            await().atMost(PartyService.TIMEOUT)
+                    .untilAsserted(() -> assertThat(party.output()).containsAnyOf(phase, " at block ", "error: "));
             assertThat(party.output()).doesNotContain("error: ");
             party.kill();
             party.start(options);
@@ -117,7 +123,8 @@ class PartyCommandIT {
         assertThat(a.digestAt(block)).isEqualTo(b.digestAt(block));
         long balance = Long.decode(geth.call("eth_getBalance", PAYEE, "latest").asText());
         await().atMost(PartyService.TIMEOUT).untilAsserted(() -> {
-            Launched read = Launched.inJvm("query", "--output=json", b.listen().toString(), a.listen().toString(), PAYEE);
+            Launched read = Launched.inJvm(
+                    "query", "--output=json", b.listen().toString(), a.listen().toString(), PAYEE);
             assertThat(read.out()).as(read.err()).contains("\"" + balance + "\"");
         });
     }
@@ -128,7 +135,8 @@ class PartyCommandIT {
         }
         IntStream.range(0, 40).forEach(_ -> pay(geth));
         for (PartyService party : List.of(a, b)) {
-            await().atMost(PartyService.TIMEOUT).pollInterval(Duration.ofSeconds(2))
+            await().atMost(PartyService.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(2))
                     .until(() -> party.admin("abandon", "1"), done -> done.code() == 0);
         }
         await().atMost(PartyService.TIMEOUT).until(() -> Files.notExists(a.file("snapshots/first")));
@@ -137,15 +145,25 @@ class PartyCommandIT {
     /** A second node takes over all rows, so the next lookup needs it. */
     private void growIntoACluster(PartyService party, String[] options) throws Exception {
         Path settings = folder.resolve("cluster");
-        List<String> command = new ArrayList<>(List.of("party", "--folder=" + party.file(""), "--listen=" + party.listen(), "--write-settings=" + settings));
+        List<String> command = new ArrayList<>(List.of(
+                "party", "--folder=" + party.file(""), "--listen=" + party.listen(), "--write-settings=" + settings));
         command.addAll(List.of(options));
-        String printed = Launched.run(folder, Map.of(), command.toArray(String[]::new)).out();
+        String printed =
+                Launched.run(folder, Map.of(), command.toArray(String[]::new)).out();
         party.stop();
-        printed.lines().filter(line -> line.startsWith("  morphogen "))
+        printed.lines()
+                .filter(line -> line.startsWith("  morphogen "))
                 .forEach(line -> server(line.replaceFirst("  morphogen ", "").split(" ")));
         party.start("--ingress-only=" + settings.resolve("admin.yaml"));
-        Endpoint zooKeeper = SettingsFile.load(settings.resolve("node.yaml"), NodeSettings.class).zookeeper().servers().getFirst();
-        server("node", "--config=" + Files.writeString(settings.resolve("node-b.yaml"), """
+        Endpoint zooKeeper = SettingsFile.load(settings.resolve("node.yaml"), NodeSettings.class)
+                .zookeeper()
+                .servers()
+                .getFirst();
+        server(
+                "node",
+                "--config="
+                        + Files.writeString(
+                                settings.resolve("node-b.yaml"), """
                 party: 0
                 nodeId: node-b
                 listen: %s
@@ -158,11 +176,15 @@ class PartyCommandIT {
         assertThat(party.admin("nodes", "--wait=2", "--timeout=120").code()).isZero();
         Launched drain = party.admin("drain", "node-a");
         assertThat(drain.code()).as(drain.err()).isZero();
-        await().atMost(PartyService.TIMEOUT).untilAsserted(() -> assertThat(party.admin("nodes").out()).contains("DRAINED"));
+        await().atMost(PartyService.TIMEOUT)
+                .untilAsserted(() -> assertThat(party.admin("nodes").out()).contains("DRAINED"));
     }
 
     private void server(String... arguments) {
-        running.add(ChildProcess.start(TestLauncher.path(), arguments[0], folder.resolve(arguments[0] + ".log"), List.of(arguments)), ChildProcess::stop);
+        running.add(
+                ChildProcess.start(
+                        TestLauncher.path(), arguments[0], folder.resolve(arguments[0] + ".log"), List.of(arguments)),
+                ChildProcess::stop);
     }
 
     @Test
@@ -184,10 +206,12 @@ class PartyCommandIT {
         }
         assertThat(a.refusal(node, state, "--memory=1GiB")).contains("of memory", "--memory");
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("small"))) {
-            assertThat(new PartyService(disk.folder(), ports).refusal(node, state)).contains("of disk", "--folder");
+            assertThat(new PartyService(disk.folder(), ports).refusal(node, state))
+                    .contains("of disk", "--folder");
         }
         SyntheticState foreign = SyntheticState.random(58, 100, 100);
-        assertThat(a.refusal(node, "--state=" + Files.write(folder.resolve("foreign.rlp"), foreign.export()))).contains("another chain");
+        assertThat(a.refusal(node, "--state=" + Files.write(folder.resolve("foreign.rlp"), foreign.export())))
+                .contains("another chain");
         Path foreignGenesis = Files.writeString(folder.resolve("foreign.json"), foreign.genesis());
         assertThat(a.refusal(node, "--state=" + foreignGenesis)).contains("same chain");
         a.start(node, state, STILL_CHAIN);
@@ -196,11 +220,22 @@ class PartyCommandIT {
         PartyService b = party("b");
         String join = "--join=" + a.listen();
         String token = "--token-file=" + a.file("join-token");
-        assertThat(b.refusal(node, join, "--token-file=" + Files.writeString(folder.resolve("wrong"), "ab".repeat(32)))).contains("token");
+        assertThat(b.refusal(node, join, "--token-file=" + Files.writeString(folder.resolve("wrong"), "ab".repeat(32))))
+                .contains("token");
         // What a lying party would send: a consistent snapshot of another state, under the true block's name.
         Files.createDirectories(b.file("unverified"));
-        assertThat(Launched.inJvm("snapshot", "build", "--state=" + foreignGenesis, "--out=" + b.file("unverified/first"), "--block-number=0",
-                        "--block-hash=" + geth.call("eth_getBlockByNumber", "0x0", false).get("hash").asText()).code()).isZero();
+        assertThat(Launched.inJvm(
+                                "snapshot",
+                                "build",
+                                "--state=" + foreignGenesis,
+                                "--out=" + b.file("unverified/first"),
+                                "--block-number=0",
+                                "--block-hash="
+                                        + geth.call("eth_getBlockByNumber", "0x0", false)
+                                                .get("hash")
+                                                .asText())
+                        .code())
+                .isZero();
         assertThat(b.refusal(node, join, token)).contains("falsified", "delete " + b.file("unverified"));
         assertThat(b.file("snapshots")).isEmptyDirectory();
         WorkFolder.remove(b.file("unverified"));
@@ -214,7 +249,8 @@ class PartyCommandIT {
     }
 
     private static String frontPage(PartyService party) throws IOException {
-        try (InputStream page = URI.create("http://" + party.listen() + "/").toURL().openStream()) {
+        try (InputStream page =
+                URI.create("http://" + party.listen() + "/").toURL().openStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -230,14 +266,16 @@ class PartyCommandIT {
         String flags = commands("Start").strip().replace("api ", "api=").replace("gcmode ", "gcmode=");
         Geth geth = running.add(Geth.start(GethParties.program(), gethFolder, listen, flags.split(" ")));
         // In archive mode geth first indexes its history.
-        await().ignoreExceptions().until(() -> geth.call("eth_getBalance", PAYEE, "0x1").isTextual());
+        await().ignoreExceptions()
+                .until(() -> geth.call("eth_getBalance", PAYEE, "0x1").isTextual());
         run("Export", gethFolder);
         return geth;
     }
 
     private void namesTheFlag(Geth geth, String flag) throws IOException {
         PartyService party = party("refused");
-        assertThat(party.refusal("--ethereum-node=" + geth.url(), "--state=src/release/examples/genesis.json")).contains("cannot feed a party", flag);
+        assertThat(party.refusal("--ethereum-node=" + geth.url(), "--state=src/release/examples/genesis.json"))
+                .contains("cannot feed a party", flag);
         String settings = party.file("run/coordinator.yaml").toString();
         Launched check = Launched.inJvm("check", settings);
         assertThat(check.code()).isEqualTo(ExitCode.USAGE);
@@ -252,7 +290,8 @@ class PartyCommandIT {
 
     /** Returns the indented lines of the manual's step whose bold text begins with this word. */
     private static String commands(String step) throws IOException {
-        return Arrays.stream(Files.readString(Path.of("../docs/operating/first-party.md")).split("\n(?=\\*\\*\\d|#)"))
+        return Arrays.stream(Files.readString(Path.of("../docs/operating/first-party.md"))
+                        .split("\n(?=\\*\\*\\d|#)"))
                 .filter(part -> part.matches("(?s)\\*\\*\\d\\. " + step + ".*"))
                 .flatMap(String::lines)
                 .filter(line -> line.startsWith("    "))
@@ -261,7 +300,9 @@ class PartyCommandIT {
 
     private void run(String step, Path gethFolder) throws Exception {
         assertThat(commands(step)).as(step).isNotBlank();
-        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", commands(step)).directory(folder.toFile()).redirectErrorStream(true);
+        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", commands(step))
+                .directory(folder.toFile())
+                .redirectErrorStream(true);
         shell.environment().put("GETH_DATA", Geth.data(gethFolder).toString());
         shell.environment().put("PATH", GethParties.program().getParent() + ":" + System.getenv("PATH"));
         Process process = shell.start();

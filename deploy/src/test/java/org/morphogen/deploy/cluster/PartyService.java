@@ -1,18 +1,19 @@
 package org.morphogen.deploy.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.time.Duration;
-import org.morphogen.transport.Endpoint;
-import java.nio.file.Files;
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
-import org.morphogen.deploy.launch.Launched;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.morphogen.deploy.TestLauncher;
-import static org.awaitility.Awaitility.await;
+import org.morphogen.deploy.launch.Launched;
+import org.morphogen.transport.Endpoint;
 
 /** One {@code morphogen party} on loopback, which a test starts, kills and starts again. */
 final class PartyService implements AutoCloseable {
@@ -85,7 +86,11 @@ final class PartyService implements AutoCloseable {
 
     void killServer(String name) throws IOException {
         String recorded = Files.readString(file("run/" + name + ".pid"));
-        handle().children().filter(child -> recorded.startsWith(child.pid() + " ")).findFirst().orElseThrow().destroyForcibly();
+        handle().children()
+                .filter(child -> recorded.startsWith(child.pid() + " "))
+                .findFirst()
+                .orElseThrow()
+                .destroyForcibly();
     }
 
     private ProcessHandle handle() {
@@ -93,14 +98,20 @@ final class PartyService implements AutoCloseable {
     }
 
     Launched admin(String... arguments) {
-        return Launched.inJvm(Stream.concat(Stream.of("admin", "--config=" + file("admin.yaml")), Stream.of(arguments)).toArray(String[]::new));
+        return Launched.inJvm(Stream.concat(Stream.of("admin", "--config=" + file("admin.yaml")), Stream.of(arguments))
+                .toArray(String[]::new));
     }
 
     /** Waits for a block, and returns the digest of all rows there. */
     String digestAt(long block) {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1))
+        return await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
                 .until(() -> admin("digests", "--block=" + block), digests -> digests.code() == 0)
-                .out().lines().filter(line -> line.startsWith("all chunks")).findFirst().orElseThrow();
+                .out()
+                .lines()
+                .filter(line -> line.startsWith("all chunks"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Stops the party as a service manager does, and checks that no server outlives it. */

@@ -98,13 +98,7 @@ final class ProxiedWallet {
     void startGateway(String... options) throws IOException {
         Path log = folder.resolve("gateway.log");
         var _ = ClosedNetwork.start(
-                log,
-                with(
-                        morphogen(
-                                "gateway",
-                                "--max-age=0",
-                                "--folder=" + folder.resolve("gateway")),
-                        options));
+                log, with(morphogen("gateway", "--max-age=0", "--folder=" + folder.resolve("gateway")), options));
         await("the gateway")
                 .atMost(MAX_START)
                 .pollInterval(Duration.ofSeconds(2))

@@ -127,7 +127,9 @@ class ThreeCommandsIT implements ClosedNetwork.Scenario {
     private static void startParties(SimulatedMachine first, SimulatedMachine second) throws Exception {
         SimulatedMachine.Service building = first.serve("party", pasted("party --domain " + FIRST));
         building.awaitOutput("join-token");
-        Files.copy(first.home().resolve("morphogen-party/join-token"), second.home().resolve("join-token"));
+        Files.copy(
+                first.home().resolve("morphogen-party/join-token"),
+                second.home().resolve("join-token"));
         SimulatedMachine.Service joining = second.serve("party", pasted("party --domain " + SECOND));
         building.awaitOutput(" at block ");
         joining.awaitOutput("SERVING at block");
@@ -147,7 +149,8 @@ class ThreeCommandsIT implements ClosedNetwork.Scenario {
 
     /** Returns the page's first indented block with this text. */
     private static String pasted(String text) throws IOException {
-        return Stream.of(Files.readString(Path.of("../docs/operating/first-party.md")).split("\n\n", -1))
+        return Stream.of(Files.readString(Path.of("../docs/operating/first-party.md"))
+                        .split("\n\n", -1))
                 .filter(block -> block.startsWith("    ") && block.contains(text))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("first-party.md has no command with " + text))

@@ -73,7 +73,9 @@ class TorIT implements ClosedNetwork.Scenario {
                     "http://" + onions.get(1) + ":7401",
                     "http://" + relay.endpoint());
             List<String> relayed = circuits(streams, relay.endpoint().toString());
-            assertThat(relayed).as("a circuit for each transaction, and for the eth_chainId before it").hasSize(6);
+            assertThat(relayed)
+                    .as("a circuit for each transaction, and for the eth_chainId before it")
+                    .hasSize(6);
             List<String> all = new ArrayList<>(relayed);
             for (String peer : List.of(onions.get(0), onions.get(1), headers.toString())) {
                 assertThat(circuits(streams, peer)).as(peer).isNotEmpty();

@@ -92,7 +92,10 @@ class ClientOptionsTest {
                 .addService(new ClusterViewServiceGrpc.ClusterViewServiceImplBase() {
                     @Override
                     public void get(GetViewRequest request, StreamObserver<ClusterView> views) {
-                        views.onNext(ClusterView.newBuilder().setParty(number).setChainId(chainId).build());
+                        views.onNext(ClusterView.newBuilder()
+                                .setParty(number)
+                                .setChainId(chainId)
+                                .build());
                         views.onCompleted();
                     }
                 })

@@ -1,11 +1,12 @@
 package org.morphogen.deploy.party;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CapacityTest {
     private static final long GB = 1_000_000_000;
@@ -13,7 +14,8 @@ class CapacityTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 7, 8, 36, 140, 400})
     void theNodeGetsTheRowsThatTheCheckAllows(long gigabytes) {
-        assertThat(new Capacity(Capacity.memoryFor((double) gigabytes * GB), 0).rowBytes()).isCloseTo(gigabytes * GB, within(2L));
+        assertThat(new Capacity(Capacity.memoryFor((double) gigabytes * GB), 0).rowBytes())
+                .isCloseTo(gigabytes * GB, within(2L));
     }
 
     /** The manual's table. */
@@ -21,10 +23,17 @@ class CapacityTest {
     @CsvSource({"36, 45, 91, 80, 224", "140, 162, 327, 309, 869"})
     void namesWhatIsLacking(long rows, long memory, long renewalMemory, long disk, long renewalDisk) {
         capacity(memory, disk).require(rows * GB);
-        assertThatThrownBy(() -> capacity(memory - 1, disk - 1).require(rows * GB)).hasMessageContainingAll("of memory", "of disk");
+        assertThatThrownBy(() -> capacity(memory - 1, disk - 1).require(rows * GB))
+                .hasMessageContainingAll("of memory", "of disk");
         assertThat(capacity(renewalMemory, renewalDisk).warnings(rows * GB)).isEmpty();
-        assertThat(capacity(renewalMemory - 1, renewalDisk).warnings(rows * GB)).singleElement().asString().contains("only one generation", "--pause", "no answers");
-        assertThat(capacity(renewalMemory, renewalDisk - 1).warnings(rows * GB)).singleElement().asString().contains("Enlarge the disk");
+        assertThat(capacity(renewalMemory - 1, renewalDisk).warnings(rows * GB))
+                .singleElement()
+                .asString()
+                .contains("only one generation", "--pause", "no answers");
+        assertThat(capacity(renewalMemory, renewalDisk - 1).warnings(rows * GB))
+                .singleElement()
+                .asString()
+                .contains("Enlarge the disk");
     }
 
     private static Capacity capacity(long memory, long disk) {

@@ -1,13 +1,14 @@
 package org.morphogen.deploy.party;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
-import java.util.stream.IntStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PartyFolderTest {
     @TempDir
@@ -53,7 +54,8 @@ class PartyFolderTest {
     void aProcessThatHasTakenAnOrphansIdIsLeftAlone() throws IOException {
         PartyFolder folder = new PartyFolder(root);
         Process stranger = new ProcessBuilder("cat").start();
-        try (var _ = folder.open(); Supervisor supervisor = new Supervisor(root, folder, _ -> {})) {
+        try (var _ = folder.open();
+                Supervisor supervisor = new Supervisor(root, folder, _ -> {})) {
             Files.writeString(folder.run().resolve("node.pid"), stranger.pid() + " 2020-01-01T00:00:00Z");
             Files.createFile(folder.run().resolve("coordinator.pid"));
 

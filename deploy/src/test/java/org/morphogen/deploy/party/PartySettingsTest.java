@@ -1,27 +1,28 @@
 package org.morphogen.deploy.party;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import picocli.CommandLine;
-import org.morphogen.coordinator.CoordinatorSettings;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.morphogen.transport.Endpoint;
-import java.nio.file.Files;
-import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import org.morphogen.server.listener.ListenerSettings;
-import org.morphogen.failure.MorphogenException;
-import org.morphogen.node.NodeSettings;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.morphogen.settings.SettingsFile;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.NodeSettings;
+import org.morphogen.server.listener.ListenerSettings;
+import org.morphogen.settings.SettingsFile;
+import org.morphogen.transport.Endpoint;
+import picocli.CommandLine;
 
 class PartySettingsTest {
     @TempDir
@@ -33,18 +34,29 @@ class PartySettingsTest {
 
         for (ListenerSettings server : List.of(coordinator(), node())) {
             assertThat(server.party()).isEqualTo(1);
-            assertThat(List.of(server.listen(), server.clients().orElseThrow().listen(), server.web().orElseThrow().listen())).allMatch(Endpoint::isLoopback);
-            assertThat(List.of(server.clients().orElseThrow().advertise(), server.web().orElseThrow().advertise()))
+            assertThat(List.of(
+                            server.listen(),
+                            server.clients().orElseThrow().listen(),
+                            server.web().orElseThrow().listen()))
+                    .allMatch(Endpoint::isLoopback);
+            assertThat(List.of(
+                            server.clients().orElseThrow().advertise(),
+                            server.web().orElseThrow().advertise()))
                     .containsOnly(Optional.of(new Endpoint("pir.b.example", 443)));
         }
         assertThat(coordinator().spareEthereumNodes()).hasSize(1);
-        assertThat(coordinator().otherParty().orElseThrow().blockArchives()).containsExactly(new Endpoint("pir.a.example", 443));
-        assertThat(Files.getPosixFilePermissions(folder.resolve("coordinator.yaml"))).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(coordinator().otherParty().orElseThrow().blockArchives())
+                .containsExactly(new Endpoint("pir.a.example", 443));
+        assertThat(Files.getPosixFilePermissions(folder.resolve("coordinator.yaml")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
     void furtherSettingsStayAsTyped() throws IOException {
-        write("--set=node.zone=no: #010", "--set=coordinator.replicas=2", "--set=coordinator.accessLists=false",
+        write(
+                "--set=node.zone=no: #010",
+                "--set=coordinator.replicas=2",
+                "--set=coordinator.accessLists=false",
                 "--set=node.web.origins=[https://a.example, https://b.example]");
 
         assertThat(node().zone()).contains("no: #010");
@@ -64,13 +76,20 @@ class PartySettingsTest {
         "--certificate=x, go together"
     })
     void mistakesAreNamed(String option, String cause) {
-        assertThatThrownBy(() -> write(option)).isInstanceOf(MorphogenException.class).hasMessageContaining(cause);
+        assertThatThrownBy(() -> write(option))
+                .isInstanceOf(MorphogenException.class)
+                .hasMessageContaining(cause);
     }
 
     @Test
     void theServiceAndComposeHaveValidOptionsAndAcceptNoTerms() throws IOException {
-        String[] compose = new YAMLMapper().readTree(Path.of("compose-party.yaml").toFile()).at("/services/party/command")
-                .valueStream().skip(1).map(JsonNode::asText).toArray(String[]::new);
+        String[] compose = new YAMLMapper()
+                .readTree(Path.of("compose-party.yaml").toFile())
+                .at("/services/party/command")
+                .valueStream()
+                .skip(1)
+                .map(JsonNode::asText)
+                .toArray(String[]::new);
 
         for (PartyOptions options : List.of(options(compose), options("@src/release/examples/party.args"))) {
             assertThat(options.name().endpoint()).isEqualTo(new Endpoint("pir.a.example", 443));
@@ -86,7 +105,8 @@ class PartySettingsTest {
 
     private void write(String... more) throws IOException {
         PartyOptions options = options(Stream.concat(
-                        Stream.of("--domain=pir.b.example", "--join=pir.a.example", "--ethereum-node=http://geth:8545"), Stream.of(more))
+                        Stream.of("--domain=pir.b.example", "--join=pir.a.example", "--ethereum-node=http://geth:8545"),
+                        Stream.of(more))
                 .toArray(String[]::new));
         new PartySettings(options, new PartyFolder(folder), 1, 1 << 30).write(folder, "A test.");
     }

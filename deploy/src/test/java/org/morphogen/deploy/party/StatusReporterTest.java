@@ -1,19 +1,21 @@
 package org.morphogen.deploy.party;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.atomic.AtomicLong;
-import org.morphogen.protocol.v1.CatchUp;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.morphogen.protocol.v1.CatchUp;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
-import java.io.PrintWriter;
 import org.morphogen.protocol.v1.Problem;
-import java.io.StringWriter;
-import org.junit.jupiter.api.Test;
 
 class StatusReporterTest {
     private final StringWriter out = new StringWriter();
-    private final PartyProgress progress = new PartyProgress(PartySettingsTest.options("--other=pir.b.example"), new PrintWriter(out));
+    private final PartyProgress progress =
+            new PartyProgress(PartySettingsTest.options("--other=pir.b.example"), new PrintWriter(out));
     private final AtomicLong nanos = new AtomicLong();
     private final StatusReporter reporter = new StatusReporter(progress, nanos::get);
 
@@ -24,21 +26,28 @@ class StatusReporterTest {
         }
 
         assertThat(out.toString()).hasLineCount(2);
-        assertThat(progress.frontPage()).contains("SERVING at block 100.", "morphogen gateway 127.0.0.1:7400 pir.b.example");
+        assertThat(progress.frontPage())
+                .contains("SERVING at block 100.", "morphogen gateway 127.0.0.1:7400 pir.b.example");
     }
 
     @Test
     void problemsAreToldOnceAndToTheOperatorAlone() {
         progress.chain("<script>");
         for (int block = 1; block <= 14; block++) {
-            report(block, PartyCondition.newBuilder()
-                    .setState(PartyCondition.State.DEGRADED)
-                    .addProblems(Problem.newBuilder().setKind(Problem.Kind.HEAD_BEHIND).setDescription("geth.internal " + block))
-                    .addCatchUps(CatchUp.newBuilder().setBlock(block)));
+            report(
+                    block,
+                    PartyCondition.newBuilder()
+                            .setState(PartyCondition.State.DEGRADED)
+                            .addProblems(Problem.newBuilder()
+                                    .setKind(Problem.Kind.HEAD_BEHIND)
+                                    .setDescription("geth.internal " + block))
+                            .addCatchUps(CatchUp.newBuilder().setBlock(block)));
         }
 
         assertThat(out.toString()).containsOnlyOnce("geth.internal");
-        assertThat(out.toString().lines()).filteredOn(line -> line.contains("catching up")).hasSize(3);
+        assertThat(out.toString().lines())
+                .filteredOn(line -> line.contains("catching up"))
+                .hasSize(3);
         assertThat(progress.frontPage()).contains("DEGRADED").doesNotContain("geth.internal", "<script>");
     }
 

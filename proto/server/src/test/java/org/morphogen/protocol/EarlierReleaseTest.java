@@ -1,6 +1,5 @@
 package org.morphogen.protocol;
 
-import org.morphogen.protocol.v1.DescribeJoinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -28,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.protocol.v1.ChangeListId;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.DescribeJoinRequest;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.HoldRequest;
@@ -76,7 +76,8 @@ class EarlierReleaseTest {
 
     private static List<FileDescriptorProto> files() {
         return Stream.of(
-                        QueryRequest.getDescriptor(),DescribeJoinRequest.getDescriptor(),
+                        QueryRequest.getDescriptor(),
+                        DescribeJoinRequest.getDescriptor(),
                         ChangeListId.getDescriptor(),
                         ClusterView.getDescriptor(),
                         PartyStatus.getDescriptor(),

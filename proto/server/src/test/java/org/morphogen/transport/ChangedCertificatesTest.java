@@ -20,12 +20,6 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
 import org.morphogen.protocol.v1.ReadRowsRequest;
 import org.morphogen.server.grpc.EchoServer;
-import org.morphogen.transport.Expiry;
-import org.morphogen.transport.GrpcChannels;
-import org.morphogen.transport.Identity;
-import org.morphogen.transport.ReloadingFiles;
-import org.morphogen.transport.TlsContexts;
-import org.morphogen.transport.TlsSettings;
 
 /** Certificates, keys and authorities are replaced while a server answers. */
 final class ChangedCertificatesTest {

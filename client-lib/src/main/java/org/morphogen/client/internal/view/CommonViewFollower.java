@@ -50,7 +50,8 @@ public final class CommonViewFollower implements AutoCloseable {
      */
     public static CommonViewFollower connect(Coordinators first, Coordinators second, Deadline deadline) {
         List<PartyNumbers.Claim> claims = PartyNumbers.inOrder(claim(first, deadline), claim(second, deadline));
-        List<Coordinators> parties = claims.stream().map(PartyNumbers.Claim::party).toList();
+        List<Coordinators> parties =
+                claims.stream().map(PartyNumbers.Claim::party).toList();
         List<PartyView> views = claims.stream()
                 .map(claim -> ViewDecoder.decode(claim.party().party(), claim.view()))
                 .toList();

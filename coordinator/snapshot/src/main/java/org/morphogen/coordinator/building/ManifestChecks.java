@@ -62,7 +62,8 @@ public final class ManifestChecks {
         List<List<Object>> tables = manifest.tables().stream()
                 .map(table -> List.<Object>of(table.name(), table.schema(), table.geometry(), table.seeds()))
                 .toList();
-        return List.of(tables, manifest.tries(), manifest.sources(), manifest.renewBlocks(), manifest.loadCheckBlocks());
+        return List.of(
+                tables, manifest.tries(), manifest.sources(), manifest.renewBlocks(), manifest.loadCheckBlocks());
     }
 
     private static void require(boolean holds, SnapshotDirectory snapshot, String problem) {

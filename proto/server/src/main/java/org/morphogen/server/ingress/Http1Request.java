@@ -54,7 +54,10 @@ final class Http1Request extends SimpleChannelInboundHandler<HttpObject> {
         }
         asked = true;
         if (request.decoderResult().isFailure()) {
-            answer(context, request, Page.text(HttpResponseStatus.BAD_REQUEST, "The request is malformed or too long."));
+            answer(
+                    context,
+                    request,
+                    Page.text(HttpResponseStatus.BAD_REQUEST, "The request is malformed or too long."));
         } else if (isWebSocket(request)) {
             passOn(context, request);
         } else {

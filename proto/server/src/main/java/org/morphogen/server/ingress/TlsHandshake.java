@@ -33,7 +33,8 @@ final class TlsHandshake extends SslClientHelloHandler<Optional<ClientHello>> {
 
     @Override
     protected Future<Optional<ClientHello>> lookup(ChannelHandlerContext context, @Nullable ByteBuf message) {
-        return context.executor().newSucceededFuture(Optional.ofNullable(message).flatMap(ClientHello::parse));
+        return context.executor()
+                .newSucceededFuture(Optional.ofNullable(message).flatMap(ClientHello::parse));
     }
 
     @Override

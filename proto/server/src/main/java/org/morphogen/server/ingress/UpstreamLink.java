@@ -38,7 +38,9 @@ final class UpstreamLink extends Link {
     /** Returns whether a new call may use this connection. After a GOAWAY, only running calls do. */
     boolean takesCalls() {
         return !settled.isDone()
-                || (settled.getNow() && context().channel().isActive() && !connection().goAwayReceived());
+                || (settled.getNow()
+                        && context().channel().isActive()
+                        && !connection().goAwayReceived());
     }
 
     /** Runs a step that holds some bytes once the connection is ready or has failed. Steps keep their order. */

@@ -61,18 +61,17 @@ public final class ZooKeeperConnection {
 
     /** Lets only those read and change what this client writes who know the password too. */
     private static void protect(CuratorFrameworkFactory.Builder builder, byte[] credentials) {
-        builder.authorization(AUTH_SCHEME, credentials)
-                .aclProvider(new ACLProvider() {
-                    @Override
-                    public List<ACL> getDefaultAcl() {
-                        return ZooDefs.Ids.CREATOR_ALL_ACL;
-                    }
+        builder.authorization(AUTH_SCHEME, credentials).aclProvider(new ACLProvider() {
+            @Override
+            public List<ACL> getDefaultAcl() {
+                return ZooDefs.Ids.CREATOR_ALL_ACL;
+            }
 
-                    @Override
-                    public List<ACL> getAclForPath(String path) {
-                        return ZooDefs.Ids.CREATOR_ALL_ACL;
-                    }
-                });
+            @Override
+            public List<ACL> getAclForPath(String path) {
+                return ZooDefs.Ids.CREATOR_ALL_ACL;
+            }
+        });
     }
 
     static byte[] credentials(Path passwordFile) {

@@ -157,8 +157,8 @@ final class ZooKeeperProbe {
                 null);
         try (Socket plain = new Socket()) {
             connect(plain, server);
-            try (SSLSocket secured = (SSLSocket)
-                    context.getSocketFactory().createSocket(plain, server.host(), server.port(), true)) {
+            try (SSLSocket secured =
+                    (SSLSocket) context.getSocketFactory().createSocket(plain, server.host(), server.port(), true)) {
                 secured.startHandshake();
                 if (awaitsRefusal) {
                     secured.setSoTimeout(REFUSAL_MILLIS);

@@ -71,7 +71,9 @@ final class FakeProcess implements AutoCloseable {
         List<BindableService> services = isNode ? List.of(new Queries()) : List.of(new Views(), new Snapshots());
         listeners = Listeners.open(
                 new Settings(1, ANY_PORT, TlsSettings.NONE, Optional.of(clients), Optional.of(web)),
-                services.stream().map(service -> PartyHeader.withParty(1, service)).toList(),
+                services.stream()
+                        .map(service -> PartyHeader.withParty(1, service))
+                        .toList(),
                 _ -> internal,
                 Thread::startVirtualThread);
     }
@@ -145,7 +147,9 @@ final class FakeProcess implements AutoCloseable {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(QueryRequest query) {
-                    call.onNext(QueryAnswer.newBuilder().setQueryId(query.getQueryId()).build());
+                    call.onNext(QueryAnswer.newBuilder()
+                            .setQueryId(query.getQueryId())
+                            .build());
                 }
 
                 @Override

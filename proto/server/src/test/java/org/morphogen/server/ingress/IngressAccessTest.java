@@ -50,8 +50,12 @@ class IngressAccessTest {
         List<ServiceDescriptor> services = internalServices();
         assertThat(services)
                 .extracting(ServiceDescriptor::getName)
-                .contains(AdminServiceGrpc.SERVICE_NAME, NodeControlServiceGrpc.SERVICE_NAME, PartServiceGrpc.SERVICE_NAME);
-        try (FakeParty party = new FakeParty(services.stream().map(this::counting).toList())) {
+                .contains(
+                        AdminServiceGrpc.SERVICE_NAME,
+                        NodeControlServiceGrpc.SERVICE_NAME,
+                        PartServiceGrpc.SERVICE_NAME);
+        try (FakeParty party =
+                new FakeParty(services.stream().map(this::counting).toList())) {
             Endpoint port = party.openPlain().endpoint();
             Channel outside = party.channel(port, TlsSettings.NONE);
             Channel inside = party.channel(party.coordinator.listeners.endpoint(), TlsSettings.NONE);
@@ -66,7 +70,8 @@ class IngressAccessTest {
                     assertThatThrownBy(() -> WebPage.open(browser, URI.create("ws://" + port + "/" + name)))
                             .isInstanceOfSatisfying(
                                     WebSocketHandshakeException.class,
-                                    e -> assertThat(e.getResponse().statusCode()).isEqualTo(404));
+                                    e -> assertThat(e.getResponse().statusCode())
+                                            .isEqualTo(404));
                     assertThat(reached.getAndSet(0)).as(name).isOne();
                 }
             }
@@ -79,8 +84,8 @@ class IngressAccessTest {
         try (FakeParty party = new FakeParty(List.of(counting(AdminServiceGrpc.getServiceDescriptor())))) {
             Endpoint own = party.coordinator.listeners.endpoint();
             Upstream wrong = new Upstream(own, own);
-            Ingress ingress = party.open(
-                    new IngressSettings(FakeProcess.ANY_PORT, Optional.empty(), Optional.empty(), List.of(), wrong, wrong));
+            Ingress ingress = party.open(new IngressSettings(
+                    FakeProcess.ANY_PORT, Optional.empty(), Optional.empty(), List.of(), wrong, wrong));
 
             String method = AdminServiceGrpc.getStatusMethod().getFullMethodName();
             assertThat(call(party.channel(ingress.endpoint(), TlsSettings.NONE), method))
@@ -94,7 +99,8 @@ class IngressAccessTest {
         Class<?> known = AdminServiceGrpc.class;
         for (var generated : ClassPath.from(known.getClassLoader()).getTopLevelClasses(known.getPackageName())) {
             if (generated.getName().endsWith("Grpc")) {
-                services.add((ServiceDescriptor) generated.load().getMethod("getServiceDescriptor").invoke(null));
+                services.add((ServiceDescriptor)
+                        generated.load().getMethod("getServiceDescriptor").invoke(null));
             }
         }
         services.removeIf(service -> service.getMethods().stream().noneMatch(IngressAccessTest::namesCallers));

@@ -37,8 +37,9 @@ import org.morphogen.transport.Limits;
 /** Tests gRPC calls through the ingress: routing, flow control, and all ways in which they end. */
 @Timeout(60)
 class IngressCallsTest {
-    private static final QueryRequest LARGE =
-            QueryRequest.newBuilder().setTable("x".repeat(FakeProcess.PIECE_BYTES)).build();
+    private static final QueryRequest LARGE = QueryRequest.newBuilder()
+            .setTable("x".repeat(FakeProcess.PIECE_BYTES))
+            .build();
 
     private final FakeParty party = new FakeParty(List.of());
     private final Ingress ingress = party.openPlain();
@@ -59,14 +60,16 @@ class IngressCallsTest {
         }
         FakeParty.assertCoordinatorAnswers(channel);
         FakeParty.assertAnswers(queries);
-        assertThat(FakeParty.caller(party.channel(ingress.endpoint(), "127.0.0.3"))).isEqualTo("127.0.0.3 []");
+        assertThat(FakeParty.caller(party.channel(ingress.endpoint(), "127.0.0.3")))
+                .isEqualTo("127.0.0.3 []");
         queries.halfClose();
         assertThat(queries.hasNext()).isFalse();
     }
 
     @Test
     void aClientThatDoesNotReadHoldsUpItsSenderAlone() {
-        Iterator<FilePiece> file = SnapshotServiceGrpc.newBlockingStub(channel).fetch(FetchRequest.getDefaultInstance());
+        Iterator<FilePiece> file =
+                SnapshotServiceGrpc.newBlockingStub(channel).fetch(FetchRequest.getDefaultInstance());
         int maxAhead = (Limits.WINDOW_BYTES + LinkBuilder.ANSWER_WINDOW_BYTES) / FakeProcess.PIECE_BYTES + 4;
         await().until(() -> party.memory.taken() > 0);
         for (int i = 0; i < 20; i++) {
@@ -165,8 +168,8 @@ class IngressCallsTest {
         party.node.close();
 
         assertThatThrownBy(queries::read)
-                .satisfies(e -> assertThat(FailureCodec.fromStatus("node", e).reason())
-                        .isEqualTo(FailureReason.UNAVAILABLE));
+                .satisfies(e ->
+                        assertThat(FailureCodec.fromStatus("node", e).reason()).isEqualTo(FailureReason.UNAVAILABLE));
         awaitNodeNotRunning();
         FakeParty.assertCoordinatorAnswers(channel);
         try (var _ = FakeProcess.node(party.node.ports(), List.of())) {
@@ -196,7 +199,8 @@ class IngressCallsTest {
                     List.of(),
                     party.coordinator.ports(),
                     new Upstream(at, at)));
-            var queries = QueryServiceGrpc.newBlockingV2Stub(party.channel(before.endpoint(), "127.0.0.2")).query();
+            var queries = QueryServiceGrpc.newBlockingV2Stub(party.channel(before.endpoint(), "127.0.0.2"))
+                    .query();
             node.setSoTimeout(60_000);
             try (Socket accepted = node.accept()) {
                 accepted.setSoTimeout(60_000);

@@ -64,7 +64,8 @@ class IngressTlsTest {
     void openWithoutCertificate() throws Exception {
         authority = new Authority(folder, "authority");
         pem = folder.resolve("both.pem");
-        port = party.open(party.settings(FakeProcess.ANY_PORT, Optional.of(pem), List.of())).endpoint();
+        port = party.open(party.settings(FakeProcess.ANY_PORT, Optional.of(pem), List.of()))
+                .endpoint();
         trust = new TlsSettings(Optional.empty(), Optional.empty(), Optional.of(authority.certificateFile()));
         trusting = SSLContext.getInstance("TLS");
         trusting.init(null, new TrustManager[] {new TrustedCas("trusted", trust.trusted())}, null);
@@ -103,7 +104,8 @@ class IngressTlsTest {
         FakeParty.assertAnswers(queries);
         FakeParty.assertCoordinatorAnswers(party.channel(port, trust));
         page.send(GetViewRequest.getDefaultInstance()).join();
-        assertThat(page.next()).isEqualTo(ClusterView.newBuilder().setParty(1).build().toByteString());
+        assertThat(page.next())
+                .isEqualTo(ClusterView.newBuilder().setParty(1).build().toByteString());
     }
 
     @Test
@@ -135,7 +137,8 @@ class IngressTlsTest {
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void aChallengeIsShownOnlyToWhoeverAsksForIt(String version) throws Exception {
         for (String name : List.of("challenge-1", "challenge-2")) {
-            Identity made = TlsContexts.identity(authority.issue(name, DOMAIN), () -> {}).orElseThrow();
+            Identity made = TlsContexts.identity(authority.issue(name, DOMAIN), () -> {})
+                    .orElseThrow();
             party.challenges.put(DOMAIN, new PrivateKeyEntry(made.getPrivateKey(""), made.getCertificateChain("")));
             try (SSLSocket socket = connect(version, "PIR.a.example", "acme-tls/1")) {
                 assertThat(socket.getApplicationProtocol()).isEqualTo("acme-tls/1");

@@ -1,20 +1,20 @@
 package org.morphogen.coordinator.building.state;
 
-import org.morphogen.trie.AccountLeaf;
-import java.nio.ByteBuffer;
-import org.morphogen.hash.Bytes32;
 import java.io.EOFException;
-import org.morphogen.failure.FailureReason;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.nio.file.Path;
-import org.morphogen.coordinator.building.records.Records;
-import org.morphogen.rlp.RlpException;
-import org.morphogen.coordinator.building.input.TableInput;
 import java.util.TreeMap;
 import java.util.zip.ZipException;
+import org.morphogen.coordinator.building.input.TableInput;
+import org.morphogen.coordinator.building.records.Records;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.rlp.RlpException;
+import org.morphogen.trie.AccountLeaf;
 
 /**
  * What geth's export holds, estimated from its accounts and its first slots. Nothing is hashed, so this takes a fraction of

@@ -1,21 +1,21 @@
 package org.morphogen.coordinator.building.state;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.morphogen.trie.AccountLeaf;
-import java.util.ArrayList;
-import java.math.BigInteger;
-import org.morphogen.hash.Bytes32;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.Random;
-import org.morphogen.hash.Sha256;
-import org.morphogen.coordinator.building.state.SyntheticState;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Sha256;
+import org.morphogen.trie.AccountLeaf;
 
 class ExportSurveyTest {
     private final Random random = new Random(58);
@@ -34,7 +34,8 @@ class ExportSurveyTest {
 
     @Test
     void estimatesALargeOneFromItsBeginning() throws IOException {
-        ExportSurvey survey = ExportSurvey.of(export(20_000, 5_000, 300_000), 130_000).orElseThrow();
+        ExportSurvey survey =
+                ExportSurvey.of(export(20_000, 5_000, 300_000), 130_000).orElseThrow();
 
         assertThat(survey.leaves()).isCloseTo(320_000, withinPercentage(10));
         assertThat(survey.codes()).isCloseTo(5_000, withinPercentage(20));
@@ -43,7 +44,8 @@ class ExportSurveyTest {
 
     @Test
     void leavesOtherFilesToTheBuilder() throws IOException {
-        assertThat(ExportSurvey.of(Files.writeString(folder.resolve("genesis"), "{}"))).isEmpty();
+        assertThat(ExportSurvey.of(Files.writeString(folder.resolve("genesis"), "{}")))
+                .isEmpty();
         assertThat(ExportSurvey.of(Files.createFile(folder.resolve("empty")))).isEmpty();
     }
 
@@ -59,7 +61,8 @@ class ExportSurveyTest {
         for (int i = 0; i < accounts; i++) {
             Bytes32 code = i % 2 == 0 ? codeHash(i / 2 % codes) : AccountLeaf.NO_CODE;
             entries.add(new SyntheticState.Entry(
-                    SyntheticState.key('a', word()), new AccountLeaf(1, BigInteger.TEN, AccountLeaf.EMPTY_ROOT, code).stored()));
+                    SyntheticState.key('a', word()),
+                    new AccountLeaf(1, BigInteger.TEN, AccountLeaf.EMPTY_ROOT, code).stored()));
         }
         for (int i = 0; i < slots; i++) {
             entries.add(new SyntheticState.Entry(SyntheticState.key('o', word(), word()), new byte[] {1}));
