@@ -2,7 +2,6 @@ package org.morphogen.server.ingress;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
@@ -92,8 +91,9 @@ final class LinkStream {
     /** Ends the stream, and drops what waits to be sent. Its place is free at once, as it is for the other side. */
     void reset(long code) {
         if (stream.state() != Http2Stream.State.CLOSED) {
-            ChannelHandlerContext context = link.context();
-            link.closeStream(stream, link.resetStream(context, stream.id(), code, track(0, false)));
+            link.resetStream(link.context(), stream.id(), code, track(0, false));
+            // Netty would close it only after the flush, and until then refuse the call that takes its place.
+            stream.close();
         }
     }
 
@@ -115,7 +115,8 @@ final class LinkStream {
             waitingFrames--;
             stalledTicks = 0;
             link.onSent();
-            if (isLast && sent.isSuccess() && link.connection().isServer()) {
+            boolean isAnswered = isLast && sent.isSuccess() && link.connection().isServer();
+            if (isAnswered && stream.state().remoteSideOpen()) {
                 // The answer is whole, so the rest of the request is not needed.
                 reset(Http2Error.NO_ERROR.code());
             }

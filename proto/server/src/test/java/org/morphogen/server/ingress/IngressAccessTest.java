@@ -41,7 +41,7 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
 
 /** No method for which the protocol names callers can be reached through the ingress, not even from this machine. */
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class IngressAccessTest {
     private final AtomicInteger reached = new AtomicInteger();
 

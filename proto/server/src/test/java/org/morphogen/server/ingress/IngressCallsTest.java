@@ -10,6 +10,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameTypes;
+import java.io.BufferedOutputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -35,7 +37,7 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 
 /** Tests gRPC calls through the ingress: routing, flow control, and all ways in which they end. */
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class IngressCallsTest {
     private static final QueryRequest LARGE = QueryRequest.newBuilder()
             .setTable("x".repeat(FakeProcess.PIECE_BYTES))
@@ -124,16 +126,32 @@ class IngressCallsTest {
     }
 
     @Test
-    void aCancelledCallEndsAtTheNodeAndFreesItsPlace() throws Exception {
-        for (int i = 1; i < Limits.MAX_CALLS_PER_CONNECTION; i++) {
-            FakeParty.assertAnswers(party.queries(channel));
-        }
-        for (int i = 0; i < 10; i++) {
-            var last = party.queries(channel);
-            FakeParty.assertAnswers(last);
-            last.cancel("no longer needed", null);
-        }
+    void aCancelledCallEndsAtTheNode() throws Exception {
+        var queries = party.queries(channel);
+        FakeParty.assertAnswers(queries);
+        queries.cancel("no longer needed", null);
         party.node.cancelled.await();
+    }
+
+    /** The reset and the next call arrive together. gRPC's client would hold that call back until its next write. */
+    @Test
+    void aCancelledCallFreesItsPlaceAtOnce() throws Exception {
+        Endpoint port = ingress.endpoint();
+        try (Socket socket = new Socket(port.host(), port.port())) {
+            socket.setTcpNoDelay(true);
+            OutputStream out = new BufferedOutputStream(socket.getOutputStream());
+            out.write(Frames.PREFACE.getBytes(StandardCharsets.US_ASCII));
+            out.write(Frames.settings());
+            for (int i = 0; i < Limits.MAX_CALLS_PER_CONNECTION + 10; i++) {
+                if (i >= Limits.MAX_CALLS_PER_CONNECTION) {
+                    out.write(Frames.cancel(2 * i - 1));
+                }
+                out.write(Frames.call(2 * i + 1, QueryServiceGrpc.getQueryMethod()));
+                out.flush();
+                party.node.streams.take().onNext(QueryAnswer.getDefaultInstance());
+                assertThat(Frames.next(Http2FrameTypes.DATA, socket).stream()).isEqualTo(2 * i + 1);
+            }
+        }
     }
 
     @Test
@@ -208,9 +226,7 @@ class IngressCallsTest {
                 String start = "PROXY TCP4 127.0.0.2 127.0.0.1 1 1\r\n" + Frames.PREFACE;
                 assertThat(accepted.getInputStream().readNBytes(start.length()))
                         .isEqualTo(start.getBytes(StandardCharsets.US_ASCII));
-                while (Frames.read(accepted.getInputStream()).type() != Http2FrameTypes.HEADERS) {
-                    // Settings precede the call.
-                }
+                var _ = Frames.next(Http2FrameTypes.HEADERS, accepted);
             }
             assertThatThrownBy(queries::read).hasMessageStartingWith("UNAVAILABLE: The party's node has dropped");
         }

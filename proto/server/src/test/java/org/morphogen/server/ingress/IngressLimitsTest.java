@@ -89,6 +89,18 @@ class IngressLimitsTest {
     }
 
     @Test
+    void aWholeAnswerResetsOnlyAnUnfinishedRequest() throws IOException {
+        send(Frames.PREFACE.getBytes(StandardCharsets.US_ASCII));
+        send(Frames.settings());
+        send(Frames.get(1));
+        assertThat(frames(Http2FrameTypes.DATA)).hasSize(1);
+        assertThat(errors(Http2FrameTypes.RST_STREAM)).isEmpty();
+        send(Frames.get(3, 0));
+        assertThat(frames(Http2FrameTypes.DATA)).hasSize(2);
+        assertThat(errors(Http2FrameTypes.RST_STREAM)).containsExactly(Http2Error.NO_ERROR);
+    }
+
+    @Test
     void tooManyPingsEndTheConnection() throws IOException {
         beginWithoutWindow();
         for (int i = 0; i <= ClientLink.MAX_PINGS; i++) {
@@ -104,7 +116,7 @@ class IngressLimitsTest {
         // Netty counts these by the real clock, so a window may end in between.
         for (int i = 0; i < 3 * Limits.MAX_RESETS && connection.isOpen(); i++) {
             send(Frames.get(2 * i + 1));
-            send(Frames.of(Http2FrameTypes.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8}));
+            send(Frames.cancel(2 * i + 1));
         }
         assertThat(frames(Http2FrameTypes.HEADERS)).hasSizeGreaterThan(Limits.MAX_RESETS);
         assertThat(errors(Http2FrameTypes.GO_AWAY)).containsExactly(Http2Error.ENHANCE_YOUR_CALM);

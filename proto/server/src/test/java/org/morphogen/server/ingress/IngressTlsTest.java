@@ -46,7 +46,7 @@ import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.TrustedCas;
 
 /** Tests the ingress with TLS: its certificates, ACME's challenge, and what keeps it from starting. */
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class IngressTlsTest {
     private static final String DOMAIN = "pir.a.example";
 
@@ -67,6 +67,10 @@ class IngressTlsTest {
         port = party.open(party.settings(FakeProcess.ANY_PORT, Optional.of(pem), List.of()))
                 .endpoint();
         trust = new TlsSettings(Optional.empty(), Optional.empty(), Optional.of(authority.certificateFile()));
+        forgetSessions();
+    }
+
+    private void forgetSessions() throws Exception {
         trusting = SSLContext.getInstance("TLS");
         trusting.init(null, new TrustManager[] {new TrustedCas("trusted", trust.trusted())}, null);
     }
@@ -148,6 +152,8 @@ class IngressTlsTest {
         }
         install("first");
         assertThat(subject(version)).contains("first");
+        // Java's client would send the name of its earlier session instead.
+        forgetSessions();
         assertThatThrownBy(() -> connect(version, "other.example", "acme-tls/1"))
                 .hasMessageContaining("unrecognized_name");
     }

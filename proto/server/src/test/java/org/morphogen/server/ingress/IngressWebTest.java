@@ -26,7 +26,7 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 
 /** Tests HTTP/1.1 at the ingress: WebSockets, other requests, and whom a PROXY header convinces. */
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class IngressWebTest {
     private static final String CLAIM = "PROXY TCP4 192.0.2.7 127.0.0.1 5000 443\r\n";
     private static final String UPGRADE = """
