@@ -157,6 +157,8 @@ class IngressCallsTest {
     @Test
     void aCancelledDownloadLeavesTheConnectionUsable() throws Exception {
         var file = SnapshotServiceGrpc.newBlockingV2Stub(channel).fetch(FetchRequest.getDefaultInstance());
+        // On a new channel, this stub sends its request only during a read.
+        assertThat(file.read()).isEqualTo(FakeProcess.piece(0));
         var queries = party.queries(channel);
         await().until(() -> party.memory.taken() > 0);
         file.cancel("no longer needed", null);
