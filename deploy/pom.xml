@@ -102,6 +102,7 @@
               <sources>
                 <source>src/fixtures/java</source>
                 <source>../coordinator/chain/src/fixtures/java</source>
+                <source>../coordinator/snapshot/src/fixtures/java</source>
               </sources>
             </configuration>
           </execution>

@@ -126,8 +126,8 @@ launch() {
             # Blocks run through much code, none of it for long. With less inlining it is compiled in less time.
             memory="$memory -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000"
             ;;
-        # Every lookup passes through its ingress.
-        party) memory="-Xms64m -Xmn32m -Xmx1g -XX:+UseSerialGC $unprofiled" ;;
+        # Every lookup passes through its ingress. Java's helper for starting processes fails once Java has been updated on disk.
+        party) memory="-Djdk.lang.Process.launchMechanism=FORK -Xms64m -Xmn32m -Xmx1g -XX:+UseSerialGC $unprofiled" ;;
         zookeeper) memory="-Xms32m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
         snapshot)
             memory="-XX:MaxRAMPercentage=60 -XX:+UseSerialGC $unprofiled"

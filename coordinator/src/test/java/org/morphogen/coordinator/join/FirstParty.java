@@ -137,4 +137,8 @@ final class FirstParty {
         }
         return SaveProgress.getDefaultInstance();
     }
+
+    synchronized void advance(long blocks) {
+        head += blocks;
+    }
 }

@@ -139,7 +139,7 @@ class JoinFetchTest {
     void anOutageIsRiddenOutWithTheSameSnapshot() throws InterruptedException {
         atFifthFile(() -> {
             party.serves = false;
-            party.head += JoinRules.MAX_RECENT_BLOCKS + 1;
+            party.advance(JoinRules.MAX_RECENT_BLOCKS + 1);
         });
 
         assertThat(fetch().digest()).isEqualTo(party.published.digest());
@@ -160,7 +160,7 @@ class JoinFetchTest {
 
     @Test
     void aRenewalMakesTheFetchStartOver() throws InterruptedException {
-        party.head += 10;
+        party.advance(10);
         atFifthFile(party::renew);
 
         assertThat(fetch().manifest().block().number()).isEqualTo(party.head);

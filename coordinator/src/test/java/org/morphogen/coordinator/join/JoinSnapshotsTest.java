@@ -44,7 +44,7 @@ class JoinSnapshotsTest {
 
     @Test
     void aRecentSnapshotNeedsNoSaveAndStaysForAFetchThatHasBegun() {
-        party.head += JoinRules.MAX_RECENT_BLOCKS;
+        party.advance(JoinRules.MAX_RECENT_BLOCKS);
         Bytes32 begun = offered().digest();
         party.head = FirstParty.BASE + JoinRules.MAX_BEGUN_BLOCKS;
 
@@ -52,7 +52,7 @@ class JoinSnapshotsTest {
                 .isEqualTo(DeltaCodec.bytes(party.published.digest()));
         assertThat(party.saves).hasValue(0);
 
-        party.head++;
+        party.advance(1);
         assertThatThrownBy(() -> snapshots.find(begun)).hasMessageContaining("no longer offered");
     }
 
@@ -65,7 +65,7 @@ class JoinSnapshotsTest {
         snapshots = party.start();
         snapshots.step();
         party.serves = true;
-        party.head += 1_000;
+        party.advance(1_000);
 
         assertThat(offeredBlock()).isEqualTo(LATER - FirstParty.SETTLED_AFTER);
         assertThat(party.saves).hasValue(1);
@@ -85,7 +85,7 @@ class JoinSnapshotsTest {
 
     @Test
     void aSmallNewPartyNeedsNoArchive() {
-        party.head += 3;
+        party.advance(3);
         party.archivedFrom = OptionalLong.empty();
 
         assertThat(offeredBlock()).isEqualTo(FirstParty.BASE);
@@ -109,7 +109,7 @@ class JoinSnapshotsTest {
         assertThatThrownBy(() -> snapshots.find(begun)).hasMessageContaining("no longer offered");
         assertThat(party.copyFolder).doesNotExist();
 
-        party.head += 5_000;
+        party.advance(5_000);
         assertThat(ask().getWaiting()).contains("renews");
 
         party.renew();

@@ -27,27 +27,29 @@ record Capacity(long memoryBytes, long diskBytes) {
     /** The launcher's limits for a node and a coordinator. */
     private static final long MAX_HEAP_BYTES = 22L << 30;
 
-    /** The renewed generation is larger than the one beside it. */
-    private static final double RENEWAL_GENERATIONS = 2.15;
+    /** The size of a renewed generation, to that of the one before. */
+    private static final double GROWTH = 1.15;
 
-    /** The snapshot, and the node's rows with their log. */
-    private static final double SERVING_COPIES = 2.2;
+    /** The snapshot, the node's rows with their log, a joining party's copy with its reserve, and the block archive. */
+    private static final double SERVING_COPIES = 1 + 1.2 + 1.25 + 0.45;
 
-    private static final double RENEWAL_COPIES = SERVING_COPIES + 4;
+    /** A renewal takes four copies, and no party joins meanwhile. */
+    private static final double RENEWAL_COPIES = SERVING_COPIES - 1.25 + 4;
+
     private static final long BASE_DISK_BYTES = 1L << 29;
     private static final Pattern AVAILABLE = Pattern.compile("MemAvailable: +(\\d+) kB");
 
     /**
-     * Returns the memory for a party on this machine. It never gets less than at its last start, unless the machine or the
-     * operator says so: the node may hold that much.
+     * Returns the memory for a party on this machine. One that has served keeps what it had: what is available after a
+     * reboot includes what the execution client is about to take.
      */
-    static long memoryBytes(Optional<ByteSize> explicit, long lastBytes) throws IOException {
+    static long memoryBytes(Optional<ByteSize> explicit, PartyRecord last) throws IOException {
         long total =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         Path meminfo = Path.of("/proc/meminfo");
         Matcher found = AVAILABLE.matcher(Files.exists(meminfo) ? Files.readString(meminfo) : "");
         long available = found.find() ? Long.parseLong(found.group(1)) << 10 : total;
-        return Math.min(total, explicit.map(ByteSize::bytes).orElse(Math.max(available, lastBytes)));
+        return Math.min(total, explicit.map(ByteSize::bytes).orElse(last.published() && last.memoryBytes() > 0 ? last.memoryBytes() : available));
     }
 
     static long memoryFor(double rows) {
@@ -62,12 +64,12 @@ record Capacity(long memoryBytes, long diskBytes) {
         return Math.max((long) rows, rest - MAX_HEAP_BYTES);
     }
 
-    /** Fails with CAPACITY_LACKING unless a snapshot of this size can be served. */
+    /** Fails with CAPACITY_LACKING unless a snapshot of this size can be served, and so can the next one in its place. */
     void require(long rows) {
         List<String> lacks = new ArrayList<>();
         List<String> remedies = new ArrayList<>();
-        if (memoryFor(rows) > memoryBytes) {
-            lacks.add(text(memoryFor(rows)) + " of memory, and has " + text(memoryBytes));
+        if (memoryFor(rows * GROWTH) > memoryBytes) {
+            lacks.add(text(memoryFor(rows * GROWTH)) + " of memory, and has " + text(memoryBytes));
             remedies.add("Add memory, stop other programs, or raise --memory.");
         }
         if (diskFor(rows, SERVING_COPIES) > diskBytes) {
@@ -85,12 +87,12 @@ record Capacity(long memoryBytes, long diskBytes) {
     /** Returns what a renewal of a snapshot of this size will lack. */
     List<String> warnings(long rows) {
         List<String> warnings = new ArrayList<>();
-        long forTwo = memoryFor(rows * RENEWAL_GENERATIONS);
+        long forTwo = memoryFor(rows * (1 + GROWTH));
         if (forTwo > memoryBytes) {
             warnings.add(
                     "Memory holds only one generation. At each renewal, about twice a year, you must run 'morphogen"
-                            + " admin publish renewed-BLOCK --pause', and wallets get no answers until " + text(rows)
-                            + " are loaded and have caught up. With " + text(forTwo) + " in place of "
+                            + " admin --config FILE publish renewed-BLOCK --pause' within days, and wallets get no answers until " + text(rows)
+                            + " are loaded and have caught up. With a --memory of " + text(forTwo) + " in place of "
                             + text(memoryBytes)
                             + ", renewals need neither you nor a pause.");
         }

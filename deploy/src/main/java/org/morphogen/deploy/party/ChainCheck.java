@@ -1,5 +1,8 @@
 package org.morphogen.deploy.party;
 
+import java.nio.file.Path;
+import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.coordinator.feed.live.StateLookup;
 import java.net.URI;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -11,6 +14,9 @@ import org.morphogen.failure.FailureReason;
 record ChainCheck(PartyOptions options, Consumer<String> out) {
     /** Even the state that geth has just exported is over 128 blocks old. */
     private static final long MIN_FED_BLOCKS = 256;
+
+    /** Three weeks, of the 30 days that the other party's block archive keeps by default. */
+    private static final long MAX_ARCHIVED_BLOCKS = 151_200;
 
     /**
      * Returns the chain as {@link PartyRecord} has it. Fails with SETTINGS_INVALID for another chain than the known one,
@@ -55,6 +61,24 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
                     .because(report.client() + " can feed only its last " + report.fedBlocks()
                             + " blocks, so the party could not catch up after its build.")
                     .advising("Start geth with --gcmode archive, and wait until it has indexed its state history.");
+        }
+    }
+
+    /** Fails with SETTINGS_INVALID if nothing can feed the blocks after a snapshot, so that the party would stall there. */
+    void requireRecent(Path snapshot, boolean joined) throws InterruptedException {
+        if (options.executionClients().isEmpty()) {
+            return;
+        }
+        URI url = options.executionClients().getFirst();
+        long block = SnapshotDirectory.open(snapshot).manifest().block().number();
+        try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true); StateLookup chain = new StateLookup(url)) {
+            long fed = Math.max(probe.report().fedBlocks(), joined ? MAX_ARCHIVED_BLOCKS : 0);
+            if (fed < Long.MAX_VALUE && chain.block(block + fed + 1).isPresent()) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because("The snapshot is of block " + block + ", and only the last " + fed + " blocks can be fed.")
+                        .advising("Name an execution client with more history. Or delete " + snapshot + ", and "
+                                + (joined ? "join again." : "export the state again."));
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package org.morphogen.deploy.party;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -70,6 +71,11 @@ record JoinedSnapshot(
     public void make() throws IOException, InterruptedException {
         PartyFolder folder = commands.folder();
         Path fetched = Files.createDirectories(folder.unverified()).resolve(PartyFolder.FIRST_SNAPSHOT);
+        // A service manager starts the party again and again, and a verification takes hours.
+        Path verdict = folder.unverified().resolve("refused.txt");
+        if (Files.exists(verdict)) {
+            throw refusal(verdict);
+        }
         if (!Files.exists(fetched)) {
             progress.phase("Fetching the snapshot.");
             SnapshotCommands.requireDone(
@@ -84,13 +90,16 @@ record JoinedSnapshot(
         client.ifPresent(_ -> verify.add("--strict"));
         Supervisor.Exit verified = commands.run(client, verify.toArray(String[]::new));
         if (verified.code() == ExitCode.DEGRADED) {
-            throw FailureReason.SNAPSHOT_INVALID
-                    .because("The snapshot from " + first + " is falsified or damaged, and is not served: "
-                            + verified.error())
-                    .advising("Tell the other operator. To fetch it again, delete " + folder.unverified() + ".");
+            DurableFile.write(verdict, verified.error().getBytes(StandardCharsets.UTF_8));
+            throw refusal(verdict);
         }
         SnapshotCommands.requireDone("The verification", verified);
         DurableFile.move(fetched, folder.firstSnapshot());
-        WorkFolder.remove(folder.unverified());
+    }
+
+    private MorphogenException refusal(Path verdict) throws IOException {
+        return FailureReason.SNAPSHOT_INVALID
+                .because("The snapshot from " + first + " is falsified or damaged, and is not served: " + Files.readString(verdict))
+                .advising("Tell the other operator. To fetch it again, delete " + commands.folder().unverified() + ".");
     }
 }

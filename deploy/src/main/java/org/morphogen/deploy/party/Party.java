@@ -66,17 +66,22 @@ public final class Party implements AutoCloseable {
 
     private AdminSettings start() throws IOException, InterruptedException {
         Supervisor supervisor = new Supervisor(launcher, folder, progress::say);
-        Optional<FirstSnapshot> source = folder.isSetUp()
+        Optional<FirstSnapshot> named = folder.isSetUp()
                 ? Optional.empty()
                 : Optional.of(FirstSnapshot.of(options, new SnapshotCommands(supervisor, folder), progress));
         parts.add(folder.open());
-        progress.say((source.isPresent() ? "Setting up a party in " : "Starting the party in ") + folder.root() + ".");
         supervisor.endOrphans();
+        // An orphaned build may have finished meanwhile.
+        Optional<FirstSnapshot> source = folder.isSetUp() ? Optional.empty() : named;
+        if (source.isEmpty()) {
+            options.requireSameKind(folder.read());
+        }
+        progress.say((source.isPresent() ? "Setting up a party in " : "Starting the party in ") + folder.root() + ".");
         WorkFolder.remove(folder.scratch());
         options.ports().requireFree(options.listen());
         PartyRecord last = folder.read();
         Capacity capacity =
-                new Capacity(Capacity.memoryBytes(options.memory(), last.memoryBytes()), folder.diskBytes());
+                new Capacity(Capacity.memoryBytes(options.memory(), last), folder.diskBytes());
         writeOwnSettings(last.party(), capacity);
         PublicPort port = parts.add(PublicPort.open(options, folder, progress));
         // The servers stop before the port does, so that running lookups get their answers.
@@ -88,7 +93,7 @@ public final class Party implements AutoCloseable {
         if (source.isPresent()) {
             setUp(source.get(), chain, capacity);
         } else {
-            folder.write(new PartyRecord(last.party(), chain, capacity.memoryBytes(), last.published()));
+            folder.write(new PartyRecord(last.party(), last.joined(), chain, capacity.memoryBytes(), last.published()));
         }
         startServers(supervisor, capacity);
         return SettingsFile.load(folder.adminSettings(), AdminSettings.class);
@@ -109,14 +114,16 @@ public final class Party implements AutoCloseable {
         FirstSnapshot.Forecast forecast = source.forecast();
         capacity.require(forecast.rowBytes());
         warn(capacity, forecast.rowBytes());
-        folder.write(new PartyRecord(forecast.party(), chain, capacity.memoryBytes(), false));
+        folder.write(new PartyRecord(forecast.party(), options.join().isPresent(), chain, capacity.memoryBytes(), false));
         source.make();
     }
 
     private void startServers(Supervisor supervisor, Capacity capacity) throws IOException, InterruptedException {
         PartyRecord record = folder.read();
         if (!record.published()) {
+            folder.removeUnfinished();
             capacity.require(folder.snapshotBytes());
+            new ChainCheck(options, progress::say).requireRecent(folder.firstSnapshot(), record.joined());
         }
         warn(capacity, folder.snapshotBytes());
         if (options.other().isEmpty()) {
@@ -139,8 +146,8 @@ public final class Party implements AutoCloseable {
         capacity.warnings(rowBytes).forEach(progress::warnOnce);
     }
 
-    private PartySettings settings(int party, Capacity capacity) throws IOException {
-        return new PartySettings(options, folder, party, Math.max(capacity.rowBytes(), folder.snapshotBytes()));
+    private PartySettings settings(int party, Capacity capacity) {
+        return new PartySettings(options, folder, party, capacity.rowBytes());
     }
 
     private void writeOwnSettings(int party, Capacity capacity) throws IOException {

@@ -1,5 +1,7 @@
 package org.morphogen.deploy.party;
 
+import org.shredzone.acme4j.toolbox.JSON;
+import org.morphogen.server.disk.WorkFolder;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -79,8 +81,8 @@ record PartyFolder(Path root) {
         } catch (JacksonException e) {
             throw FailureReason.STORAGE_FAILED
                     .because(recordFile() + " is damaged.")
-                    .advising("Write it again with this party's number, as in"
-                            + " {\"party\": 0, \"chain\": \"\", \"memoryBytes\": 0, \"published\": true}.")
+                    .advising("Write it again with this party's number and chain id, as in"
+                            + " {\"party\": 0, \"joined\": false, \"chain\": \"1\", \"memoryBytes\": 0, \"published\": true}.")
                     .causedBy(e);
         }
     }
@@ -117,6 +119,12 @@ record PartyFolder(Path root) {
             // Archives and unfinished builds lie there too.
             return 0;
         }
+    }
+
+    /** Deletes what builds and fetches have left, once the party has its snapshot. */
+    void removeUnfinished() throws IOException {
+        WorkFolder.remove(unverified());
+        WorkFolder.remove(snapshots().resolve(FIRST_SNAPSHOT + ".unfinished"));
     }
 
     /** Returns the disk that the party can have: what is free, and what it uses already. Call it while no server runs. */

@@ -159,6 +159,16 @@ public final class PartyOptions {
         require(listen().port() > 0, "--listen: clients cannot find port 0.", "Name a port.");
     }
 
+    /** Fails with SETTINGS_INVALID if the options would have made another kind of party than the folder has. */
+    void requireSameKind(PartyRecord existing) {
+        String party = "The party in " + folder;
+        String remedy = "Give the command that made it, or name a new --folder to start again.";
+        require(existing.joined() || join.isEmpty(), party + " has built its own snapshot, so it cannot join.", remedy);
+        require(!existing.joined() || state.isEmpty(), party + " has joined another, so it takes no --state.", remedy);
+        require(!existing.chain().isEmpty() || ethereumNodes.isEmpty(), party + " is a trial without a chain.", remedy);
+        require(existing.chain().isEmpty() || !ethereumNodes.isEmpty(), party + " needs its --ethereum-node.", remedy);
+    }
+
     private static void require(boolean holds, String mistake, String remedy) {
         if (!holds) {
             throw FailureReason.SETTINGS_INVALID.because(mistake).advising(remedy);

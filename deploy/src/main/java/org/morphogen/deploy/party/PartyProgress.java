@@ -11,29 +11,6 @@ import org.morphogen.transport.PartyName;
 
 /** What a party says of itself: everything to its operator, and its chain and state on the public front page. Thread-safe. */
 final class PartyProgress {
-    private static final String PAGE = """
-            <!doctype html>
-            <html lang="en">
-            <meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>Morphogen party %1$s</title>
-            <style>
-            body { font: 1rem/1.5 system-ui, sans-serif; max-width: 44rem; margin: 3rem auto; padding: 0 1rem }
-            th { text-align: left; padding-right: 2rem }
-            pre { background: #f0f2f5; padding: 1rem; white-space: pre-wrap }
-            </style>
-            <h1>%1$s</h1>
-            <p>This is one of two Morphogen parties. A wallet reads Ethereum from both, and unless they collude, neither
-            learns what it reads.
-            <table><tr><th>Chain<td>%2$s<tr><th>State<td>%3$s</table>
-            <h2>Use it</h2>
-            <pre>%4$s</pre>
-            <p>Then give your wallet the RPC URL that the gateway prints. The relay is any RPC endpoint of this chain;
-            transactions are sent through it.
-            <p><strong>Make sure elsewhere that the two names belong to different operators.</strong> This page cannot prove
-            it: whoever runs both can see what you read.
-            """;
-
     private final PartyOptions options;
     private final PrintWriter out;
     private final Queue<String> warned = EvictingQueue.create(8);
@@ -81,7 +58,28 @@ final class PartyProgress {
     }
 
     String frontPage() {
-        return PAGE.formatted(
+        return """
+            <!doctype html>
+            <html lang="en">
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>Morphogen party %1$s</title>
+            <style>
+            body { font: 1rem/1.5 system-ui, sans-serif; max-width: 44rem; margin: 3rem auto; padding: 0 1rem }
+            th { text-align: left; padding-right: 2rem }
+            pre { background: #f0f2f5; padding: 1rem; white-space: pre-wrap }
+            </style>
+            <h1>%1$s</h1>
+            <p>This is one of two Morphogen parties. A wallet reads Ethereum from both, and unless they collude, neither
+            learns what it reads.
+            <table><tr><th>Chain<td>%2$s<tr><th>State<td>%3$s</table>
+            <h2>Use it</h2>
+            <pre>%4$s</pre>
+            <p>Then give your wallet the RPC URL that the gateway prints. The relay is any RPC endpoint of this chain;
+            transactions are sent through it.
+            <p><strong>Make sure elsewhere that the two names belong to different operators.</strong> This page cannot prove
+            it: whoever runs both can see what you read.
+            """.formatted(
                 Stream.of(options.name().toString(), chain.isEmpty() ? "none" : chain, state, gatewayCommand())
                         .map(HtmlEscapers.htmlEscaper()::escape)
                         .toArray());

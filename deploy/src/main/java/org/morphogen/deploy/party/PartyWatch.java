@@ -1,5 +1,6 @@
 package org.morphogen.deploy.party;
 
+import org.morphogen.protocol.v1.RenewalStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -101,12 +102,12 @@ final class PartyWatch {
         }
     }
 
-    /** A coordinator keeps earlier generations for a party that is away. One that has never joined needs none. */
+    /** A coordinator keeps earlier generations for a party that is away. If it has never answered, they make room for the next renewal. */
     private void whileUnpaired(PartyStatus status, AdminClient admin) throws IOException {
         PartyCondition condition = status.getCondition();
         if (condition.hasCommonBlock()) {
             DurableFile.write(folder.paired(), new byte[0]);
-        } else if (condition.getProblemsList().stream()
+        } else if (status.getRenewal().getPhase() == RenewalStatus.Phase.SAVING && condition.getProblemsList().stream()
                 .anyMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)) {
             for (ServedGeneration earlier : status.getView().getEarlierList()) {
                 var _ = admin.askLeader(leader -> leader.abandon(AbandonRequest.newBuilder()

@@ -237,6 +237,8 @@ class PartyCommandIT {
                         .code())
                 .isZero();
         assertThat(b.refusal(node, join, token)).contains("falsified", "delete " + b.file("unverified"));
+        assertThat(b.refusal(node, join, token)).contains("falsified");
+        assertThat(b.output()).doesNotContain("Verifying");
         assertThat(b.file("snapshots")).isEmptyDirectory();
         WorkFolder.remove(b.file("unverified"));
         b.start(node, join, token, STILL_CHAIN);

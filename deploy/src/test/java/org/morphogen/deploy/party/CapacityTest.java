@@ -20,7 +20,7 @@ class CapacityTest {
 
     /** The manual's table. */
     @ParameterizedTest
-    @CsvSource({"36, 45, 91, 80, 224", "140, 162, 327, 309, 869"})
+    @CsvSource({"36, 51, 91, 141, 240", "140, 185, 327, 547, 932"})
     void namesWhatIsLacking(long rows, long memory, long renewalMemory, long disk, long renewalDisk) {
         capacity(memory, disk).require(rows * GB);
         assertThatThrownBy(() -> capacity(memory - 1, disk - 1).require(rows * GB))

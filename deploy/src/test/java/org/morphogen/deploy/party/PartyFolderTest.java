@@ -17,7 +17,7 @@ class PartyFolderTest {
     @Test
     void keepsItsTokenAndRecordAndAdmitsOneParty() throws IOException {
         PartyFolder folder = new PartyFolder(root);
-        PartyRecord record = new PartyRecord(1, "1 (mainnet)", 7, true);
+        PartyRecord record = new PartyRecord(1, true, "1 (mainnet)", 7, true);
         String token;
         try (var _ = folder.open()) {
             token = Files.readString(folder.joinToken());

@@ -97,6 +97,17 @@ class PartySettingsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "false, '', --join=pir.a.example, cannot join",
+        "true, '', --state=x, takes no --state",
+        "false, '', --ethereum-node=http://geth:8545, trial without a chain",
+        "false, 1, --state=x, needs its --ethereum-node"
+    })
+    void aFolderKeepsItsKindOfParty(boolean joined, String chain, String option, String cause) {
+        assertThatThrownBy(() -> options(option).requireSameKind(new PartyRecord(0, joined, chain, 0, true))).hasMessageContaining(cause);
+    }
+
     static PartyOptions options(String... arguments) {
         PartyOptions options = CommandLine.populateCommand(new PartyOptions(), arguments);
         options.check();
