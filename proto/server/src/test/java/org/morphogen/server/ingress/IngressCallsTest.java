@@ -162,6 +162,12 @@ class IngressCallsTest {
         var queries = party.queries(channel);
         await().until(() -> party.memory.taken() > 0);
         file.cancel("no longer needed", null);
+        assertThatThrownBy(() -> {
+                    while (file.read() != null) {
+                        // Pieces that have arrived come before the status.
+                    }
+                })
+                .hasMessageStartingWith("CANCELLED");
         party.coordinator.cancelled.await();
         await().until(() -> party.memory.taken() == 0);
         FakeParty.assertCoordinatorAnswers(channel);
