@@ -3,6 +3,8 @@ package org.morphogen.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,11 +15,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Nodes have room for some two and a half times the matrix, and each chunk has two replicas. */
 @Tag("slow")
@@ -85,6 +89,25 @@ class RollingPublicationTest {
         party.awaitView("c1", view -> isServed(view, served.getGeneration(), 2) && view.getEarlierCount() == 0);
         enough.set(true);
         assertThat(pauses.join()).as("views that say why nothing is served").isPositive();
+    }
+
+    @Test
+    void noChunkIsReadOfASnapshotThatHasNoRoom() throws IOException {
+        SnapshotDirectory second = SnapshotDirectory.open(party.snapshots().resolve("second"));
+        Path chunk = second.path(second.manifest().tables().getFirst().chunk(0, 0).file());
+        Files.write(chunk, new byte[CHUNK_ROWS * TestSnapshots.ROW_BYTES]);
+
+        assertThatThrownBy(() -> party.pastTimeouts(() -> publish(false))).hasMessageContaining("--rolling");
+    }
+
+    @Test
+    void aPauseAppliesToThePublicationThatItJoins() {
+        CompletableFuture<PublishProgress> waiting = party.publishInBackground("second");
+        party.awaitGeneration(2, "STAGING");
+
+        assertThat(pause("second").getGeneration()).isEqualTo(2);
+
+        assertThat(waiting).succeedsWithin(Waits.TIMEOUT);
     }
 
     @Test

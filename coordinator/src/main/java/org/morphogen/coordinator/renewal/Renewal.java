@@ -51,7 +51,7 @@ public final class Renewal implements AutoCloseable {
     /** How long others wait for the copies that a renewal makes. */
     private static final Duration LONGEST_COPYING = Duration.ofHours(1);
 
-    /** Each attempt to publish reads the whole snapshot from disk, so one that has failed is not repeated at once. */
+    /** Each attempt to publish may read the whole snapshot from disk, so one that has failed is not repeated at once. */
     private static final Duration BETWEEN_PUBLICATIONS = Duration.ofHours(1);
 
     private static final long NOTICE = 50;

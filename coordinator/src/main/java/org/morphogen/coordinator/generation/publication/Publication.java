@@ -1,9 +1,11 @@
 package org.morphogen.coordinator.generation.publication;
 
+import com.google.common.base.Suppliers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.broadcast.Broadcast;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
@@ -51,6 +53,7 @@ final class Publication {
     private Phase phase;
     private @Nullable SnapshotVerification verification;
     private @Nullable ChunkLoadingWatch loading;
+    private final Supplier<List<SizedChunk>> unverifiedChunks = Suppliers.memoize(this::chunksToMove);
     private long placingSinceNanos;
     /** The last time at which no node had been away for too long. */
     private long allThereNanos;
@@ -74,6 +77,7 @@ final class Publication {
         this.instructions = instructions;
         this.timings = context.timings();
         this.allThereNanos = timings.clock().nanos();
+        this.placingSinceNanos = allThereNanos;
         this.nodes =
                 new NodeChoice(record.generation(), new ReplicaGoal(store, context.replicas()).of(record.generation()));
         this.replicas = new ReplicaGoal(store, context.replicas());
@@ -133,6 +137,9 @@ final class Publication {
     private void verify(PartyObservation now) {
         SnapshotVerification running = verification;
         if (running == null) {
+            if (waitsForRoom(now)) {
+                return;
+            }
             running = SnapshotVerification.start(library, record);
             verification = running;
         }
@@ -146,13 +153,30 @@ final class Publication {
         }
     }
 
-    private void place(PartyObservation now) {
+    /** Verification reads the whole snapshot, which a renewal without room would repeat every hour. */
+    private boolean waitsForRoom(PartyObservation now) {
+        if (store.served().isEmpty() || store.goal().pausing() == record.generation()) {
+            return false;
+        }
+        try {
+            var _ = nodes.first(now, unverifiedChunks.get());
+            return false;
+        } catch (MorphogenException e) {
+            waitOrFail(e, mayWait(now));
+            return true;
+        }
+    }
+
+    private boolean mayWait(PartyObservation now) {
         if (!replicas.roomIsMade()) {
             placingSinceNanos = now.nanos();
         }
-        boolean patient =
-                now.nanos() - placingSinceNanos < timings.placementTimeout().toNanos();
-        if (verification == null || (patient && (!now.complete() || now.hasSurplus() || now.hasUninformedNode()))) {
+        return now.nanos() - placingSinceNanos < timings.placementTimeout().toNanos();
+    }
+
+    private void place(PartyObservation now) {
+        boolean mayWait = mayWait(now);
+        if (verification == null || (mayWait && (!now.complete() || now.hasSurplus() || now.hasUninformedNode()))) {
             return;
         }
         try {
@@ -164,13 +188,16 @@ final class Publication {
             store.assign(nodes.first(now, chunks));
             phase = Phase.LOADING;
         } catch (MorphogenException e) {
-            // A lack of room is a failure only after a while: a node that has just been started may still add the
-            // missing room.
-            if (!patient || e.reason() != FailureReason.CAPACITY_LACKING) {
-                throw withAdvice(e);
-            }
-            reportProgress(0, 0, "waiting: " + withAdvice(e).getMessage());
+            waitOrFail(e, mayWait);
         }
+    }
+
+    /** A lack of room is a failure only after a while: a node that has just been started may still add some. */
+    private void waitOrFail(MorphogenException problem, boolean mayWait) {
+        if (!mayWait || problem.reason() != FailureReason.CAPACITY_LACKING) {
+            throw withAdvice(problem);
+        }
+        reportProgress(0, 0, "waiting: " + withAdvice(problem).getMessage());
     }
 
     /** Adds advice to a failure for lack of room on the nodes: which earlier generations can be deleted. */

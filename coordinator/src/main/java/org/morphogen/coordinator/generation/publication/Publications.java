@@ -60,6 +60,9 @@ public final class Publications {
         Optional<GenerationRecord> staging = store.staging();
         if (staging.isPresent()) {
             if (staging.get().digest().equals(snapshot.digest())) {
+                if (options.strategy() == PublishStrategy.PAUSE) {
+                    makeRoom(options.strategy(), staging.get().generation());
+                }
                 return publicationOf(staging.get()).progress();
             }
             throw FailureReason.CHANGE_IN_PROGRESS
