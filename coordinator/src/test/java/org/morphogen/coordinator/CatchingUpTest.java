@@ -33,8 +33,10 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.GenerationInfo;
+import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PublishProgress;
+import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServeRequest;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -96,6 +98,44 @@ class CatchingUpTest {
         assertThat(nodes.getFirst().epochs(2).appliedDeltas())
                 .as("each block once")
                 .isEqualTo(20);
+    }
+
+    @Test
+    void aPauseBeginsOnlyIfTheBlockAfterTheSnapshotCanBeRead() {
+        leaveNoRoom();
+        ethereum.refuseTraces(number -> number < 30);
+
+        assertRefused(() -> pause(false), "'morphogen admin renew'");
+        assertThat(ready(awaitServed("c1", 1, 40))).containsExactly("n1", "n2");
+
+        ethereum.refuseTraces(_ -> false);
+        assertThat(awaitServed("c1", pause(false), 40).getEarlierList()).isEmpty();
+    }
+
+    /** A restore asks for this. */
+    @Test
+    void aPauseMayGoBackToAnOlderBlockOnRequest() {
+        leaveNoRoom();
+        ethereum.refuseTraces(number -> number < 30);
+
+        assertThat(awaitServed("c1", pause(true), 20).getEarlierList()).isEmpty();
+    }
+
+    private void leaveNoRoom() {
+        nodes.forEach(node -> node.setChunkBytes(FakeNode.MEMORY_BYTES));
+        awaitThat(
+                "full nodes",
+                () -> Optional.of(party.admin().ask(stub -> stub.nodes(NodesRequest.getDefaultInstance())))
+                        .filter(list -> list.getNodesList().stream().allMatch(node -> node.getMemoryUsedBytes() > 0)));
+    }
+
+    private long pause(boolean older) {
+        PublishRequest request = PublishRequest.newBuilder()
+                .setSnapshot("new")
+                .setPause(true)
+                .setOlder(older)
+                .build();
+        return party.admin().publish(request, _ -> {}).getGeneration();
     }
 
     @Test

@@ -55,7 +55,7 @@ final class PublishCommand implements Callable<Integer> {
             names = "--older",
             description =
                     "Publish the snapshot even if its block is older than the served one and the party does not follow"
-                            + " the chain. Clients then go back to that block.")
+                            + " the chain, or, with --pause, cannot catch up. Clients then go back to that block.")
     private boolean older;
 
     @Option(

@@ -49,6 +49,7 @@ final class Publication {
     private final ReplicaGoal replicas;
     private final boolean followsChain;
     private final CatchUpCheck catchUp;
+    private final NextBlockCheck nextBlock;
     private final Broadcast<PublishProgress> progress = new Broadcast<>(MAX_READERS);
     private Phase phase;
     private @Nullable SnapshotVerification verification;
@@ -83,6 +84,7 @@ final class Publication {
         this.replicas = new ReplicaGoal(store, context.replicas());
         this.followsChain = context.chain().isFollowed();
         this.catchUp = new CatchUpCheck(record.generation(), store, statuses);
+        this.nextBlock = new NextBlockCheck(context, record.snapshot());
         this.phase = phase(record.generation(), store);
         reportProgress(0, 0, "");
     }
@@ -100,6 +102,11 @@ final class Publication {
 
     Broadcast<PublishProgress> progress() {
         return progress;
+    }
+
+    /** Permits a pause even if the snapshot cannot catch up. The next leader learns it from the repeated request. */
+    void allowOlder() {
+        nextBlock.waive();
     }
 
     /** Whether the publication is complete, so that the generation is served. */
@@ -181,7 +188,7 @@ final class Publication {
         }
         try {
             List<SizedChunk> chunks = verification.chunks();
-            if (new ServicePause(store, record.generation(), nodes).makesRoom(now, chunks)) {
+            if (new ServicePause(store, record.generation(), nodes, nextBlock).makesRoom(now, chunks)) {
                 placingSinceNanos = now.nanos();
                 return;
             }

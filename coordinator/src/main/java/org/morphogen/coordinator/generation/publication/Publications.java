@@ -55,7 +55,7 @@ public final class Publications {
     public Broadcast<PublishProgress> startOrJoin(SnapshotDirectory snapshot, PublishOptions options) {
         Optional<GenerationRecord> begun = store.begunBy(options.attempt());
         if (begun.isPresent()) {
-            return rejoin(begun.get());
+            return rejoin(begun.get(), options);
         }
         Optional<GenerationRecord> staging = store.staging();
         if (staging.isPresent()) {
@@ -63,7 +63,7 @@ public final class Publications {
                 if (options.strategy() == PublishStrategy.PAUSE) {
                     makeRoom(options.strategy(), staging.get().generation());
                 }
-                return publicationOf(staging.get()).progress();
+                return join(staging.get(), options);
             }
             throw FailureReason.CHANGE_IN_PROGRESS
                     .because(
@@ -93,7 +93,15 @@ public final class Publications {
             makeRoom(options.strategy(), record.generation());
         }
         LOG.info("Publishing snapshot {} as generation {}", record.snapshot(), record.generation());
-        return publicationOf(record).progress();
+        return join(record, options);
+    }
+
+    private Broadcast<PublishProgress> join(GenerationRecord staging, PublishOptions options) {
+        Publication running = publicationOf(staging);
+        if (options.older()) {
+            running.allowOlder();
+        }
+        return running.progress();
     }
 
     private void makeRoom(PublishStrategy strategy, long next) {
@@ -125,9 +133,9 @@ public final class Publications {
      * Returns the progress of a generation that an earlier request of the administrator has started, or its result. The
      * administrator repeats the request because its answer was lost.
      */
-    private Broadcast<PublishProgress> rejoin(GenerationRecord begun) {
+    private Broadcast<PublishProgress> rejoin(GenerationRecord begun, PublishOptions options) {
         return switch (begun.state()) {
-            case STAGING -> publicationOf(begun).progress();
+            case STAGING -> join(begun, options);
             case SERVING, RETIRED -> ended(begun, "");
             case FAILED ->
                 throw FailureReason.UNAVAILABLE

@@ -14,21 +14,25 @@ import org.slf4j.LoggerFactory;
  *
  * @param generation number of the next generation
  */
-record ServicePause(GenerationStore store, long generation, NodeChoice nodes) {
+record ServicePause(GenerationStore store, long generation, NodeChoice nodes, NextBlockCheck nextBlock) {
     private static final Logger LOG = LoggerFactory.getLogger(ServicePause.class);
 
     /**
      * Gives up earlier generations, then the served one, as long as the next one has no room beside them.
      *
-     * @return whether something was given up now, which nodes have to drop first
+     * @return whether placement must wait: for the check of the next block, or for nodes to drop what was given up
      * @throws org.morphogen.failure.MorphogenException CAPACITY_LACKING if the next generation has no room even alone;
-     *     nothing is given up then
+     *     REQUEST_INVALID if it cannot catch up with the served one; nothing is given up then
      */
     boolean makesRoom(PartyObservation now, List<SizedChunk> chunks) {
         if (store.goal().pausing() != generation || store.served().isEmpty() || nodes.haveRoom(now, chunks)) {
             return false;
         }
         nodes.requireRoomAlone(now, chunks);
+        long servedBlock = store.serving().orElseThrow().window().getLast().block().number();
+        if (!nextBlock.hasPassed(servedBlock)) {
+            return true;
+        }
         List<GenerationRecord> earlier = store.superseded();
         if (earlier.isEmpty()) {
             LOG.warn("The party answers nothing from now on, until generation {} is loaded", generation);
