@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.progress.BuildListener.Stage;
@@ -27,6 +28,7 @@ import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Backoff;
@@ -59,6 +61,7 @@ public final class Renewal implements AutoCloseable {
 
     private final RenewalContext context;
     private final MonotonicClock clock;
+    private final LongSupplier freeBytes;
     private volatile RenewalStatus status = RenewalStatus.getDefaultInstance();
     private volatile Function<Optional<TableLoad>, OptionalLong> dueAfter = _ -> OptionalLong.empty();
     private volatile boolean closed;
@@ -79,10 +82,20 @@ public final class Renewal implements AutoCloseable {
      * @param snapshots the coordinator's snapshot directory
      */
     public Renewal(RenewalContext context, Path snapshots, MonotonicClock clock) {
+        this(context, snapshots, () -> usableSpace(snapshots), clock);
+    }
+
+    Renewal(RenewalContext context, Path snapshots, LongSupplier freeBytes, MonotonicClock clock) {
         this.context = context;
+        this.freeBytes = freeBytes;
         this.clock = clock;
         this.tidiedNanos = clock.nanos();
         this.folders = new RenewalFolders(snapshots);
+    }
+
+    /** A file system that tells no size counts as large enough. */
+    private static long usableSpace(Path folder) {
+        return folder.toFile().getTotalSpace() > 0 ? folder.toFile().getUsableSpace() : Long.MAX_VALUE;
     }
 
     /** Whether a folder among the snapshots is one that renewals make, and delete when it is over. */
@@ -303,6 +316,7 @@ public final class Renewal implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> missed(block));
         report(block, Phase.SAVING, "copying chunks", 0, 0);
+        requireDisk(next(serving).now().matrixBytes());
         LOG.info("Copying what the party serves at block {}, to build the next generation from it", block);
         CopiedBlock now = watched(DeltaCodec.read(at).block());
         copyingSinceNanos = Optional.of(clock.nanos());
@@ -321,6 +335,15 @@ public final class Renewal implements AutoCloseable {
                             () -> closed || isReplaced(now));
         } finally {
             copyingSinceNanos = Optional.empty();
+        }
+    }
+
+    /** A copy that cannot fit would fill a disk that a node and ZooKeeper may share. */
+    private void requireDisk(long matrixBytes) {
+        if (freeBytes.getAsLong() < matrixBytes) {
+            throw FailureReason.STORAGE_FAILED.because(
+                    "Coordinator %s must copy %s of rows into %s, and its disk lacks the room. Enlarge it, or run 'morphogen admin prune'."
+                            .formatted(context.coordinatorId(), new ByteSize(matrixBytes).display(), folders.directory()));
         }
     }
 

@@ -49,6 +49,7 @@ class RenewalTest {
     private volatile ServedGeneration serving = ServedGeneration.getDefaultInstance();
     private Renewal renewal;
     private long nanos;
+    private long freeBytes = Long.MAX_VALUE;
 
     @BeforeEach
     void copyTheBlock() throws IOException {
@@ -73,6 +74,7 @@ class RenewalTest {
                         () -> FailureReason.NOT_LEADER.because("Nobody leads."),
                         Optional::empty),
                 snapshots(),
+                () -> freeBytes,
                 () -> nanos);
     }
 
@@ -140,6 +142,21 @@ class RenewalTest {
         assertThat(renewal.statusAfter(Optional.of(new TableLoad(600, "code", 930, 600, false)))
                         .getBlock())
                 .isEqualTo(DUE);
+    }
+
+    @Test
+    void noCopyBeginsThatCannotFitOnTheDisk() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(DUE - 40, DUE));
+        freeBytes = served.manifest().matrixBytes() - 1;
+
+        renewal.tryStep();
+
+        assertThat(renewal.status().getProblem()).contains("disk lacks", "admin prune");
+        assertThat(folder.resolve("work")).doesNotExist();
+
+        freeBytes++;
+        stepUntil("the copy to be tried", () -> !renewal.status().getProblem().contains("disk lacks"));
     }
 
     @Test
