@@ -2,11 +2,13 @@ package org.morphogen.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,6 +90,43 @@ class VerifySavedSnapshotTest {
         Outcome outcome = verify();
 
         assertThat(outcome.out()).as(outcome.err()).contains("1 pages of code that no account has");
+    }
+
+    @Test
+    void theScheduleIsPrinted() throws IOException {
+        assertThat(verify().out())
+                .contains("renew  at block 1300007, then every 1300000 blocks; load checked every 100 blocks")
+                .doesNotContain("not the default");
+    }
+
+    @Test
+    void anotherIntervalOfRenewalsIsPointedOut() throws IOException {
+        forger.manifest.put("renewBlocks", 9_000_000);
+        forger.first.put("renewBlocks", 9_000_000);
+
+        Outcome outcome = verify();
+
+        assertThat(outcome.out()).contains("every 9000000 blocks", "not the default", "inherit");
+        assertThat(outcome.exitCode()).isZero();
+    }
+
+    @Test
+    void anotherIntervalOfLoadChecksIsPointedOut() throws IOException {
+        for (ObjectNode manifest : List.of(forger.manifest, forger.first)) {
+            for (var source : manifest.withArray("/sources")) {
+                ((ObjectNode) source).put("format", source.get("format").asText().replace("check=100", "check=2"));
+            }
+        }
+
+        assertThat(verify().out()).contains("load checked every 2 blocks", "not the default");
+    }
+
+    @Test
+    void aPostponedRenewalIsPointedOut() throws IOException {
+        forger.manifest.put("renewAt", 9_000_000);
+        forger.first.put("renewAt", 9_000_000);
+
+        assertThat(verify().out()).contains("at block 9000000", "not the default");
     }
 
     @Test
