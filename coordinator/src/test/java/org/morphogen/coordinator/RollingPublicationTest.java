@@ -94,7 +94,8 @@ class RollingPublicationTest {
     @Test
     void noChunkIsReadOfASnapshotThatHasNoRoom() throws IOException {
         SnapshotDirectory second = SnapshotDirectory.open(party.snapshots().resolve("second"));
-        Path chunk = second.path(second.manifest().tables().getFirst().chunk(0, 0).file());
+        Path chunk =
+                second.path(second.manifest().tables().getFirst().chunk(0, 0).file());
         Files.write(chunk, new byte[CHUNK_ROWS * TestSnapshots.ROW_BYTES]);
 
         assertThatThrownBy(() -> party.pastTimeouts(() -> publish(false))).hasMessageContaining("--rolling");

@@ -343,7 +343,8 @@ public final class Renewal implements AutoCloseable {
         if (freeBytes.getAsLong() < matrixBytes) {
             throw FailureReason.STORAGE_FAILED.because(
                     "Coordinator %s must copy %s of rows into %s, and its disk lacks the room. Enlarge it, or run 'morphogen admin prune'."
-                            .formatted(context.coordinatorId(), new ByteSize(matrixBytes).display(), folders.directory()));
+                            .formatted(
+                                    context.coordinatorId(), new ByteSize(matrixBytes).display(), folders.directory()));
         }
     }
 

@@ -114,7 +114,8 @@ class VerifySavedSnapshotTest {
     void anotherIntervalOfLoadChecksIsPointedOut() throws IOException {
         for (ObjectNode manifest : List.of(forger.manifest, forger.first)) {
             for (var source : manifest.withArray("/sources")) {
-                ((ObjectNode) source).put("format", source.get("format").asText().replace("check=100", "check=2"));
+                ((ObjectNode) source)
+                        .put("format", source.get("format").asText().replace("check=100", "check=2"));
             }
         }
 

@@ -49,7 +49,10 @@ record Capacity(long memoryBytes, long diskBytes) {
         Path meminfo = Path.of("/proc/meminfo");
         Matcher found = AVAILABLE.matcher(Files.exists(meminfo) ? Files.readString(meminfo) : "");
         long available = found.find() ? Long.parseLong(found.group(1)) << 10 : total;
-        return Math.min(total, explicit.map(ByteSize::bytes).orElse(last.published() && last.memoryBytes() > 0 ? last.memoryBytes() : available));
+        return Math.min(
+                total,
+                explicit.map(ByteSize::bytes)
+                        .orElse(last.published() && last.memoryBytes() > 0 ? last.memoryBytes() : available));
     }
 
     static long memoryFor(double rows) {
@@ -91,7 +94,8 @@ record Capacity(long memoryBytes, long diskBytes) {
         if (forTwo > memoryBytes) {
             warnings.add(
                     "Memory holds only one generation. At each renewal, about twice a year, you must run 'morphogen"
-                            + " admin --config FILE publish renewed-BLOCK --pause' within days, and wallets get no answers until " + text(rows)
+                            + " admin --config FILE publish renewed-BLOCK --pause' within days, and wallets get no answers until "
+                            + text(rows)
                             + " are loaded and have caught up. With a --memory of " + text(forTwo) + " in place of "
                             + text(memoryBytes)
                             + ", renewals need neither you nor a pause.");

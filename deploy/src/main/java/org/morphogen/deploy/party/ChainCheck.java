@@ -1,14 +1,14 @@
 package org.morphogen.deploy.party;
 
-import java.nio.file.Path;
-import org.morphogen.snapshot.SnapshotDirectory;
-import org.morphogen.coordinator.feed.live.StateLookup;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Tries the execution clients before a party relies on them. */
 record ChainCheck(PartyOptions options, Consumer<String> out) {
@@ -71,11 +71,13 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
         }
         URI url = options.executionClients().getFirst();
         long block = SnapshotDirectory.open(snapshot).manifest().block().number();
-        try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true); StateLookup chain = new StateLookup(url)) {
+        try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true);
+                StateLookup chain = new StateLookup(url)) {
             long fed = Math.max(probe.report().fedBlocks(), joined ? MAX_ARCHIVED_BLOCKS : 0);
             if (fed < Long.MAX_VALUE && chain.block(block + fed + 1).isPresent()) {
                 throw FailureReason.SETTINGS_INVALID
-                        .because("The snapshot is of block " + block + ", and only the last " + fed + " blocks can be fed.")
+                        .because("The snapshot is of block " + block + ", and only the last " + fed
+                                + " blocks can be fed.")
                         .advising("Name an execution client with more history. Or delete " + snapshot + ", and "
                                 + (joined ? "join again." : "export the state again."));
             }

@@ -1,8 +1,8 @@
 package org.morphogen.deploy.party;
 
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +17,6 @@ import org.morphogen.coordinator.placement.Forecast;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Backoff;
 import org.morphogen.transport.PartyName;
@@ -99,7 +98,9 @@ record JoinedSnapshot(
 
     private MorphogenException refusal(Path verdict) throws IOException {
         return FailureReason.SNAPSHOT_INVALID
-                .because("The snapshot from " + first + " is falsified or damaged, and is not served: " + Files.readString(verdict))
-                .advising("Tell the other operator. To fetch it again, delete " + commands.folder().unverified() + ".");
+                .because("The snapshot from " + first + " is falsified or damaged, and is not served: "
+                        + Files.readString(verdict))
+                .advising("Tell the other operator. To fetch it again, delete "
+                        + commands.folder().unverified() + ".");
     }
 }

@@ -80,8 +80,7 @@ public final class Party implements AutoCloseable {
         WorkFolder.remove(folder.scratch());
         options.ports().requireFree(options.listen());
         PartyRecord last = folder.read();
-        Capacity capacity =
-                new Capacity(Capacity.memoryBytes(options.memory(), last), folder.diskBytes());
+        Capacity capacity = new Capacity(Capacity.memoryBytes(options.memory(), last), folder.diskBytes());
         writeOwnSettings(last.party(), capacity);
         PublicPort port = parts.add(PublicPort.open(options, folder, progress));
         // The servers stop before the port does, so that running lookups get their answers.
@@ -114,7 +113,8 @@ public final class Party implements AutoCloseable {
         FirstSnapshot.Forecast forecast = source.forecast();
         capacity.require(forecast.rowBytes());
         warn(capacity, forecast.rowBytes());
-        folder.write(new PartyRecord(forecast.party(), options.join().isPresent(), chain, capacity.memoryBytes(), false));
+        folder.write(
+                new PartyRecord(forecast.party(), options.join().isPresent(), chain, capacity.memoryBytes(), false));
         source.make();
     }
 

@@ -1,7 +1,5 @@
 package org.morphogen.deploy.party;
 
-import org.shredzone.acme4j.toolbox.JSON;
-import org.morphogen.server.disk.WorkFolder;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,8 +15,10 @@ import org.apache.commons.io.FileUtils;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.disk.WriteLock;
 import org.morphogen.snapshot.SnapshotDirectory;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /** The one folder of a party; docs/operating/first-party.md lists what it holds. */
 record PartyFolder(Path root) {
@@ -81,8 +81,9 @@ record PartyFolder(Path root) {
         } catch (JacksonException e) {
             throw FailureReason.STORAGE_FAILED
                     .because(recordFile() + " is damaged.")
-                    .advising("Write it again with this party's number and chain id, as in"
-                            + " {\"party\": 0, \"joined\": false, \"chain\": \"1\", \"memoryBytes\": 0, \"published\": true}.")
+                    .advising(
+                            "Write it again with this party's number and chain id, as in"
+                                    + " {\"party\": 0, \"joined\": false, \"chain\": \"1\", \"memoryBytes\": 0, \"published\": true}.")
                     .causedBy(e);
         }
     }

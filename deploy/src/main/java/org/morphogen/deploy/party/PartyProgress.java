@@ -80,8 +80,8 @@ final class PartyProgress {
             <p><strong>Make sure elsewhere that the two names belong to different operators.</strong> This page cannot prove
             it: whoever runs both can see what you read.
             """.formatted(
-                Stream.of(options.name().toString(), chain.isEmpty() ? "none" : chain, state, gatewayCommand())
-                        .map(HtmlEscapers.htmlEscaper()::escape)
-                        .toArray());
+                        Stream.of(options.name().toString(), chain.isEmpty() ? "none" : chain, state, gatewayCommand())
+                                .map(HtmlEscapers.htmlEscaper()::escape)
+                                .toArray());
     }
 }

@@ -1,6 +1,5 @@
 package org.morphogen.deploy.party;
 
-
 /**
  * What a party remembers between starts, in party.json.
  *

@@ -1,6 +1,5 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.protocol.v1.RenewalStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.server.disk.DurableFile;
@@ -107,8 +107,9 @@ final class PartyWatch {
         PartyCondition condition = status.getCondition();
         if (condition.hasCommonBlock()) {
             DurableFile.write(folder.paired(), new byte[0]);
-        } else if (status.getRenewal().getPhase() == RenewalStatus.Phase.SAVING && condition.getProblemsList().stream()
-                .anyMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)) {
+        } else if (status.getRenewal().getPhase() == RenewalStatus.Phase.SAVING
+                && condition.getProblemsList().stream()
+                        .anyMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)) {
             for (ServedGeneration earlier : status.getView().getEarlierList()) {
                 var _ = admin.askLeader(leader -> leader.abandon(AbandonRequest.newBuilder()
                         .setGeneration(earlier.getGeneration())

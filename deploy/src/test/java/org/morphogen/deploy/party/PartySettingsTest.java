@@ -105,7 +105,8 @@ class PartySettingsTest {
         "false, 1, --state=x, needs its --ethereum-node"
     })
     void aFolderKeepsItsKindOfParty(boolean joined, String chain, String option, String cause) {
-        assertThatThrownBy(() -> options(option).requireSameKind(new PartyRecord(0, joined, chain, 0, true))).hasMessageContaining(cause);
+        assertThatThrownBy(() -> options(option).requireSameKind(new PartyRecord(0, joined, chain, 0, true)))
+                .hasMessageContaining(cause);
     }
 
     static PartyOptions options(String... arguments) {

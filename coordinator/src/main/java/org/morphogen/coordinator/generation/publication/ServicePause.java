@@ -29,7 +29,8 @@ record ServicePause(GenerationStore store, long generation, NodeChoice nodes, Ne
             return false;
         }
         nodes.requireRoomAlone(now, chunks);
-        long servedBlock = store.serving().orElseThrow().window().getLast().block().number();
+        long servedBlock =
+                store.serving().orElseThrow().window().getLast().block().number();
         if (!nextBlock.hasPassed(servedBlock)) {
             return true;
         }
