@@ -1,5 +1,6 @@
 package org.morphogen.deploy.party;
 
+import org.morphogen.transport.Backoff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -23,7 +24,7 @@ final class PartyWatch {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** Every look for an unused snapshot enters the audit log. */
-    private static final Duration TIDY_INTERVAL = Duration.ofDays(1);
+    private static final Backoff TIDYING = new Backoff(Duration.ofSeconds(5), Duration.ofDays(1));
 
     private final AdminSettings coordinator;
     private final PartyFolder folder;
@@ -33,6 +34,7 @@ final class PartyWatch {
     private boolean published;
     private boolean answered;
 
+    private int tidyings;
     private long nextTidyNanos = System.nanoTime();
 
     PartyWatch(AdminSettings coordinator, PartyFolder folder, PartyProgress progress) throws IOException {
@@ -94,7 +96,7 @@ final class PartyWatch {
                     && view.getEarlierCount() == 0
                     && condition.getState() == PartyCondition.State.SERVING
                     && System.nanoTime() - nextTidyNanos >= 0) {
-                nextTidyNanos = System.nanoTime() + TIDY_INTERVAL.toNanos();
+                nextTidyNanos = System.nanoTime() + TIDYING.after(++tidyings).toNanos();
                 first.deleteIfUnused(admin);
             }
         } catch (IOException | MorphogenException e) {

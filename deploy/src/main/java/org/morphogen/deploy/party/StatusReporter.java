@@ -17,24 +17,34 @@ import org.morphogen.server.cluster.CatchUpText;
 final class StatusReporter {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
 
+    /** A node that loads its rows after a start looks like a lost one, and the advice for that would do harm. */
+    private static final Duration MAX_LOADING = Duration.ofMinutes(30);
+
+    private static final Set<Problem.Kind> STARTING = Set.of(Problem.Kind.SHARD_DOWN, Problem.Kind.NO_LEADER, Problem.Kind.ZOOKEEPER_AWAY);
+
     private final PartyProgress out;
     private final LongSupplier nanos;
+    private final long startNanos;
+    private boolean loading = true;
     private Set<String> reported = Set.of();
 
     StatusReporter(PartyProgress out, LongSupplier nanos) {
         this.out = out;
         this.nanos = nanos;
+        this.startNanos = nanos.getAsLong();
     }
 
     void report(PartyStatus status) {
         PartyCondition condition = status.getCondition();
-        String state = state(status);
+        loading = loading && nanos.getAsLong() - startNanos < MAX_LOADING.toNanos() && isStarting(status);
+        String state = loading ? "Loading the rows." : state(status);
         out.show(state);
         // Texts hold block numbers and ages, so a line is new only if its key is.
         SequencedMap<String, String> lines = new LinkedHashMap<>();
         lines.put(state.replaceAll("\\d", ""), state);
         condition.getProblemsList().stream()
-                .filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
+                .filter(problem -> !loading || problem.getKind() == Problem.Kind.NODE_DEGRADED)
+.filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
                 .forEach(problem -> lines.put(
                         problem.getKind() + problem.getSubject(),
                         "  " + problem.getKind() + ": " + problem.getDescription() + " " + problem.getAdvice()));
@@ -56,12 +66,17 @@ final class StatusReporter {
         reported = lines.keySet();
     }
 
+    private static boolean isStarting(PartyStatus status) {
+        return !status.getView().hasServing()
+                || status.getCondition().getProblemsList().stream().anyMatch(problem -> STARTING.contains(problem.getKind()));
+    }
+
     /** This is public, so it tells no more than the view does. */
     private static String state(PartyStatus status) {
         long block = status.getView().getServing().getHead().getBlockNumber();
         PartyCondition condition = status.getCondition();
         if (!status.getView().hasServing()) {
-            return "Loading the snapshot.";
+            return "Nothing is served yet.";
         }
         return switch (condition.getState()) {
             case SERVING -> "SERVING at block " + block + ".";

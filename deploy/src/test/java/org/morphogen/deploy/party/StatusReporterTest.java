@@ -51,6 +51,17 @@ class StatusReporterTest {
         assertThat(progress.frontPage()).contains("DEGRADED").doesNotContain("geth.internal", "<script>");
     }
 
+    @Test
+    void aNodeHasHalfAnHourToLoadBeforeItCountsAsLost() {
+        PartyCondition.Builder down = PartyCondition.newBuilder().setState(PartyCondition.State.DOWN)
+                .addProblems(Problem.newBuilder().setKind(Problem.Kind.SHARD_DOWN));
+
+        report(149, down);
+        assertThat(out.toString()).contains("Loading the rows").doesNotContain("DOWN");
+        report(150, down);
+        assertThat(out.toString()).contains("SHARD_DOWN");
+    }
+
     private void report(int block, PartyCondition.Builder condition) {
         nanos.set(Duration.ofSeconds(12L * block).toNanos());
         PartyStatus.Builder status = PartyStatus.newBuilder().setCondition(condition);
