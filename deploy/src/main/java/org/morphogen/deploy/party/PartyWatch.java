@@ -1,6 +1,5 @@
 package org.morphogen.deploy.party;
 
-import org.morphogen.transport.Backoff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.server.disk.DurableFile;
+import org.morphogen.transport.Backoff;
 
 /** Follows the status of a running party, and takes the steps that it calls for. For one thread. */
 final class PartyWatch {

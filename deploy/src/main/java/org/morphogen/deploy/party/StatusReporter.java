@@ -20,7 +20,8 @@ final class StatusReporter {
     /** A node that loads its rows after a start looks like a lost one, and the advice for that would do harm. */
     private static final Duration MAX_LOADING = Duration.ofMinutes(30);
 
-    private static final Set<Problem.Kind> STARTING = Set.of(Problem.Kind.SHARD_DOWN, Problem.Kind.NO_LEADER, Problem.Kind.ZOOKEEPER_AWAY);
+    private static final Set<Problem.Kind> STARTING =
+            Set.of(Problem.Kind.SHARD_DOWN, Problem.Kind.NO_LEADER, Problem.Kind.ZOOKEEPER_AWAY);
 
     private final PartyProgress out;
     private final LongSupplier nanos;
@@ -44,7 +45,7 @@ final class StatusReporter {
         lines.put(state.replaceAll("\\d", ""), state);
         condition.getProblemsList().stream()
                 .filter(problem -> !loading || problem.getKind() == Problem.Kind.NODE_DEGRADED)
-.filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
+                .filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
                 .forEach(problem -> lines.put(
                         problem.getKind() + problem.getSubject(),
                         "  " + problem.getKind() + ": " + problem.getDescription() + " " + problem.getAdvice()));
@@ -68,7 +69,8 @@ final class StatusReporter {
 
     private static boolean isStarting(PartyStatus status) {
         return !status.getView().hasServing()
-                || status.getCondition().getProblemsList().stream().anyMatch(problem -> STARTING.contains(problem.getKind()));
+                || status.getCondition().getProblemsList().stream()
+                        .anyMatch(problem -> STARTING.contains(problem.getKind()));
     }
 
     /** This is public, so it tells no more than the view does. */

@@ -1,6 +1,7 @@
 package org.morphogen.deploy.party;
 
 import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -145,11 +146,13 @@ final class Supervisor implements AutoCloseable {
         }
     }
 
+    /** Polls, since {@code onExit} needs the common pool, whose one thread may be the one that is ending this JVM. */
     private static boolean ends(ProcessHandle process) {
-        return process.onExit()
-                .thenApply(_ -> true)
-                .completeOnTimeout(false, GRACE.toSeconds(), TimeUnit.SECONDS)
-                .join();
+        long startNanos = System.nanoTime();
+        while (process.isAlive() && System.nanoTime() - startNanos < GRACE.toNanos()) {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+        }
+        return !process.isAlive();
     }
 
     @Override

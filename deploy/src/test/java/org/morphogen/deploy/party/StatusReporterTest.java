@@ -53,7 +53,8 @@ class StatusReporterTest {
 
     @Test
     void aNodeHasHalfAnHourToLoadBeforeItCountsAsLost() {
-        PartyCondition.Builder down = PartyCondition.newBuilder().setState(PartyCondition.State.DOWN)
+        PartyCondition.Builder down = PartyCondition.newBuilder()
+                .setState(PartyCondition.State.DOWN)
                 .addProblems(Problem.newBuilder().setKind(Problem.Kind.SHARD_DOWN));
 
         report(149, down);
