@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -42,13 +43,13 @@ class CheckTest {
     @BeforeAll
     static void start() throws Exception {
         File data = Files.createDirectory(folder.resolve("zookeeper")).toFile();
-        zooKeeper = ServerCnxnFactory.createFactory(new InetSocketAddress(HOST, 0), 100);
+        zooKeeper = ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         zooKeeper.startup(new ZooKeeperServer(data, data, 2000));
         server = new ViewServer(folder, "known", HOST);
         ViewServer.issue(folder, "misnamed", "a.test");
         ViewServer.issue(folder, "unknown", HOST);
         down = new Socket();
-        down.bind(new InetSocketAddress(HOST, 0));
+        down.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     @AfterAll
