@@ -25,7 +25,7 @@ import org.xml.sax.SAXException;
 public final class TestSummary {
     private static final double SLOW_SECONDS = 5;
     private static final int MAX_LISTED = 15;
-    private static final int MAX_MESSAGE_CHARS = 300;
+    private static final int MAX_MESSAGE_CHARS = 900;
 
     private final List<Case> cases = new ArrayList<>();
 
@@ -85,7 +85,15 @@ public final class TestSummary {
                         .replaceAll("org.opentest4j.TestAbortedException:|Assumption failed:", "")
                         .replaceAll("\\s+", " ")
                         .strip())
-                .map(text -> text.substring(0, Math.min(text.length(), MAX_MESSAGE_CHARS)));
+                .map(TestSummary::shorten);
+    }
+
+    /** Cuts the middle, since a quoted log names the cause last. */
+    private static String shorten(String text) {
+        int third = MAX_MESSAGE_CHARS / 3;
+        return text.length() <= MAX_MESSAGE_CHARS
+                ? text
+                : text.substring(0, third) + " ... " + text.substring(text.length() - 2 * third);
     }
 
     /** Times depend on the machine, so they are only shown. */

@@ -28,6 +28,15 @@ class TestSummaryTest {
     }
 
     @Test
+    void aLongMessageKeepsItsEndWhereALogNamesTheCause() throws Exception {
+        String failed = "<testcase classname='a.BadTest' name='breaks' time='1'><error message='%s'/></testcase>";
+
+        assertThat(passes(failed.formatted("ended: " + "line ".repeat(1000) + "no disk"), false))
+                .isFalse();
+        assertThat(printed()).contains("ended: ", "no disk").hasSizeLessThan(1000);
+    }
+
+    @Test
     void aSkipIsNamedWithItsReasonAndFailsInCiAlone() throws Exception {
         String skipped = """
                 <testcase classname='a.BucketTest' name='keeps' time='0'><skipped>
