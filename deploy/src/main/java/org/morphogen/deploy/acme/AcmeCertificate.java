@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -29,22 +30,23 @@ public final class AcmeCertificate implements AutoCloseable {
 
     private final AcmeSettings settings;
     private final InstantSource clock;
+    private final Consumer<String> warnings;
     private final AcmeFolder folder;
     private final AcmeClient client;
     private final Object ordering = new Object();
     private volatile @Nullable RenewalSchedule schedule;
-    private volatile @Nullable String problem;
     private @Nullable PeriodicTask renewals;
     private boolean closed;
 
     /** Reads the folder, and sets damaged files aside. Uses no network. */
     public AcmeCertificate(AcmeSettings settings) {
-        this(settings, InstantSource.system());
+        this(settings, InstantSource.system(), LOG::warn);
     }
 
-    AcmeCertificate(AcmeSettings settings, InstantSource clock) {
+    AcmeCertificate(AcmeSettings settings, InstantSource clock, Consumer<String> warnings) {
         this.settings = settings;
         this.clock = clock;
+        this.warnings = warnings;
         this.folder = new AcmeFolder(settings);
         this.client = new AcmeClient(settings, folder, clock);
         Instant obtained = Instant.ofEpochMilli(folder.orders().obtainedMillis());
@@ -111,23 +113,16 @@ public final class AcmeCertificate implements AutoCloseable {
             obtain(Optional.of(current.certificate()), current.maxPause());
         } catch (MorphogenException e) {
             current.failed(clock.instant());
-            problem = "The certificate, valid until " + current.end() + ", is not renewed. " + e.explain();
-            LOG.warn("{}", problem);
+            warnings.accept("The certificate, valid until " + current.end() + ", is not renewed. " + e.explain());
         }
     }
 
     private void obtain(Optional<X509Certificate> replaced, Duration maxPause) throws InterruptedException {
         RenewalSchedule next = new RenewalSchedule(client.obtain(replaced, maxPause), clock.instant());
         schedule = next;
-        problem = null;
         // Else the port would present an expired certificate for some seconds more.
         ReloadingFiles.checkAll();
         LOG.info("Obtained a certificate for {}, valid until {}", settings.domain(), next.end());
-    }
-
-    /** Returns why the last renewal failed, with the remedy, until one succeeds. It is for the operator only. */
-    public Optional<String> problem() {
-        return Optional.ofNullable(problem);
     }
 
     /** Ends the renewals. */

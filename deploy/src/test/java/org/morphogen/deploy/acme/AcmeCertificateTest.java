@@ -65,7 +65,7 @@ class AcmeCertificateTest extends AcmeRig {
         advance(Duration.ofDays(89));
         restart();
         pass(Duration.ZERO);
-        assertThat(acme.problem().orElseThrow()).contains("is not renewed", "cannot be reached");
+        assertThat(warnings.getLast()).contains("is not renewed", "cannot be reached");
         assertThat(party.presented(pebble.root())).isEqualTo(stored());
         advance(Duration.ofDays(2));
         assertThat(failure()).contains("cannot be reached", "--acme-directory");

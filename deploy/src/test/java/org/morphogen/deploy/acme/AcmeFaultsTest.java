@@ -81,11 +81,12 @@ class AcmeFaultsTest extends AcmeRig {
         authority.on(NEW_ORDER, (_, _) -> PebbleProxy.Reply.problem(429, "rateLimited"));
         pass(Duration.ofDays(61));
         pass(Duration.ofMinutes(30));
-        assertThat(acme.problem().orElseThrow()).contains("applies a rate limit");
+        assertThat(warnings.getLast()).contains("applies a rate limit");
         assertThat(authority.requests(NEW_ORDER)).hasSize(2);
         authority.clearRules();
+        var before = stored();
         pass(Duration.ofHours(1));
-        assertThat(acme.problem()).isEmpty();
+        assertThat(stored()).isNotEqualTo(before);
     }
 
     @Test

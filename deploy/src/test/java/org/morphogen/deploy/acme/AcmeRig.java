@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
@@ -39,6 +41,7 @@ abstract class AcmeRig {
     PebbleProxy authority;
     ViewBehindIngress party;
     volatile AcmeCertificate acme;
+    protected final List<String> warnings = new CopyOnWriteArrayList<>();
 
     @BeforeAll
     static void startPebble(@TempDir Path own) throws Exception {
@@ -59,7 +62,7 @@ abstract class AcmeRig {
     @BeforeEach
     void openParty() throws Exception {
         authority = new PebbleProxy(pebble);
-        acme = new AcmeCertificate(settings(DOMAIN, true), this::time);
+        acme = new AcmeCertificate(settings(DOMAIN, true), this::time, warnings::add);
         party = new ViewBehindIngress(publicPort, acme.file(), name -> acme.challenge(name));
     }
 
@@ -77,7 +80,7 @@ abstract class AcmeRig {
 
     /** Starts as a new process does, but leaves the renewals to {@link #pass}. */
     void restart(AcmeSettings settings) throws InterruptedException {
-        acme = new AcmeCertificate(settings, this::time);
+        acme = new AcmeCertificate(settings, this::time, warnings::add);
         acme.obtainUnlessValid();
     }
 
