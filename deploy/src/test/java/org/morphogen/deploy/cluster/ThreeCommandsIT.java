@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.acme.Pebble;
@@ -48,11 +49,13 @@ class ThreeCommandsIT implements ClosedNetwork.Scenario {
     private static final int BLOCKS = 140;
 
     @Test
+    @EnabledIfSystemProperty(named = "released", matches = ".+")
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void leadFromGethToAPrivateWallet(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         ClosedNetwork.require(folder, "pebble", "chromium", "ss", "busybox");
         Path release = Files.createDirectory(folder.resolve("release"));
         run(List.of("tar", "xzf", archive(), "--strip-components=1", "-C", release.toString()));
+        Files.createSymbolicLink(folder.resolve("released"), Path.of(System.getProperty("released")));
         ClosedNetwork.enter(ThreeCommandsIT.class, folder);
     }
 
@@ -80,6 +83,7 @@ class ThreeCommandsIT implements ClosedNetwork.Scenario {
             exportState(folder.resolve("geth"), first);
             startParties(first, second);
             useWallets(user, pebble);
+            useReleasedWallets(user, pebble, folder.resolve("released").toRealPath());
             assertThat(first.openPorts()).containsOnly("tcp 443");
             assertThat(second.openPorts()).containsOnly("tcp 443");
         } finally {
@@ -145,6 +149,18 @@ class ThreeCommandsIT implements ClosedNetwork.Scenario {
                         .formatted(SCRIPTS, pebble.intermediatePin(), PAYEE, FIRST, SECOND)))
                 .contains("morphogen gateway " + FIRST + " " + SECOND)
                 .contains("{\"chainId\":\"" + Anvil.hex(Geth.CHAIN_ID) + "\",\"balance\":\"0x1\"}");
+    }
+
+    private static void useReleasedWallets(SimulatedMachine user, Pebble pebble, Path checkout) throws Exception {
+        Files.writeString(user.home().resolve("client.yaml"), """
+                party0: {coordinators: ["%s:443"], tls: {publicTrust: true}}
+                party1: {coordinators: ["%s:443"], tls: {publicTrust: true}}
+                """.formatted(FIRST, SECOND));
+        assertThat(user.paste("'%s/morphogen' query --config client.yaml --output json %s".formatted(checkout, PAYEE)))
+                .containsPattern("\"balance\\w*\" ?: ?\"1\"");
+        assertThat(user.paste("RELEASED='%s' node '%s/browser-provider.mjs' \"$(command -v chromium)\" %s %s %s %s"
+                        .formatted(checkout, SCRIPTS, pebble.intermediatePin(), PAYEE, FIRST, SECOND)))
+                .contains("\"balance\":\"0x1\"");
     }
 
     /** Returns the page's first indented block with this text. */
