@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,6 +35,8 @@ public final class TextFile {
             return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
         } catch (NoSuchFileException e) {
             throw new IOException("it is not there", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException("this user may not read it", e);
         } catch (CharacterCodingException e) {
             throw new IOException("it is not text in UTF-8; save it as that", e);
         }

@@ -33,7 +33,6 @@ public final class ChildProcess {
     public static ChildProcess start(Path launcher, String name, Path log, List<String> arguments) {
         ProcessBuilder builder =
                 builder(launcher, arguments).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.command().add("--exit-with=" + ProcessHandle.current().pid());
         try {
             Process process = builder.start();
             process.getOutputStream().close();
@@ -45,10 +44,11 @@ public final class ChildProcess {
         }
     }
 
-    /** Prepares {@code morphogen ARGUMENTS} with this JVM's Java and jars, and with one stream for all output. */
+    /** Prepares {@code morphogen ARGUMENTS} with this JVM's Java, jars and lifetime, and one stream for all output. */
     public static ProcessBuilder builder(Path launcher, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(launcher.toString()));
         command.addAll(arguments);
+        command.add("--exit-with=" + ProcessHandle.current().pid());
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("MORPHOGEN_NO_BUILD", "1");
         builder.environment().put("MORPHOGEN_JAVA_HOME", System.getProperty("java.home"));

@@ -5,7 +5,6 @@ import java.util.concurrent.Callable;
 import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.CoordinatorSettings;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -20,14 +19,11 @@ final class CoordinatorCommand implements Callable<Integer> {
             description = "Settings, YAML; see 'morphogen settings coordinator'.")
     private Path config = Path.of("");
 
-    @Mixin
-    private ServerProcess process = new ServerProcess();
-
     @Override
     public Integer call() {
         CoordinatorSettings settings = ServerSettings.forStart(config, CoordinatorSettings.class);
         Coordinator coordinator = Coordinator.start(settings);
-        process.run(coordinator::awaitTermination, coordinator::close);
+        ServerProcess.run(coordinator::awaitTermination, coordinator::close);
         return 0;
     }
 }

@@ -247,9 +247,6 @@ final class GatewayCommand implements Callable<Integer> {
     @Mixin
     private ProxyOptions proxy = new ProxyOptions();
 
-    @Mixin
-    private ServerProcess process = new ServerProcess();
-
     private CommandSpec spec = CommandSpec.create();
 
     @Spec
@@ -266,7 +263,7 @@ final class GatewayCommand implements Callable<Integer> {
         gateway.description().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
         HeapTrimmer.start();
-        process.run(gateway::awaitEnd, gateway::close);
+        ServerProcess.run(gateway::awaitEnd, gateway::close);
         return ExitCode.OK;
     }
 

@@ -13,7 +13,7 @@ public final class Main {
     /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         bridgeLogs();
-        System.exit(commandLineFor(arguments).execute(arguments));
+        System.exit(commandLineFor(arguments).execute(OwnerProcess.watch(arguments)));
     }
 
     /**
@@ -45,7 +45,9 @@ public final class Main {
 
     /** Creates a parser that has only the commands which these arguments need, and so is made sooner. */
     static CommandLine commandLineFor(String[] arguments) {
-        return commandLine(InstalledCommands.neededFor(arguments));
+        // A party's files are read by ArgumentFiles.
+        boolean isParty = arguments.length > 0 && arguments[0].equals("party");
+        return commandLine(InstalledCommands.neededFor(arguments)).setExpandAtFiles(!isParty);
     }
 
     private static CommandLine commandLine(List<Class<?>> subcommands) {

@@ -8,7 +8,6 @@ import org.morphogen.node.NodeSettings;
 import org.morphogen.node.ShardNode;
 import org.morphogen.server.cluster.ClusterId;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -31,9 +30,6 @@ final class NodeCommand implements Callable<Integer> {
                             + " then join the cluster whose ZooKeeper the settings name.")
     private Optional<String> leave = Optional.empty();
 
-    @Mixin
-    private ServerProcess process = new ServerProcess();
-
     @Override
     public Integer call() {
         NodeSettings settings = ServerSettings.forStart(config, NodeSettings.class);
@@ -42,7 +38,7 @@ final class NodeCommand implements Callable<Integer> {
             return 0;
         }
         ShardNode node = ShardNode.start(settings);
-        process.run(node::awaitTermination, node::close);
+        ServerProcess.run(node::awaitTermination, node::close);
         return 0;
     }
 

@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
             "The first start builds or fetches the snapshot. The same command resumes after an interruption, and later"
                     + " simply starts the party. @FILE reads options from a file."
         },
+        preprocessor = ArgumentFiles.class,
         abbreviateSynopsis = true,
         footerHeading = "%nThe first operator, and the second:%n",
         footer = {
@@ -45,9 +46,6 @@ final class PartyCommand implements Callable<Integer> {
     @Mixin
     private PartyOptions options = new PartyOptions();
 
-    @Mixin
-    private ServerProcess process = new ServerProcess();
-
     private CommandSpec spec = CommandSpec.create();
 
     @Spec
@@ -60,7 +58,7 @@ final class PartyCommand implements Callable<Integer> {
     public Integer call() {
         Party party =
                 new Party(options, ClusterPlan.ownLauncher(), spec.commandLine().getOut());
-        process.run(party::run, party::close);
+        ServerProcess.run(party::run, party::close);
         return ExitCode.OK;
     }
 }

@@ -88,9 +88,6 @@ final class ProbeCommand implements Callable<Integer> {
             description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
-    @Mixin
-    private ServerProcess process = new ServerProcess();
-
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -123,7 +120,6 @@ final class ProbeCommand implements Callable<Integer> {
         gauges.add("block.age.seconds", "Age of that block.", probe -> Optional.ofNullable(probe.blockAgeSeconds()));
         try (MonitoringServer _ =
                 MonitoringServer.open(at, at.host(), metrics, new Health(List::of, List::of), Map.of())) {
-            process.endWithOwner();
             while (true) {
                 OutsideProbe probe = OutsideProbe.make(parties, settings, Duration.ofSeconds(maxAgeSeconds));
                 if (!last.getAndSet(Optional.of(probe))

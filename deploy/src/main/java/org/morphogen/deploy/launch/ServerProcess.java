@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import org.morphogen.failure.FailureReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine.Option;
 
 /**
  * What all commands that run a server share: they check the settings file, and close the server when the process ends.
@@ -13,37 +12,17 @@ import picocli.CommandLine.Option;
 final class ServerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
 
-    @Option(
-            names = "--exit-with",
-            hidden = true,
-            paramLabel = "PID",
-            description = "End when the process with this id ends, which is the one that started this server.")
-    private long ownerPid = -1;
+    private ServerProcess() {}
 
     /** Waits until the process is asked to end, and then closes the server. */
-    void run(Termination termination, Runnable close) {
+    static void run(Termination termination, Runnable close) {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> closeQuietly(close), "shutdown"));
         SystemdNotifier.ready();
-        endWithOwner();
         try {
             termination.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** Ends this process with the one that {@code --exit-with} names, if any. */
-    void endWithOwner() {
-        if (ownerPid < 0) {
-            return;
-        }
-        ProcessHandle owner = ProcessHandle.of(ownerPid)
-                .orElseThrow(() ->
-                        FailureReason.SETTINGS_INVALID.because("--exit-with: process " + ownerPid + " does not run."));
-        var _ = owner.onExit().thenRun(() -> {
-            LOG.info("The process that started this server has ended; ending too.");
-            System.exit(0);
-        });
     }
 
     private static void closeQuietly(Runnable close) {

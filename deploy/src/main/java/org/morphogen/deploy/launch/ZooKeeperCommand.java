@@ -6,7 +6,6 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
 import org.morphogen.transport.Endpoint;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code morphogen zookeeper}: runs one standalone ZooKeeper server, for a party on one machine. */
@@ -33,13 +32,10 @@ final class ZooKeeperCommand implements Callable<Integer> {
             description = "Tick in milliseconds. Default: ${DEFAULT-VALUE}.")
     private int tickMillis;
 
-    @Mixin
-    private ServerProcess process = new ServerProcess();
-
     @Override
     public Integer call() {
         StandaloneZooKeeper server = StandaloneZooKeeper.start(data, Endpoint.parse(listen), tickMillis);
-        process.run(server::awaitTermination, server::close);
+        ServerProcess.run(server::awaitTermination, server::close);
         return ExitCode.OK;
     }
 }

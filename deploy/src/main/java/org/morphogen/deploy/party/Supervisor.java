@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -31,6 +32,9 @@ final class Supervisor implements AutoCloseable {
 
     /** A node lets its scans end for up to 40 s. */
     private static final Duration GRACE = Duration.ofSeconds(45);
+
+    /** In /proc/PID/stat, counted from the command's name. */
+    private static final int START_TIME_FIELD = 20;
 
     private static final String ERROR = "error: ";
 
@@ -65,8 +69,18 @@ final class Supervisor implements AutoCloseable {
 
     /** The start time tells a process from a later one with the same id. */
     private static String identity(ProcessHandle process) {
-        return process.pid() + " "
-                + process.info().startInstant().map(Instant::toString).orElse("");
+        return process.pid() + " " + startTime(process);
+    }
+
+    /** Prefers Linux's ticks since boot, because Java's start time moves whenever the clock is set. */
+    private static String startTime(ProcessHandle process) {
+        try {
+            String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
+            return stat.substring(stat.lastIndexOf(')')).split(" ", -1)[START_TIME_FIELD] + " "
+                    + Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+        } catch (IOException _) {
+            return process.info().startInstant().map(Instant::toString).orElse("");
+        }
     }
 
     /** Runs a command to its end, and shows its output but for its error. */
@@ -80,8 +94,7 @@ final class Supervisor implements AutoCloseable {
 
     /** Starts a server, and starts it again whenever it ends. Servers are stopped in the reverse order. */
     void keepRunning(String server, String... options) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(
-                List.of(server, "--exit-with=" + ProcessHandle.current().pid()));
+        List<String> arguments = new ArrayList<>(List.of(server));
         arguments.addAll(List.of(options));
         Process first = start(arguments);
         Thread.ofPlatform().daemon().name(server).start(() -> supervise(first, arguments));
@@ -115,15 +128,24 @@ final class Supervisor implements AutoCloseable {
         if (closed.getCount() == 0) {
             throw new InterruptedException("the party is stopping");
         }
-        Process process = ChildProcess.builder(launcher, arguments).start();
+        Process process = spawn(arguments);
         children.put(arguments.getFirst(), process);
         try {
-            process.getOutputStream().close();
             Files.writeString(folder.run().resolve(arguments.getFirst() + ".pid"), identity(process.toHandle()));
         } catch (IOException e) {
             out.accept("warning: Cannot note the process id of the " + arguments.getFirst() + ": " + e + ".");
         }
+        try (OutputStream input = process.getOutputStream()) {
+            input.write('\n');
+        }
         return process;
+    }
+
+    /** Starts a process that runs the command only once it has read a line, so that none runs without its id on disk. */
+    Process spawn(List<String> arguments) throws IOException {
+        ProcessBuilder builder = ChildProcess.builder(launcher, arguments);
+        builder.command().addAll(0, List.of("/bin/sh", "-c", "read -r _ && exec \"$@\"", "morphogen"));
+        return builder.start();
     }
 
     private static Exit await(Process process, Consumer<String> lines) throws IOException, InterruptedException {

@@ -74,9 +74,9 @@ class PartyCommandIT {
         };
         String[] second = {node, STILL_CHAIN, MEMORY, "--join=" + a.listen(), "--token-file=" + a.file("join-token")};
 
-        startAndKill(a, first, "Building the snapshot", "Starting the servers", " at block ");
+        startAndKill(a, first, "run/snapshot.pid", "snapshots/first.unfinished/journal", "run/node.pid", "node");
         a.awaitLine("waiting for the other party");
-        startAndKill(b, second, "Fetching the snapshot", "Verifying the snapshot", "Starting the servers of party 1");
+        startAndKill(b, second, "unverified/first.fetching", "scratch", "node");
         a.awaitLine("SERVING");
         b.awaitLine("SERVING");
         agreeOnANewBlock(geth, a, b);
@@ -106,14 +106,23 @@ class PartyCommandIT {
         agreeOnANewBlock(geth, a, b);
     }
 
-    /** Kills the party when it announces a phase, or the next one if it has got past that. The short form does so once. */
-    private static void startAndKill(PartyService party, String[] options, String... phases) throws IOException {
+    /**
+     * Kills the party as each of these files appears, or later if the file has come and gone. Its children are left behind
+     * and killed by turns. The short form kills once.
+     */
+    private static void startAndKill(PartyService party, String[] options, String... files) throws IOException {
         party.start(options);
-        for (String phase : List.of(phases).subList(0, Tier.size(1, phases.length))) {
+        for (int i = 0; i < Tier.size(1, files.length); i++) {
+            Path file = party.file(files[i]);
             await().atMost(PartyService.TIMEOUT)
-                    .untilAsserted(() -> assertThat(party.output()).containsAnyOf(phase, " at block ", "error: "));
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> Files.exists(file) || party.output().matches("(?s).*( at block |error: ).*"));
             assertThat(party.output()).doesNotContain("error: ");
-            party.kill();
+            if (i % 2 == 0) {
+                party.kill();
+            } else {
+                party.killAll();
+            }
             party.start(options);
         }
     }
