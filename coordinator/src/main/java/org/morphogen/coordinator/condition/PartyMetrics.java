@@ -14,7 +14,7 @@ import org.morphogen.protocol.v1.ProbeCoverage;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.server.cluster.LookupVerdict;
 
-/** The metrics of one coordinator; docs/operating/monitoring.md lists them. Thread-safe. */
+/** The metrics of one coordinator. Thread-safe. */
 public final class PartyMetrics {
     private final MeterRegistry registry;
     private final ConditionWatch watch;

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.morphogen.protocol.v1.Round;
 
-/** How many rounds a party has; docs/operating/monitoring.md lists the metric. */
+/** How many rounds a party has. */
 public final class RoundMetrics {
     private RoundMetrics() {}
 

@@ -22,7 +22,7 @@ import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.query.PlainReads;
 import org.morphogen.server.metrics.Latency;
 
-/** The metrics of one node, as listed in docs/operating/monitoring.md. Thread-safe. */
+/** The metrics of one node. Thread-safe. */
 public final class NodeMetrics {
     private final MeterRegistry registry;
 
