@@ -21,10 +21,9 @@ import picocli.CommandLine.ParameterException;
 final class ArgumentFiles implements IParameterPreprocessor {
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
 
-    /** A comment, a shell's mark for a continued line, a word, or a quote that is not closed. */
+    /** A comment, a word, or a quote that is not closed. */
     private static final Pattern TOKEN = Pattern.compile(
-            "#.*|\\\\\\s*$|(?<word>(?:[^\\s\"']++|" + QUOTED.pattern() + ")++)|(?<open>[\"'])",
-            Pattern.UNICODE_CHARACTER_CLASS);
+            "#.*|(?<word>(?:[^\\s\"']++|" + QUOTED.pattern() + ")++)|(?<open>[\"'])", Pattern.UNICODE_CHARACTER_CLASS);
 
     @Override
     public boolean preprocess(Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
@@ -46,7 +45,9 @@ final class ArgumentFiles implements IParameterPreprocessor {
         List<String> words = new ArrayList<>();
         List<String> lines = TextFile.read(file, 1).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
-            for (Matcher token = TOKEN.matcher(lines.get(i)); token.find(); ) {
+            // A command that is pasted from a shell has continued lines.
+            String line = lines.get(i).replaceFirst("\\\\\\s*$", "");
+            for (Matcher token = TOKEN.matcher(line); token.find(); ) {
                 if (token.group("open") != null) {
                     throw new IOException("a quote in line " + (i + 1) + " is not closed");
                 }

@@ -40,7 +40,8 @@ final class OwnerProcess {
         var _ = owner.orElseThrow().onExit().thenRun(() -> {
             LoggerFactory.getLogger(OwnerProcess.class)
                     .info("The process that started this one has ended; ending too.");
-            System.exit(ExitCode.OK);
+            // An interrupted verification must not pass for a finished one.
+            System.exit(ExitCode.FAILED);
         });
     }
 }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.cli.ExitCode;
@@ -53,7 +54,7 @@ class PartyCommandIT {
         throw new AssertionError(e);
     });
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     @AfterEach
@@ -74,7 +75,7 @@ class PartyCommandIT {
         };
         String[] second = {node, STILL_CHAIN, MEMORY, "--join=" + a.listen(), "--token-file=" + a.file("join-token")};
 
-        startAndKill(a, first, "run/snapshot.pid", "snapshots/first.unfinished/journal", "run/node.pid", "node");
+        startAndKill(a, first, "snapshots/first.unfinished/journal", "snapshots/first", "run/node.pid", "node");
         a.awaitLine("waiting for the other party");
         startAndKill(b, second, "unverified/first.fetching", "scratch", "node");
         a.awaitLine("SERVING");

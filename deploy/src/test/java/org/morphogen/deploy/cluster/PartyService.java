@@ -106,6 +106,7 @@ final class PartyService implements AutoCloseable {
     String digestAt(long block) {
         return await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
+                .failFast(() -> process.orElseThrow().requireAlive())
                 .until(() -> admin("digests", "--block=" + block), digests -> digests.code() == 0)
                 .out()
                 .lines()

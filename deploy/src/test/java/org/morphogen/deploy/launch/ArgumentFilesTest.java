@@ -22,7 +22,7 @@ class ArgumentFilesTest {
             strings = {
                 "# The party's options.\n--set a#1\n\n--set \"b c\" # Why.\n",
                 "--set=a#1\r\n--set='b c'\r\n",
-                "--set\u00a0a#1 \\\n\t--set b\" \"c"
+                "--set\u00a0a#1\\\n\t--set b\" \"c"
             })
     void aFileAsPeopleSaveItGivesTheSameOptions(String text) throws IOException {
         assertThat(settings(text, StandardCharsets.UTF_8))

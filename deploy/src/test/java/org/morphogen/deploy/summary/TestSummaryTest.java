@@ -29,10 +29,10 @@ class TestSummaryTest {
 
     @Test
     void aLongMessageKeepsItsEndWhereALogNamesTheCause() throws Exception {
-        String failed = "<testcase classname='a.BadTest' name='breaks' time='1'><error message='%s'/></testcase>";
+        String failed = "<testcase classname='a.BadTest' name='breaks' time='1'><error message='%s'/></testcase>"
+                .formatted("ended: " + "line ".repeat(1000) + "no disk");
 
-        assertThat(passes(failed.formatted("ended: " + "line ".repeat(1000) + "no disk"), false))
-                .isFalse();
+        assertThat(passes(failed, false)).isFalse();
         assertThat(printed()).contains("ended: ", "no disk").hasSizeLessThan(1000);
     }
 
