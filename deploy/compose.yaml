@@ -16,7 +16,7 @@
 # Party 0 shows itself at http://localhost:9100, party 1 at http://localhost:9110, Grafana at http://localhost:3000.
 # Browsers ask at https://localhost:8100 and https://localhost:8110, and then the nodes, at 8101 and 8111. No browser knows the
 # certificate, which is made here: open each of the four once, and accept it. A 404 is what you see then.
-# Real parties belong to two operators who do not work together: each runs one of these, on machines of its own.
+# Real parties belong to two operators who do not work together: each runs compose-party.yaml, on a machine of its own.
 name: morphogen
 
 # Docker's default driver never deletes a log. This one keeps 100 MB a container.
