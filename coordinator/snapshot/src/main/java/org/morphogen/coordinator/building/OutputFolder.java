@@ -71,7 +71,9 @@ final class OutputFolder implements AutoCloseable {
     /** Takes over what an earlier build of the same plan has left, or begins with nothing. */
     private void open(String plan) throws IOException {
         Path planFile = unfinished.resolve("plan");
-        if (!Files.exists(planFile) || !Files.readString(planFile).equals(plan)) {
+        // A build may have been killed while it removed this folder.
+        boolean isWhole = Files.exists(planFile) && Files.exists(snapshot()) && Files.exists(work());
+        if (!isWhole || !Files.readString(planFile).equals(plan)) {
             WorkFolder.remove(unfinished);
             Files.createDirectories(snapshot());
             Files.createDirectories(work());

@@ -66,6 +66,17 @@ class OutputFolderTest {
     }
 
     @Test
+    void beginsAgainAfterAKillDuringItsRemoval() throws IOException {
+        Path unfinished = Files.createDirectory(folder.resolve("snapshot.unfinished"));
+        Files.writeString(unfinished.resolve("plan"), "plan");
+
+        try (OutputFolder output = OutputFolder.begin(folder.resolve("snapshot"), "plan")) {
+            assertThat(output.work()).isEmptyDirectory();
+            assertThat(output.snapshot()).isEmptyDirectory();
+        }
+    }
+
+    @Test
     void uselessStepsAreRemoved() throws IOException {
         try (OutputFolder output = OutputFolder.begin(folder.resolve("snapshot"), "plan")) {
             output.journal().done("step", 5);
