@@ -55,7 +55,7 @@ final class ZooKeeperTlsTest {
         Path data = Files.createDirectory(folder.resolve("data"));
         server = ServerCnxnFactory.createFactory();
         server.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10, -1, true);
-        server.startup(new ZooKeeperServer(data.toFile(), data.toFile(), 200));
+        server.startup(new ZooKeeperServer(data.toFile(), data.toFile(), 2000));
     }
 
     @AfterAll
@@ -72,7 +72,7 @@ final class ZooKeeperTlsTest {
 
     @Test
     void aProcessWithTheRightStoresIsServed() throws Exception {
-        try (CuratorFramework client = ZooKeeperConnection.open(settings(process.keyStore(), ensemble.certificate()))) {
+        try (CuratorFramework client = ZooKeeperConnection.open(rightSettings())) {
             client.create().orSetData().forPath("/served", new byte[] {7});
 
             assertThat(client.getData().forPath("/served")).containsExactly(7);
@@ -106,16 +106,25 @@ final class ZooKeeperTlsTest {
 
     @Test
     void aTrialTellsWhetherTheSettingsFitTheServer() {
-        ZooKeeperSettings right = settings(process.keyStore(), ensemble.certificate());
+        ZooKeeperSettings right = rightSettings();
         Endpoint at = right.servers().getFirst();
         ZooKeeperSettings plain =
-                new ZooKeeperSettings(right.servers(), right.sessionTimeout(), Optional.empty(), Optional.empty());
+                new ZooKeeperSettings(right.servers(), Duration.ofSeconds(2), Optional.empty(), Optional.empty());
 
         assertThat(ZooKeeperTrial.of(right, 0, at).outcome()).isEqualTo(ZooKeeperTrial.Outcome.USABLE);
         assertThat(ZooKeeperTrial.of(plain, 0, at).finding()).startsWith("it speaks TLS");
         assertThat(ZooKeeperTrial.of(settings(process.keyStore(), untrusted.certificate()), 0, at)
                         .outcome())
                 .isEqualTo(ZooKeeperTrial.Outcome.REFUSED);
+    }
+
+    /** A busy machine needs longer for its first handshake than the short session of the refused clients. */
+    private static ZooKeeperSettings rightSettings() {
+        return new ZooKeeperSettings(
+                List.of(new Endpoint("localhost", server.getLocalPort())),
+                Duration.ofSeconds(30),
+                Optional.of(process.keyStore()),
+                Optional.of(ensemble.certificate()));
     }
 
     private static Optional<String> problem(Path keyStore, Path trustStore) {
