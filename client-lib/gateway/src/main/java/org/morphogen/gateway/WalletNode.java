@@ -21,6 +21,7 @@ import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.history.History;
+import org.morphogen.gateway.history.PendingTransactions;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.history.SentStore;
 import org.morphogen.gateway.methods.ChainMethods;
@@ -53,6 +54,7 @@ final class WalletNode implements AutoCloseable {
     private final ChainHead head;
     private final PrivateState state;
     private final History history;
+    private final PendingTransactions pending;
     private final Usage usage;
     private final FilterMethods filters;
     private final RpcMethods methods;
@@ -81,6 +83,7 @@ final class WalletNode implements AutoCloseable {
         this.usage = new Usage(clock, cover.isPresent());
         SentStore sent = sentStore(settings.folder(), chainId);
         Optional<Relay> relay = peers.relay().map(node -> new Relay(node, sent, head::last));
+        this.pending = new PendingTransactions(sent, head::last);
         this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);
         StateFiles files = new StateFiles(settings.folder(), chainId.configured(), settings.remembers());
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
@@ -199,6 +202,10 @@ final class WalletNode implements AutoCloseable {
             LOG.debug("The parties' new blocks were not fetched; whoever needs them hears why.");
             return CompletableFuture.completedFuture(null);
         }
+    }
+
+    PendingTransactions pending() {
+        return pending;
     }
 
     RpcMethods methods() {

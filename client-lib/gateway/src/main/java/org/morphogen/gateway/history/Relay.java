@@ -7,12 +7,9 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.blocks.UpstreamFailure;
 import org.morphogen.gateway.rpc.Hex;
@@ -24,12 +21,6 @@ import org.morphogen.snapshot.BlockInfo;
  * Thread-safe.
  */
 public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest) {
-    /**
-     * Number of blocks for which a sent transaction counts as pending. This is about three hours, roughly as long as
-     * mempools keep a transaction.
-     */
-    static final int PENDING_BLOCKS = 1024;
-
     /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
     private static final Pattern IN_POOL = Pattern.compile("(?i)already ?known|\\bknown transaction");
 
@@ -39,6 +30,11 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
      */
     public interface Node {
         JsonNode reply(String method, Object... parameters);
+
+        /** Returns a name that tells this relay from those of other runs. It is stored, so it holds no secret. */
+        default String id() {
+            return "unnamed";
+        }
     }
 
     /** Answers eth_sendRawTransaction. A rejection keeps the execution client's own error code and message. */
@@ -51,7 +47,7 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         boolean isAccepted = reply.has("result");
         boolean isInPool = IN_POOL.matcher(reply.at("/error/message").asText()).find();
         if (isAccepted || isInPool) {
-            transaction.ifPresent(one -> sent.accept(one, now));
+            transaction.ifPresent(one -> sent.accept(one, now, node.id()));
         } else if (isNew) {
             transaction.ifPresent(one -> sent.refuse(one.hash()));
         }
@@ -78,24 +74,6 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
 
     /** Returns the lowest nonce, starting at {@code nonce}, that none of the sender's pending transactions uses. */
     public BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) {
-        Set<BigInteger> used = sent.all().stream()
-                .filter(one ->
-                        isRecent(one, block) && one.transaction().sender().equals(sender))
-                .map(one -> one.transaction().nonce())
-                .collect(Collectors.toSet());
-        BigInteger next = nonce;
-        while (used.contains(next)) {
-            next = next.add(BigInteger.ONE);
-        }
-        return next;
-    }
-
-    /**
-     * Returns whether a node accepted the transaction so recently that mempools would not have expired it. Returns
-     * false once the transaction or its replacement is final.
-     */
-    static boolean isRecent(SentTransaction one, BlockInfo block) {
-        long age = one.age(block);
-        return one.accepted() && !one.isSettled() && age <= PENDING_BLOCKS && age >= -BlockRange.ALIGNED;
+        return sent.nextNonce(sender, nonce, block);
     }
 }

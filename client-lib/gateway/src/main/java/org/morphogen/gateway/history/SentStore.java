@@ -3,6 +3,7 @@ package org.morphogen.gateway.history;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.disk.Leftovers;
 import org.morphogen.gateway.disk.PrivateFolder;
+import org.morphogen.gateway.history.SentTransaction.Submission;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -118,6 +120,31 @@ public final class SentStore {
         return List.copyOf(all.values());
     }
 
+    /** Returns the last transaction that was accepted with this sender and nonce, which replaces the others. */
+    synchronized Optional<SentTransaction> withNonce(String sender, BigInteger nonce) {
+        return all.values().stream()
+                .filter(one -> one.accepted()
+                        && one.transaction().nonce().equals(nonce)
+                        && one.transaction().sender().equals(sender))
+                .max(Comparator.comparingLong(SentTransaction::sequence));
+    }
+
+    /** Returns whether an unmined transaction is probably still in the mempool. */
+    boolean isPending(SentTransaction one, BlockInfo block) {
+        return withNonce(one.transaction().sender(), one.transaction().nonce())
+                .filter(last -> last.transaction().hash().equals(one.transaction().hash()) && last.isLive(block))
+                .isPresent();
+    }
+
+    /** Returns the lowest nonce, starting at {@code nonce}, that none of the sender's pending transactions uses. */
+    BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) {
+        BigInteger next = nonce;
+        while (withNonce(sender, next).filter(one -> one.isLive(block)).isPresent()) {
+            next = next.add(BigInteger.ONE);
+        }
+        return next;
+    }
+
     /**
      * Returns the number of the block with this hash, if that block contains one of the user's transactions or a
      * replacement for one.
@@ -181,9 +208,23 @@ public final class SentStore {
     }
 
     /** Records that a node accepted the transaction, which now replaces earlier ones with the same nonce. */
-    synchronized void accept(Transaction transaction, OptionalLong now) {
+    synchronized void accept(Transaction transaction, OptionalLong now, String relay) {
         add(transaction, now);
-        put(find(transaction.hash()).orElseThrow().accepted(nextSequence(), now), true);
+        SentTransaction known = find(transaction.hash()).orElseThrow();
+        long height = now.orElse(known.submission().height());
+        put(known.with(new Submission(nextSequence(), true, height, relay, false)), true);
+    }
+
+    /** Marks a transaction as dropped; false if it was resent, removed or marked meanwhile. */
+    synchronized boolean drop(SentTransaction sent) {
+        Optional<SentTransaction> known =
+                sameSubmission(sent).filter(one -> !one.submission().isDropped());
+        known.ifPresent(one -> put(one.with(one.submission().dropped()), true));
+        return known.isPresent();
+    }
+
+    private Optional<SentTransaction> sameSubmission(SentTransaction sent) {
+        return find(sent.transaction().hash()).filter(known -> known.sequence() == sent.sequence());
     }
 
     /** Removes a transaction that a node has rejected, unless another submission of that transaction was accepted. */
@@ -199,10 +240,9 @@ public final class SentStore {
 
     /** Saves the progress of the search for a transaction, unless the transaction was resent or removed meanwhile. */
     synchronized void update(SentTransaction sent, boolean shouldPersist) {
-        if (find(sent.transaction().hash())
-                .filter(known -> known.sequence() == sent.sequence())
-                .isPresent()) {
-            put(sent, shouldPersist);
+        Optional<SentTransaction> known = sameSubmission(sent);
+        if (known.isPresent()) {
+            put(sent.with(known.get().submission()), shouldPersist);
             if (sent.block().isPresent()) {
                 forgetOldBlocks();
                 trim();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.rpc.Hex;
@@ -15,24 +16,37 @@ import org.morphogen.snapshot.BlockInfo;
  * A transaction that the user has sent, and the progress of the search for it on chain. Holds data that could identify
  * the user.
  *
- * @param sequence the position in submission order. A later transaction replaces earlier ones with the same sender and
- *     nonce
- * @param accepted whether the node that received the transaction has acknowledged it
  * @param sentAt the chain height at the first submission, if known
- * @param resentAt the chain height at the most recent submission, or 0
  * @param searched the last block searched. The search stops at the block that contains the transaction or its
  *     replacement
  * @param isSettled whether the transaction or its replacement has enough confirmations to be treated as final
  */
 record SentTransaction(
         Transaction transaction,
-        long sequence,
-        boolean accepted,
+        Submission submission,
         OptionalLong sentAt,
-        long resentAt,
         Optional<BlockInfo> searched,
         Optional<Outcome> outcome,
         boolean isSettled) {
+    /** Maximum age of a pending transaction. This is about three hours, roughly as long as mempools keep one. */
+    static final int MAX_PENDING_BLOCKS = 1024;
+
+    /**
+     * A transaction's most recent submission.
+     *
+     * @param sequence the position in submission order. A later transaction replaces earlier ones with the same sender
+     *     and nonce
+     * @param accepted whether the relay has acknowledged the transaction
+     * @param height the chain height at the acknowledgement, or 0
+     * @param relay the {@link Relay.Node#id} of the relay that acknowledged it; empty if that is unknown
+     * @param isDropped whether the relay has lost the transaction since, or the user has had it forgotten
+     */
+    record Submission(long sequence, boolean accepted, long height, String relay, boolean isDropped) {
+        Submission dropped() {
+            return new Submission(sequence, accepted, height, relay, true);
+        }
+    }
+
     /**
      * The results of eth_getTransactionByHash and eth_getTransactionReceipt for one hash. Both are JSON null if the
      * transaction does not exist, for example because another transaction with the same nonce was mined.
@@ -61,37 +75,38 @@ record SentTransaction(
     }
 
     static SentTransaction of(Transaction transaction, long sequence, OptionalLong sentAt) {
-        return new SentTransaction(transaction, sequence, false, sentAt, 0, Optional.empty(), Optional.empty(), false);
+        Submission first = new Submission(sequence, false, 0, "", false);
+        return new SentTransaction(transaction, first, sentAt, Optional.empty(), Optional.empty(), false);
     }
 
-    SentTransaction accepted(long newSequence, OptionalLong now) {
-        return new SentTransaction(
-                transaction, newSequence, true, sentAt, now.orElse(resentAt), searched, outcome, isSettled);
+    long sequence() {
+        return submission.sequence();
+    }
+
+    boolean accepted() {
+        return submission.accepted();
+    }
+
+    SentTransaction with(Submission other) {
+        return new SentTransaction(transaction, other, sentAt, searched, outcome, isSettled);
     }
 
     SentTransaction unsearched(long since) {
         return new SentTransaction(
-                transaction,
-                sequence,
-                accepted,
-                OptionalLong.of(since),
-                resentAt,
-                Optional.empty(),
-                Optional.empty(),
-                false);
+                transaction, submission, OptionalLong.of(since), Optional.empty(), Optional.empty(), false);
     }
 
     SentTransaction searched(BlockInfo block, Optional<Outcome> found) {
-        return new SentTransaction(transaction, sequence, accepted, sentAt, resentAt, Optional.of(block), found, false);
+        return new SentTransaction(transaction, submission, sentAt, Optional.of(block), found, false);
     }
 
     SentTransaction settled() {
-        return new SentTransaction(transaction, sequence, accepted, sentAt, resentAt, searched, outcome, true);
+        return new SentTransaction(transaction, submission, sentAt, searched, outcome, true);
     }
 
     SentTransaction withoutBlock() {
         Optional<Outcome> rest = outcome.map(found -> new Outcome(found.transaction(), found.receipt()));
-        return new SentTransaction(transaction, sequence, accepted, sentAt, resentAt, searched, rest, isSettled);
+        return new SentTransaction(transaction, submission, sentAt, searched, rest, isSettled);
     }
 
     Optional<JsonNode> block() {
@@ -100,17 +115,25 @@ record SentTransaction(
 
     /** Returns how many blocks ago this transaction was last sent. */
     long age(BlockInfo block) {
-        return block.number() - Math.max(sentAt.orElse(block.number()), resentAt);
+        return block.number() - Math.max(sentAt.orElse(block.number()), submission.height());
+    }
+
+    /** Returns whether this transaction may still be in a mempool, unless a later one has replaced it. */
+    boolean isLive(BlockInfo block) {
+        long age = age(block);
+        return !isSettled && !submission.isDropped() && age <= MAX_PENDING_BLOCKS && age >= -BlockRange.ALIGNED;
     }
 
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("raw", Hex.of(transaction.raw()))
-                .put("sequence", sequence)
-                .put("accepted", accepted)
+                .put("sequence", sequence())
+                .put("accepted", accepted())
                 .put("sentAt", sentAt.orElseThrow())
-                .put("resentAt", resentAt)
+                .put("resentAt", submission.height())
+                .put("relay", submission.relay())
+                .put("dropped", submission.isDropped())
                 .put("settled", isSettled);
         searched.ifPresent(block -> json.putObject("searched")
                 .put("number", block.number())
@@ -132,10 +155,13 @@ record SentTransaction(
                         Hex.hash(block.path("stateRoot"))));
         return new SentTransaction(
                 Transaction.parse(Hex.bytes(json.path("raw"))).orElseThrow(IllegalArgumentException::new),
-                json.required("sequence").asLong(),
-                json.required("accepted").asBoolean(),
+                new Submission(
+                        json.required("sequence").asLong(),
+                        json.required("accepted").asBoolean(),
+                        json.path("resentAt").asLong(),
+                        json.path("relay").asText(),
+                        json.path("dropped").asBoolean()),
                 OptionalLong.of(json.required("sentAt").asLong()),
-                json.path("resentAt").asLong(),
                 searched,
                 searched.map(_ -> json.get("outcome"))
                         .map(found -> new Outcome(

@@ -70,7 +70,7 @@ public final class TransactionQueries {
                 blocks.store().parties().anchorWindow(latest);
             }
             boolean maySearch = !blocks.store().areFromParties() || search.needsNoFetch(one, latest);
-            if (maySearch && !one.isSettled() && one.age(latest) <= Relay.PENDING_BLOCKS) {
+            if (maySearch && !one.isSettled() && one.age(latest) <= SentTransaction.MAX_PENDING_BLOCKS) {
                 if (one.outcome().isEmpty()) {
                     keepFollowing.accept(latest);
                 }
@@ -103,7 +103,7 @@ public final class TransactionQueries {
         if (outcome.isPresent()) {
             return outcome;
         }
-        if (own.isPresent() && isPending(own.get(), latest)) {
+        if (own.isPresent() && sent.isPending(own.get(), latest)) {
             return Optional.of(
                     new SentTransaction.Outcome(own.get().transaction().json(), NullNode.getInstance()));
         }
@@ -129,14 +129,6 @@ public final class TransactionQueries {
             keepFollowing.accept(latest);
         }
         return known.isEmpty() ? known : search.await(hash);
-    }
-
-    private boolean isPending(SentTransaction one, BlockInfo latest) {
-        return Relay.isRecent(one, latest)
-                && sent.all().stream()
-                        .noneMatch(other -> other.accepted()
-                                && other.sequence() > one.sequence()
-                                && other.transaction().conflictsWith(one.transaction()));
     }
 
     private Optional<SentTransaction.Outcome> searchRecentBlocks(Bytes32 hash, BlockInfo latest)

@@ -88,7 +88,7 @@ class RelayTest {
         Relay again = relay(TAKEN);
         assertThat(again.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
         assertThat(again.nextNonce(SENDER, BigInteger.TWO, block(100))).isEqualTo(2);
-        assertThat(again.nextNonce(SENDER, NINE, block(101 + Relay.PENDING_BLOCKS)))
+        assertThat(again.nextNonce(SENDER, NINE, block(101 + SentTransaction.MAX_PENDING_BLOCKS)))
                 .isEqualTo(9);
         try (Stream<Path> files = Files.list(folder)) {
             assertThat(Files.getPosixFilePermissions(files.findFirst().orElseThrow()))
@@ -104,6 +104,20 @@ class RelayTest {
 
         assertThat(relay(TAKEN).nextNonce(SENDER, NINE, block(5001))).isEqualTo(10);
         assertThat(new SentStore(folder).all().getFirst().sentAt()).hasValue(100);
+    }
+
+    @Test
+    void aSearchThatWasUnderWayDoesNotUndoForgetting() throws IOException {
+        Relay relay = relay(TAKEN);
+        relay.send(RAW);
+        SentTransaction before = relay.sent().all().getFirst();
+        PendingTransactions pending = new PendingTransactions(relay.sent(), relay.latest());
+        assertThat(pending.list()).extracting(PendingTransaction::value).containsExactly(BigInteger.TEN.pow(18));
+
+        assertThat(pending.forget(Keccak256.of(RAW))).isPresent();
+        relay.sent().update(before.searched(block(100), Optional.empty()), true);
+
+        assertThat(pending.list()).isEmpty();
     }
 
     @Test
@@ -163,7 +177,7 @@ class RelayTest {
         for (byte nonce = 1; nonce <= 5; nonce++) {
             byte[] raw = RAW.clone();
             raw[2] = nonce;
-            new SentStore(folder, 700).accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100));
+            new SentStore(folder, 700).accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100), "");
         }
 
         assertThat(new SentStore(folder).all())
@@ -178,7 +192,7 @@ class RelayTest {
         for (byte nonce = 1; nonce <= 4; nonce++) {
             byte[] raw = RAW.clone();
             raw[2] = nonce;
-            store.accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100));
+            store.accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100), "");
             hashes.add(Keccak256.of(raw));
         }
 
