@@ -93,6 +93,7 @@ public final class MorphogenClient implements AutoCloseable {
     private final ClientSettings settings;
     private final CallCounts counts = new CallCounts();
     private final ExecutorService executor;
+    private final Optional<String> proxyWarning;
 
     /**
      * What only tests choose otherwise.
@@ -111,7 +112,9 @@ public final class MorphogenClient implements AutoCloseable {
             ExecutorService executor,
             Optional<HeaderSource> headers,
             Choices choices,
-            QueryObserver observer) {
+            QueryObserver observer,
+            Optional<String> proxyWarning) {
+        this.proxyWarning = proxyWarning;
         this.settings = settings;
         this.views = views;
         this.executor = executor;
@@ -211,7 +214,7 @@ public final class MorphogenClient implements AutoCloseable {
         if (settings.proxy().isEmpty() && System.getProperty("socksProxyHost") != null) {
             LOG.warn("Java's socksProxyHost does not hide this client's address. Use --proxy, or the setting 'proxy'.");
         }
-        settings.proxy().ifPresent(SocksProxy::requireAnswers);
+        Optional<String> proxyWarning = settings.proxy().flatMap(SocksProxy::checkIsolation);
         // This executor is never shut down: gRPC runs its last callbacks on it after the connections have closed. It
         // has no threads while it has no tasks.
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -219,7 +222,8 @@ public final class MorphogenClient implements AutoCloseable {
                 coordinators(inAnyOrder ? Coordinators.UNNUMBERED : 0, settings.party0(), settings.proxy(), executor),
                 coordinators(inAnyOrder ? Coordinators.UNNUMBERED : 1, settings.party1(), settings.proxy(), executor),
                 Deadline.after(settings.effectiveConnectTimeout().toNanos(), TimeUnit.NANOSECONDS));
-        return new MorphogenClient(settings, views, executor, headers, choices, observer);
+        proxyWarning.ifPresent(LOG::warn);
+        return new MorphogenClient(settings, views, executor, headers, choices, observer, proxyWarning);
     }
 
     /** Returns the state that lookups use unless a block is chosen: the newest that both parties can answer. */
@@ -238,6 +242,23 @@ public final class MorphogenClient implements AutoCloseable {
      */
     public List<String> outages() {
         return views.outages();
+    }
+
+    /** Returns a warning for the user if the proxy did not isolate peers when this client connected. Asks nobody. */
+    public Optional<String> proxyWarning() {
+        return proxyWarning;
+    }
+
+    /** Returns the bytes of all messages that were sent to both parties, without those of HTTP/2, TLS and TCP. */
+    public long bytesSent() {
+        return streams.stream().mapToLong(party -> party.dialer().bytes().sent()).sum();
+    }
+
+    /** Returns the bytes that were received from both parties, counted like {@link #bytesSent}. */
+    public long bytesReceived() {
+        return streams.stream()
+                .mapToLong(party -> party.dialer().bytes().received())
+                .sum();
     }
 
     /** Returns the parties that say that they have no node ready for a part of the state. Asks nobody. */

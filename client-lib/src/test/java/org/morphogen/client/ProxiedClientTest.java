@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.client.party.FakeParty;
 import org.morphogen.client.party.FakeState;
 import org.morphogen.client.party.Layout;
@@ -36,6 +38,7 @@ final class ProxiedClientTest {
             for (int i = 0; i < 2; i++) {
                 try (MorphogenClient client = MorphogenClient.connect(settings)) {
                     assertThat(client.account(STATE.smallContract()).proof()).isNotEmpty();
+                    assertThat(client.proxyWarning()).isEmpty();
                 }
             }
             Set<String> ofParty0 = credentials(socks, "zero.onion");
@@ -72,10 +75,25 @@ final class ProxiedClientTest {
     }
 
     @Test
-    void aPeerThatTheProxyDoesNotReachIsToldApart() throws IOException {
+    void aProxyThatDeclinesCredentialsIsWarnedOf() throws IOException {
+        try (TwoParties parties = TwoParties.start(STATE.snapshot(), new Layout(1, 1, 1));
+                FakeSocksProxy socks = new FakeSocksProxy()) {
+            socks.declineCredentials();
+            try (MorphogenClient client =
+                    MorphogenClient.connect(parties.settings().withProxy(socks.proxy()))) {
+                assertThat(client.proxyWarning().orElseThrow()).contains("PreferSOCKSNoAuth");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, exit policy", "4, unreachable. Try again", "6, timed out. Try again", "240, no such onion service"})
+    void aPeerThatTheProxyDoesNotReachIsToldApart(int reply, String meaning) throws IOException {
         try (FakeSocksProxy socks = new FakeSocksProxy()) {
+            socks.refuseWith(reply);
             assertThatThrownBy(() -> readView(socks.proxy(), new Endpoint("gone.onion", NOBODY.port())))
-                    .hasMessageContaining("UNAVAILABLE: the proxy " + socks.proxy() + " did not connect to it");
+                    .hasMessageContaining("UNAVAILABLE: the proxy " + socks.proxy() + " did not connect to it")
+                    .hasMessageContaining(meaning);
         }
     }
 

@@ -7,9 +7,13 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.morphogen.protocol.v1.Failure;
 
 /**
@@ -125,14 +129,28 @@ public final class FailureCodec {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && description.contains("deadline exceeded after")) {
             return "there is no answer in time: the process hangs or is overloaded, or the network drops its packets";
         }
+        if (status.getCause() instanceof UnknownHostException) {
+            return description + ": this machine is offline, or the name is wrong";
+        }
         if (!description.startsWith("io exception") && !description.startsWith("http2 exception")) {
             return description;
         }
-        return status.getCause() instanceof ConnectException refused
-                        && String.valueOf(refused.getMessage()).contains("refused")
-                ? "there is no connection, because nothing listens there"
-                : "there is no connection. If something listens there, one side speaks TLS and the other does not, or it is another"
-                        + " program";
+        return "there is no connection" + whyNoConnection(status.getCause());
+    }
+
+    /** Netty's native transport tells the system's errors apart by their texts alone. */
+    private static String whyNoConnection(@Nullable Throwable cause) {
+        String text = cause == null ? "" : String.valueOf(cause.getMessage());
+        if (cause instanceof ConnectException && text.contains("refused")) {
+            return ", because nothing listens there";
+        }
+        if (cause instanceof ClosedChannelException || text.contains("reset") || text.contains("Broken pipe")) {
+            return ", because it was reset: the network is down, or the process has stopped";
+        }
+        if (cause instanceof SocketException || text.contains("timed out") || text.contains("unreachable")) {
+            return ", because the host is unreachable. Check that this machine is online";
+        }
+        return ". If something listens there, one side speaks TLS and the other does not, or it is another program";
     }
 
     private static FailureReason nearest(Status.Code code) {

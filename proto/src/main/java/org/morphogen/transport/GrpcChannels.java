@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -56,16 +57,13 @@ public final class GrpcChannels {
 
     /** Returns a gRPC channel from a client, which has no certificate, to a party. */
     public static ManagedChannel channel(Endpoint to, TrustSettings trust, Executor executor) {
-        return channel(to, trust, Route.DIRECT, executor);
+        return channel(to, new PartyDialer(trust, Route.DIRECT), executor);
     }
 
-    static ManagedChannel channel(Endpoint to, TrustSettings trust, Route route, Executor executor) {
-        return channel(
-                to,
-                trust.asTls(),
-                route,
-                executor,
-                trust.token().map(BearerToken::sending).stream().toList());
+    static ManagedChannel channel(Endpoint to, PartyDialer dialer, Executor executor) {
+        List<ClientInterceptor> interceptors = new ArrayList<>(List.of(dialer.bytes()));
+        dialer.trust().token().map(BearerToken::sending).ifPresent(interceptors::add);
+        return channel(to, dialer.trust().asTls(), dialer.route(), executor, interceptors);
     }
 
     /** Returns a gRPC channel to one endpoint. It connects when first used, and again when the connection is lost. */

@@ -92,7 +92,7 @@ final class SocksChannels {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            context.fireExceptionCaught(socks.isConnected() ? cause : failure(proxy.didNotConnect(peer), cause));
+            context.fireExceptionCaught(socks.isConnected() ? cause : failure(proxy.didNotConnect(peer, cause), cause));
         }
 
         private static RuntimeException failure(String why, Throwable cause) {

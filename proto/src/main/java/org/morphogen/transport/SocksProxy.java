@@ -6,6 +6,9 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
@@ -19,6 +22,10 @@ public record SocksProxy(Endpoint endpoint) {
     private static final int GREETING_TIMEOUT_MILLIS = 10_000;
     private static final int VERSION = 5;
     private static final int NO_METHOD = 0xff;
+    private static final int BY_PASSWORD = 2;
+
+    /** Netty and Jetty give the reply to CONNECT only in the text of their exceptions. */
+    private static final Pattern REPLY = Pattern.compile("\\bstatus:? [A-Z_(]*(-?\\d{1,3})");
     /** Offers two methods of authentication: none, and a password (RFC 1928). */
     private static final byte[] GREETING = {VERSION, 2, 0, 2};
 
@@ -63,6 +70,21 @@ public record SocksProxy(Endpoint endpoint) {
 
     /** Fails with UNAVAILABLE unless a SOCKS5 proxy answers there, so that its absence is not taken for a slow party. */
     public void requireAnswers() {
+        var _ = chosenMethod();
+    }
+
+    /**
+     * Greets the proxy, and returns a warning if it declines the credentials by which Tor separates circuits. Fails like
+     * {@link #requireAnswers}.
+     */
+    public Optional<String> checkIsolation() {
+        return chosenMethod() == BY_PASSWORD
+                ? Optional.empty()
+                : Optional.of("The proxy " + this + " takes no SOCKS credentials, so both parties and the relay may"
+                        + " share one Tor circuit and see the same exit. In Tor, remove PreferSOCKSNoAuth from SocksPort.");
+    }
+
+    private int chosenMethod() {
         String why = "does not speak SOCKS5";
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             try {
@@ -72,10 +94,13 @@ public record SocksProxy(Endpoint endpoint) {
             }
             socket.setSoTimeout(GREETING_TIMEOUT_MILLIS);
             socket.getOutputStream().write(GREETING);
-            if (socket.getInputStream().read() != VERSION
-                    || socket.getInputStream().read() == NO_METHOD) {
+            int method = socket.getInputStream().read() == VERSION
+                    ? socket.getInputStream().read()
+                    : NO_METHOD;
+            if (method < 0 || method == NO_METHOD) {
                 throw unavailable(why);
             }
+            return method;
         } catch (IOException e) {
             throw unavailable(why).causedBy(e);
         }
@@ -96,6 +121,36 @@ public record SocksProxy(Endpoint endpoint) {
     public String didNotConnect(Endpoint peer) {
         return "the proxy " + this + " did not connect to it. Check that it speaks SOCKS5 without a password, and "
                 + (peer.isLoopback() ? "note that Tor reaches no loopback address" : "that the address is right");
+    }
+
+    /** Returns the same, but names the proxy's reply if the SOCKS library's failure has one. */
+    public String didNotConnect(Endpoint peer, Throwable failure) {
+        Matcher reply = REPLY.matcher(String.valueOf(failure.getMessage()));
+        if (!reply.find()) {
+            return didNotConnect(peer);
+        }
+        int code = Integer.parseInt(reply.group(1)) & 0xff;
+        return "the proxy " + this + " did not connect to it (SOCKS reply " + code + "): " + meaning(code)
+                + (peer.isLoopback() ? ". Note that Tor reaches no loopback address" : "");
+    }
+
+    /** The codes up to 8 are those of RFC 1928, section 6. Tor sends the others with ExtendedErrors. */
+    private static String meaning(int reply) {
+        return switch (reply) {
+            case 1 -> "it reports a general failure. Try again, and see its log";
+            case 2 -> "its rules or the exit policy forbid the address. Use port 443, or an onion service";
+            case 3 -> "the network is unreachable. Check that this machine is online";
+            case 4 -> "the host is unreachable. Try again; if it lasts, check the address";
+            case 5 -> "the host refused the connection. Check the port";
+            case 6, 0xf7 -> "the attempt timed out. Try again";
+            case 7, 8 -> "it does not support this command or kind of address. Use Tor's SocksPort";
+            case 0xf0 -> "there is no such onion service, or it is offline. Check the address";
+            case 0xf1 -> "the onion service's descriptor is invalid. Inform its operator";
+            case 0xf2, 0xf3 -> "the onion service did not answer. Try again";
+            case 0xf4, 0xf5 -> "the onion service wants a valid client key. Ask its operator for one";
+            case 0xf6 -> "the onion address is malformed. Check it for a typo";
+            default -> "the reply is unknown. See the proxy's log";
+        };
     }
 
     @Override

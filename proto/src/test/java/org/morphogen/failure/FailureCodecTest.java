@@ -9,7 +9,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,22 @@ final class FailureCodecTest {
         assertThat(back.reason()).isEqualTo(reason);
         assertThat(back.facts()).isEqualTo(FACTS);
         assertThat(back).hasMessage("node n: It is so.");
+    }
+
+    @Test
+    void aLostNetworkIsNotBlamedOnTls() {
+        Map.of(
+                        new IOException("recvAddress(..) failed: Connection reset by peer"), "it was reset",
+                        new SocketException("Network is unreachable"), "is online",
+                        new UnknownHostException("party.example"), "is offline")
+                .forEach((cause, words) -> assertThat(FailureCodec.fromStatus(
+                                "Party 0",
+                                Status.UNAVAILABLE
+                                        .withDescription("io exception")
+                                        .withCause(cause)
+                                        .asRuntimeException()))
+                        .hasMessageContaining(words)
+                        .hasMessageNotContaining("TLS"));
     }
 
     @Test

@@ -113,8 +113,10 @@ class NodeProxyTest {
 
     @Test
     void aNodeThatTheProxyDoesNotReachIsToldApart() {
+        socks.refuseWith(0xf0);
         assertThatThrownBy(() -> call(URI.create("http://gone.onion:1"), proxy))
-                .hasMessageContaining(socks.proxy() + " did not connect to it");
+                .hasMessageContaining(socks.proxy() + " did not connect to it")
+                .hasMessageContaining("no such onion service");
     }
 
     @Test
