@@ -201,6 +201,7 @@ export class WalletNode {
   private followParties(): void {
     const { unheld } = this.head;
     if (unheld !== undefined) {
+      this.usage.noteHead(unheld.number);
       this.history.followParties(unheld).catch(() => {});
     }
   }

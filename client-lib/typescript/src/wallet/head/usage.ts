@@ -1,16 +1,23 @@
+import { ALIGNED } from '../blocks/block-range.js';
 import type { Clock } from '../clock.js';
 
 const IDLE_TIMEOUT_MILLIS = 600_000;
 
 /**
- * Tracks whether the wallet is in use, meaning that it made a JSON-RPC request in the last ten minutes. Any request
- * keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched, the PIR servers
- * would learn whether the user is reading state or awaiting a receipt.
+ * Tracks whether the wallet is in use: for ten minutes after a JSON-RPC request, and then up to a block whose number is
+ * a multiple of 64. The last request is often the one that finds a receipt, so an end after a fixed time would reveal
+ * the transaction's block.
+ *
+ * Any request keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched,
+ * the PIR servers would learn whether the user is reading state or awaiting a receipt.
  */
 export class Usage {
   /** A counter of activity periods, which increases whenever the wallet is used after being idle. */
   period = 0;
-  private last = -Infinity;
+  private requestAt = -Infinity;
+  /** When a chain head up to `lastBlock` was last seen in use. Use also ends if none is seen, as during sleep. */
+  private followedAt = -Infinity;
+  private lastBlock = -1;
 
   /**
    * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. Such a wallet never
@@ -22,12 +29,24 @@ export class Usage {
   ) {}
 
   get isInUse(): boolean {
-    return this.hasCoverTraffic || this.clock.now() - this.last < IDLE_TIMEOUT_MILLIS;
+    return this.hasCoverTraffic || this.isRecent(this.requestAt) || this.isRecent(this.followedAt);
   }
 
   /** Records a JSON-RPC request from the wallet, which restarts the idle timeout. */
   note(): void {
     this.period += this.isInUse ? 0 : 1;
-    this.last = this.clock.now();
+    this.requestAt = this.clock.now();
+  }
+
+  /** Records the number of the newest block. Call it periodically, before fetching anything of that block. */
+  noteHead(number: number): void {
+    if (this.isRecent(this.requestAt)) {
+      this.lastBlock = (Math.floor(number / ALIGNED) + 1) * ALIGNED;
+    }
+    this.followedAt = this.isInUse && number <= this.lastBlock ? this.clock.now() : -Infinity;
+  }
+
+  private isRecent(time: number): boolean {
+    return this.clock.now() - time < IDLE_TIMEOUT_MILLIS;
   }
 }

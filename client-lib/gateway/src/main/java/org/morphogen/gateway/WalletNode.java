@@ -164,6 +164,7 @@ final class WalletNode implements AutoCloseable {
 
     /** Brings cached state up to the latest block by applying each block's state diff, unless the wallet is idle. */
     void followStateDiffs() throws InterruptedException {
+        head.unheld().ifPresent(newest -> usage.noteHead(newest.number()));
         Optional<BlockInfo> latest = head.last();
         if (latest.isPresent()) {
             state.stateDiffs().follow(latest.get());
@@ -196,6 +197,7 @@ final class WalletNode implements AutoCloseable {
     }
 
     private CompletableFuture<Void> followParties(BlockInfo latest) throws InterruptedException {
+        usage.noteHead(latest.number());
         try {
             return history.followParties(latest);
         } catch (RpcError | MorphogenException e) {

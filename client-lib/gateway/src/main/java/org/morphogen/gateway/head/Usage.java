@@ -6,16 +6,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * Tracks whether the wallet is in use, meaning that it made a JSON-RPC request in the last ten minutes. Any request
- * keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched, the PIR servers
- * would learn whether the user is reading state or awaiting a receipt. Thread-safe.
+ * Tracks whether the wallet is in use: for ten minutes after a JSON-RPC request, and then up to a block whose number is
+ * a multiple of 64. The last request is often the one that finds a receipt, so an end after a fixed time would reveal
+ * the transaction's block.
+ *
+ * <p>Any request keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched,
+ * the PIR servers would learn whether the user is reading state or awaiting a receipt. Thread-safe.
  */
 public final class Usage {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
+    private static final int ALIGNED_BLOCKS = 64;
 
     private final MonotonicClock clock;
     private final boolean hasCoverTraffic;
-    private volatile OptionalLong lastNanos = OptionalLong.empty();
+    private volatile OptionalLong requestNanos = OptionalLong.empty();
+    /** When a chain head up to the last block was last seen in use. Use also ends if none is seen, as during sleep. */
+    private volatile OptionalLong followedNanos = OptionalLong.empty();
+
+    private long lastBlock = -1;
 
     private final AtomicLong period = new AtomicLong();
 
@@ -33,7 +41,15 @@ public final class Usage {
         if (!isInUse()) {
             period.incrementAndGet();
         }
-        lastNanos = OptionalLong.of(clock.nanos());
+        requestNanos = OptionalLong.of(clock.nanos());
+    }
+
+    /** Records the number of the newest block. Call it periodically, before fetching anything of that block. */
+    public synchronized void noteHead(long number) {
+        if (isRecent(requestNanos)) {
+            lastBlock = (number / ALIGNED_BLOCKS + 1) * ALIGNED_BLOCKS;
+        }
+        followedNanos = isInUse() && number <= lastBlock ? OptionalLong.of(clock.nanos()) : OptionalLong.empty();
     }
 
     /** Returns a counter of activity periods, which increases whenever the wallet is used after being idle. */
@@ -42,6 +58,10 @@ public final class Usage {
     }
 
     public boolean isInUse() {
-        return hasCoverTraffic || lastNanos.stream().anyMatch(last -> clock.nanos() - last < IDLE_TIMEOUT.toNanos());
+        return hasCoverTraffic || isRecent(requestNanos) || isRecent(followedNanos);
+    }
+
+    private boolean isRecent(OptionalLong nanos) {
+        return nanos.stream().anyMatch(last -> clock.nanos() - last < IDLE_TIMEOUT.toNanos());
     }
 }
