@@ -114,6 +114,7 @@ export class StoryChain {
       withdrawalsRoot: KECCAK256_RLP_S,
       number,
       gasLimit: 30_000_000,
+      baseFeePerGas: plan.baseFee,
       timestamp: GENESIS_MILLIS / 1000 + 12 * number,
       extraData: Buffer.from(label),
       blockAccessListHash: hashOfBytes(accessList),

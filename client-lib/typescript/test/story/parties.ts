@@ -78,6 +78,12 @@ export class StoryParties implements Parties {
       .map(({ header }) => header);
   }
 
+  headNumbers() {
+    const { byLabel, tip } = this.blocks;
+    const { head, ahead } = this.behaviour;
+    return [0, 1].map((party) => (party === ahead ? tip : (byLabel.get(head) ?? tip)).header.number);
+  }
+
   withoutNode() {
     return this.behaviour.withoutNode ?? [];
   }

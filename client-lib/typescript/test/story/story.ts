@@ -175,6 +175,8 @@ export class Story {
         return this.wallet.resume();
       case 'problem':
         return assert.match(this.problems.join(), new RegExp(value));
+      case 'lagging':
+        return assert.equal(/Party (\d) shows new blocks/.exec(this.problems.join())?.[1] ?? 'false', `${value}`);
       case 'suspects':
         return assert.deepEqual(this.suspects, value);
       case 'stored':

@@ -18,11 +18,14 @@ const MAX_TIP = 500_000_000_000n;
  */
 const LOWEST_TIPS = new WeakMap<VerifiedBlock, bigint[]>();
 
+/** Returns a block's lowest tips, sampling them on first use. */
+export function cacheLowestTips(block: VerifiedBlock): bigint[] {
+  return LOWEST_TIPS.get(block) ?? LOWEST_TIPS.set(block, lowestTips(block)).get(block)!;
+}
+
 /** Returns the suggested priority fee: the 60th percentile of these blocks' lowest tips, at most 500 gwei. */
 export function suggestedTip(blocks: readonly BlockReceipts[]): bigint {
-  const tips = blocks.flatMap(
-    ({ block }) => LOWEST_TIPS.get(block) ?? LOWEST_TIPS.set(block, lowestTips(block)).get(block)!,
-  );
+  const tips = blocks.flatMap(({ block }) => cacheLowestTips(block));
   tips.sort((one, other) => Number(one - other));
   const tip = tips.at(Math.floor(((tips.length - 1) * PERCENTILE) / 100)) ?? DEFAULT_TIP;
   return tip < MAX_TIP ? tip : MAX_TIP;

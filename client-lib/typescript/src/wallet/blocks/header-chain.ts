@@ -35,7 +35,7 @@ export interface Anchors {
  */
 export function notCachedError(what: string): ProviderError {
   return failed(
-    `${what} With coverSeconds, no block is fetched for a request: the cached ones are those since 20 before the start, and the ` +
+    `${what} With coverSeconds, no block is fetched for a request: the cached ones are those since shortly before the start, and the ` +
       'last 128 at most. A provider without it has more, and shows the parties when you ask.',
   );
 }

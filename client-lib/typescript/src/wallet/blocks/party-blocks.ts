@@ -9,8 +9,8 @@ import { ALIGNED, around, contains, type Range } from './block-range.js';
 import { BlockReceipts } from './block-receipts.js';
 import type { BlockStore } from './block-store.js';
 import type { HeaderChain } from './header-chain.js';
-import { MAX_SUFFIX, type PartyHistory } from './party-history.js';
-import { TIP_BLOCKS } from './gas-price-oracle.js';
+import { MAX_SUFFIX, MAX_WAVE_BLOCK_INTERVAL, type PartyHistory } from './party-history.js';
+import { cacheLowestTips, TIP_BLOCKS } from './gas-price-oracle.js';
 
 /** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
 const MIN_FOLLOWED_BLOCKS = TIP_BLOCKS + 1;
@@ -191,7 +191,9 @@ export class PartyBlocks {
   }
 
   private advanceTo(latest: Block): number {
-    this.first = Math.min(this.first, latest.number - MIN_FOLLOWED_BLOCKS + 1);
+    // With cover traffic, `latest` may be an older, aligned block, whose fees need the blocks before it.
+    const lag = this.chain.hasCoverTraffic ? latest.number % MAX_WAVE_BLOCK_INTERVAL : 0;
+    this.first = Math.min(this.first, latest.number - lag - MIN_FOLLOWED_BLOCKS + 1);
     return (this.oldestFollowed = this.windowStart(latest));
   }
 
@@ -246,6 +248,10 @@ export class PartyBlocks {
     batch.end = this.fetch(due, (block) => {
       blocks.set(block.header.hash, block);
       attempts.delete(block.header.hash);
+      if (this.chain.hasCoverTraffic) {
+        // Sampling on request would stall the connections just before a transaction, which a PIR server could notice.
+        cacheLowestTips(block.block);
+      }
     });
     await batch.end;
     batch.hasEnded = true;

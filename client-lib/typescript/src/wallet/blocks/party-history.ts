@@ -6,6 +6,8 @@ export const MAX_PARTY_BLOCKS = 8192;
 
 /** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
 export const MAX_SUFFIX = 256;
+/** With cover traffic, PIR lookups name blocks whose numbers are multiples of this, or of a divisor. */
+export const MAX_WAVE_BLOCK_INTERVAL = 32;
 
 /**
  * Recent headers, blocks and receipts, which the two PIR servers (parties) serve as ordinary downloads, without PIR.

@@ -6,7 +6,8 @@ import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
 import { Freshness, STATE_WINDOW_BLOCKS } from './freshness.js';
 import { HeadPoller, type PollResult } from './head-poller.js';
-import { type Head, isSame, MAX_LAG } from './head.js';
+import type { CoverHead } from './cover-head.js';
+import { type Head, isInWindow, isSame, MAX_LAG } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
 import type { Parties } from './parties.js';
 
@@ -32,7 +33,7 @@ export interface HeadSettings {
  * request finishes. During a burst, `latest` is pinned ("held"), so no request waits for a server to resolve the tag.
  * Without pinning, a server could announce new blocks one by one. The block or length of the next burst would then tell
  * that server when the previous request finished. If the wallet sends lookups at a constant rate (cover traffic),
- * `latest` is always pinned.
+ * `latest` moves only with `holdForCover`.
  */
 export class ChainHead {
   /** Called after every poll of the chain head, whether a timer or a JSON-RPC request triggered it. */
@@ -42,6 +43,7 @@ export class ChainHead {
   private live: PollResult = { partiesNumber: 0 };
   private lastGood: Head | undefined;
   private held: Head | undefined;
+  private cover: CoverHead | undefined;
   /**
    * The head block, if any, that the user's light client or own node has rejected as not canonical, with the error
    * message.
@@ -58,7 +60,7 @@ export class ChainHead {
     private readonly settings: HeadSettings,
     private readonly clock: Clock,
   ) {
-    this.freshness = new Freshness(trust, settings.maxAgeSeconds, settings.coverSeconds);
+    this.freshness = new Freshness(trust, settings.maxAgeSeconds);
     this.poller = new HeadPoller(parties, trust, chain, clock);
   }
 
@@ -78,6 +80,11 @@ export class ChainHead {
   /** The block to which the `latest` tag resolves, if any, however old it is. */
   get last(): Block | undefined {
     return (this.held ?? (this.settings.coverSeconds ? undefined : this.live.head))?.latest;
+  }
+
+  /** The block that PIR lookups for `latest` name. With cover traffic, it may be an ancestor of `latest`. */
+  get waveBlock(): Block | undefined {
+    return this.cover?.waveBlock ?? this.last;
   }
 
   /**
@@ -125,16 +132,16 @@ export class ChainHead {
     return this.conflict && isSame(this.conflict.block, latest) ? this.conflict.why : undefined;
   }
 
-  /**
-   * Returns whether the wallet's constant-rate PIR lookups (cover traffic) may stay at `head` instead of moving to
-   * `newest`. The block of `head` must be canonical, not stale, and still served by the PIR servers.
-   */
-  mayStay(head: Head, newest: Head): boolean {
-    return (
-      newest.window.some((block) => isSame(block, head.latest)) &&
-      newest.latest.number - head.latest.number < STATE_WINDOW_BLOCKS &&
-      !(this.conflictReason(head) ?? this.freshness.staleness(head, this.clock.wallTime()))
-    );
+  /** Returns whether the last poll found this block in the views of both PIR servers. */
+  isServed(block: Block): boolean {
+    return this.live.head !== undefined && isInWindow(this.live.head, block);
+  }
+
+  /** Sets the blocks to use with cover traffic. Requests are answered only while both PIR servers serve `latest`. */
+  holdForCover(cover: CoverHead): void {
+    const { followed, latest } = (this.cover = cover);
+    const window = followed.window.filter(({ number }) => number <= latest.number);
+    this.held = { window, latest, time: this.chain.known(latest.hash)?.timestamp };
   }
 
   /**
@@ -206,7 +213,7 @@ export class ChainHead {
         // starts the timer only when built with its local EVM.
         await this.poll();
       }
-      const head = hasCoverTraffic ? this.held : (held() ?? this.live.head);
+      const head = hasCoverTraffic ? this.heldIfServed() : (held() ?? this.live.head);
       if (head !== undefined && (isWanted(head.window) || left <= 0)) {
         return head;
       }
@@ -216,10 +223,17 @@ export class ChainHead {
       const mayBeTransient =
         (hasCoverTraffic || (failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE')) && left > 0;
       if (head === undefined && !mayBeTransient) {
-        throw failure ?? failed('The provider has no block yet.');
+        throw (
+          failure ??
+          failed(this.cover ? 'A party has dropped the latest block. Ask again.' : 'The provider has no block yet.')
+        );
       }
       await sleep(STEP_MILLIS);
     }
+  }
+
+  private heldIfServed(): Head | undefined {
+    return this.held && this.isServed(this.held.latest) ? this.held : undefined;
   }
 
   private recordConflict(block: Block, failure: Error): void {
@@ -247,6 +261,6 @@ export class ChainHead {
     const { partiesNumber, head: { latest: confirmed } = head } = this.live;
     return this.live.head !== undefined && partiesNumber - confirmed.number >= MAX_LAG
       ? `The source of headers has fallen behind: it is at block ${confirmed.number}, the parties at ${partiesNumber}.`
-      : this.freshness.staleness(head, this.clock.wallTime());
+      : this.freshness.staleness(this.cover?.followed ?? head, this.clock.wallTime());
   }
 }

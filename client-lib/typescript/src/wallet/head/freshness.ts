@@ -4,11 +4,6 @@ import type { HeaderTrust } from './header-trust.js';
 
 /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
 export const STATE_WINDOW_BLOCKS = 32;
-/**
- * In cover-traffic mode, the wallet sends a batch of PIR lookups on every tick of a fixed timer. This is the number of
- * ticks between updates of the `latest` block.
- */
-export const COVER_TICKS = 16;
 
 /**
  * Decides whether a block is fresh enough to serve as `latest`. The block must be neither too old nor too far behind
@@ -16,22 +11,15 @@ export const COVER_TICKS = 16;
  */
 export class Freshness {
   private readonly maxAgeSeconds: number;
-  private readonly maxLag: number;
 
-  /**
-   * Allows the `latest` block more age and lag if the wallet sends batches of PIR lookups at a constant rate (cover
-   * traffic). In that mode, `latest` advances only once every 16 batches.
-   */
   constructor(
     private readonly trust: HeaderTrust,
     maxAgeSeconds = 120,
-    coverSeconds = 0,
   ) {
     if (!(maxAgeSeconds >= 0)) {
       throw invalid('maxAgeSeconds: must be a number of seconds, or 0 for no limit.');
     }
-    this.maxAgeSeconds = maxAgeSeconds && Number(maxAgeSeconds) + coverSeconds * (COVER_TICKS + 1);
-    this.maxLag = MAX_LAG + (coverSeconds && STATE_WINDOW_BLOCKS);
+    this.maxAgeSeconds = Number(maxAgeSeconds);
   }
 
   /**
@@ -40,7 +28,7 @@ export class Freshness {
    */
   staleness({ latest: { number }, time }: Head, nowMillis: number): string | undefined {
     const behind = this.trust.newestNumber - number;
-    if (behind > this.maxLag) {
+    if (behind > MAX_LAG) {
       return (
         `The latest block, ${number}, is ${behind} blocks behind the source of headers: a party lags, or answers too ` +
         'slowly. If that lasts, inform both operators.'

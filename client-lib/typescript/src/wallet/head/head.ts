@@ -19,6 +19,10 @@ export interface Head {
   readonly time: number | undefined;
 }
 
+export function isInWindow({ window }: Head, block: Block): boolean {
+  return window.some((one) => isSame(one, block));
+}
+
 export function isSame(one: Block, other: Block): boolean {
   return one.hash === other.hash && one.stateRoot === other.stateRoot && one.number === other.number;
 }

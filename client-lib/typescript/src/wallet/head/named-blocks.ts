@@ -9,7 +9,6 @@ import { type BlockName, type BlockTag, isHash } from '../rpc/block-name.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { ChainHead } from './chain-head.js';
 import type { ChosenBlock } from './chosen-block.js';
-import { COVER_TICKS } from './freshness.js';
 import { type Head, isSame } from './head.js';
 import type { HeaderTrust } from './header-trust.js';
 
@@ -102,8 +101,7 @@ export class NamedBlocks {
     if (block === undefined) {
       throw failed(
         this.chain.hasCoverTraffic
-          ? `${what} is not cached. With coverSeconds, the latest block moves every ${COVER_TICKS} ticks, and is ` +
-              `${latest.number} now: ask for "latest".`
+          ? `${what} is not cached. With coverSeconds, the latest block is ${latest.number} now: ask for "latest".`
           : `${what} is outside the parties' window. The state of blocks ${window[0].number} to ${latest.number} can be read.`,
       );
     }

@@ -29,6 +29,8 @@ export interface Parties extends PartyHistory {
   wave(block: Block, wave: Wave): Promise<ProvenWave>;
   /** Returns the chain id that each PIR server stated last, even while they disagree. Makes no network request. */
   chainIds(): readonly (number | undefined)[];
+  /** Returns the number of each PIR server's newest block, as of the last `window`. Makes no network request. */
+  headNumbers(): readonly number[];
   /** Returns the parties that say that they have no node ready for a part of the state. Sends no request. */
   withoutNode(): readonly number[];
 }

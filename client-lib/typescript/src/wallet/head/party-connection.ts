@@ -27,6 +27,7 @@ export function partiesOf(client: Client): Parties {
       return zero !== undefined && zero === one ? client.blockParts.changeList(block.hash, `0x${zero}`) : undefined;
     },
     accessList: (header) => client.accessList(header),
+    headNumbers: () => last?.agreement.generations.map(({ window }) => window.at(-1)!.block.number) ?? [],
     withoutNode: () => (last === undefined ? [] : partiesWithoutNode(last.agreement)),
     wave(block, wave) {
       // The user's light client or own node confirmed this block when the chain head was polled. Asking again would

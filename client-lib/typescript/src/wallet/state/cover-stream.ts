@@ -3,11 +3,12 @@ import type { Block } from '../../read/account.js';
 import type { WaveShape } from '../../read/wave.js';
 import type { Clock } from '../clock.js';
 import type { ChainHead } from '../head/chain-head.js';
-import { COVER_TICKS } from '../head/freshness.js';
+import type { CoverHead } from '../head/cover-head.js';
 import { type Head, isSame } from '../head/head.js';
+import type { LagWatch } from '../head/lag-watch.js';
 import { failed } from '../rpc/rpc-error.js';
 import { outcomeOf } from './burst.js';
-import type { StateDiffFollower } from './state-diff-follower.js';
+import type { CoverBlocks } from './cover-blocks.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
 import type { StateCache } from './state-cache.js';
@@ -34,14 +35,11 @@ const MAX_TICKS_OF_A_CALL = 128;
  */
 export class CoverStream extends WaveStream {
   /**
-   * With constant-rate cover traffic, an RPC call restarts whenever "latest" moves. Only the call's timeout limits the
-   * number of attempts.
+   * With constant-rate cover traffic, an RPC call restarts whenever lookups move past its block. Only the call's
+   * timeout limits the number of attempts.
    */
   readonly maxAttempts = Infinity;
-  /** The newest chain head for which state diff downloads have finished. PIR lookups never use a newer block. */
-  private followed: Head | undefined;
-  private pinned: Head | undefined;
-  private pinnedTicks = 0;
+  private current: CoverHead | undefined;
   private rootsReadAt: Block | undefined;
   private isFollowing = false;
   private isReadingContracts = false;
@@ -55,7 +53,8 @@ export class CoverStream extends WaveStream {
   constructor(
     private readonly waves: Waves,
     private readonly head: ChainHead,
-    private readonly stateDiffs: StateDiffFollower,
+    private readonly blocks: CoverBlocks,
+    private readonly lag: LagWatch,
     private readonly contracts: PublicContracts,
     cache: StateCache,
     private readonly tick: number,
@@ -74,13 +73,14 @@ export class CoverStream extends WaveStream {
    * download thus cannot delay the lookups, which must leave at a constant rate.
    */
   async follow(newest: Head | undefined): Promise<void> {
+    this.lag.check(this.clock.now());
     if (newest === undefined || this.isFollowing) {
       return;
     }
     this.isFollowing = true;
-    await this.stateDiffs.follow(newest.latest).finally(() => (this.isFollowing = false));
-    const isFirst = this.followed === undefined;
-    this.followed = newest;
+    const isFirst = this.current === undefined;
+    this.current = await this.blocks.follow(newest, this.clock.now()).finally(() => (this.isFollowing = false));
+    this.head.holdForCover(this.current);
     if (isFirst && !this.isClosed) {
       this.fillFor(this.clock.now() + FILL_LEAD_MILLIS);
     }
@@ -97,12 +97,12 @@ export class CoverStream extends WaveStream {
     this.isReadingContracts = true;
     try {
       await this.contracts.update();
-      const { last } = this.head;
+      const block = this.head.waveBlock;
       // Load the storage roots of the preloaded contracts only if the contracts' accounts and slots are cached at this
       // block. On a cache miss, `loadStorageRoots` would repeat the whole preload.
-      if (last && this.cache.publicLeaves(last) && last.hash !== this.rootsReadAt?.hash && this.contracts.isLoaded) {
-        this.rootsReadAt = last;
-        await this.contracts.loadStorageRoots(last);
+      if (block && this.cache.publicLeaves(block) && block.hash !== this.rootsReadAt?.hash && this.contracts.isLoaded) {
+        this.rootsReadAt = block;
+        await this.contracts.loadStorageRoots(block);
       }
     } finally {
       this.isReadingContracts = false;
@@ -127,19 +127,35 @@ export class CoverStream extends WaveStream {
           'when the latest block moves.',
       );
     }
-    const { latest } = this.pinned!;
-    if (isSame(read.block, latest)) {
-      return this.waves.outages.failure();
+    return this.failureAtBlock(read);
+  }
+
+  /** Returns an error if no batch of PIR lookups can supply what an RPC request lacks at its block. */
+  private failureAtBlock(read: PendingRead): Error | undefined {
+    const { waveBlock, latest } = this.current!;
+    const { block, call, needs } = read;
+    if (this.head.isServed(block)) {
+      if (this.supplies(waveBlock, read)) {
+        return needs.map((leaf) => this.cache.failure(waveBlock, leaf)).find(Boolean) ?? this.waves.outages.failure();
+      }
+      if ([...this.unanswered].some((wave) => this.supplies(wave.block, read))) {
+        return undefined;
+      }
+      // State diffs carry no proofs, so a request for one waits until lookups name the latest block.
+      if (read.withProofs && call.followsLatest && !isSame(waveBlock, latest)) {
+        return undefined;
+      }
     }
-    if (read.call.followsLatest) {
-      return new MorphogenError('EPOCH_REPLACED', 'The latest block has moved.');
-    }
-    return this.unansweredAt(read.block).length > 0
-      ? undefined
+    return call.followsLatest
+      ? new MorphogenError('EPOCH_REPLACED', 'The latest block has moved.')
       : failed(
-          `With coverSeconds, state is looked up only at the latest block, ${latest.number}. What this call needs of ` +
-            `block ${read.block.number} is not cached: ask for "latest".`,
+          `With coverSeconds, state is looked up only at blocks ${waveBlock.number} to ${latest.number}, and proofs only ` +
+            `at block ${waveBlock.number}. What this call needs of block ${block.number} is not cached: ask for "latest".`,
         );
+  }
+
+  private supplies(waveBlock: Block, { block, withProofs }: PendingRead): boolean {
+    return withProofs ? isSame(waveBlock, block) : this.cache.carries(waveBlock, block);
   }
 
   protected update(read: PendingRead, now: number): void {
@@ -163,7 +179,7 @@ export class CoverStream extends WaveStream {
   }
 
   private fill(): FilledWave {
-    const block = this.blockOfThisTick();
+    const block = this.current!.waveBlock;
     this.cache.addBlock(block);
     const asked = this.unansweredAt(block).flatMap(({ leaves, spotChecked }) =>
       leaves.filter((leaf) => !spotChecked.has(leaf)),
@@ -171,8 +187,8 @@ export class CoverStream extends WaveStream {
     const filled = this.waves.fill(
       this.waves.filler(SHAPE, block, new Set(asked)),
       // Also fetch state for RPC requests that target "latest" but began at an older block. These requests are about to
-      // restart at `block`, and will mostly need the same accounts and slots.
-      [...this.reads.values()].filter((read) => read.call.followsLatest || isSame(read.block, block)),
+      // restart, and will mostly need the same accounts and slots.
+      [...this.reads.values()].filter((read) => read.call.followsLatest || this.supplies(block, read)),
       true,
       // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a malicious
       // server that the wallet had read the corrupted row.
@@ -181,17 +197,6 @@ export class CoverStream extends WaveStream {
     this.unanswered.add(filled);
     this.serveAll();
     return filled;
-  }
-
-  private blockOfThisTick(): Block {
-    const newest = this.followed!;
-    if (this.pinned === undefined || this.pinnedTicks === COVER_TICKS || !this.head.mayStay(this.pinned, newest)) {
-      this.pinned = newest;
-      this.pinnedTicks = 0;
-      this.head.hold(newest);
-    }
-    this.pinnedTicks++;
-    return this.pinned.latest;
   }
 
   private unansweredAt(block: Block): FilledWave[] {

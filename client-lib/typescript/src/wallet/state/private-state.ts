@@ -4,12 +4,14 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
 import type { Leaf } from '../evm/leaves.js';
 import type { ChainHead } from '../head/chain-head.js';
+import { LagWatch } from '../head/lag-watch.js';
 import type { PartiesWithPlainReads } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { BackOff } from './back-off.js';
 import { BurstStream } from './burst-stream.js';
 import { profileOf, profileOfCalls } from './call-profile.js';
 import { CodeStore } from './code-store.js';
+import { CoverBlocks } from './cover-blocks.js';
 import { CoverStream } from './cover-stream.js';
 import { PersistedJson } from './persisted-json.js';
 import { StateDiffFollower } from './state-diff-follower.js';
@@ -88,7 +90,17 @@ export class PrivateState {
             wrongAnswer,
             backOffChanged: (backOff) => this.saveBackOff(backOff),
           })
-        : new CoverStream(waves, head, stateDiffs, contracts, cache, 1000 * coverSeconds, clock, wrongAnswer);
+        : new CoverStream(
+            waves,
+            head,
+            new CoverBlocks(chain, stateDiffs, cache, coverSeconds),
+            new LagWatch(parties, wrongAnswer),
+            contracts,
+            cache,
+            1000 * coverSeconds,
+            clock,
+            wrongAnswer,
+          );
     this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
     // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
     // probe what the wallet reads, and so must survive a page reload.

@@ -123,7 +123,7 @@ export class PublicContracts {
    * contracts again.
    */
   private async catchUpAndFindDueBlock(): Promise<Block | undefined> {
-    const latest = this.listed.size > 0 && this.usage.isInUse ? this.head.last : undefined;
+    const latest = this.listed.size > 0 && this.usage.isInUse ? this.head.waveBlock : undefined;
     await this.stateDiffs.follow(latest);
     return latest && this.isDue(latest) ? latest : undefined;
   }

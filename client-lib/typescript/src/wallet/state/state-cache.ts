@@ -135,6 +135,15 @@ export class StateCache {
     return this.known(block)?.link !== undefined;
   }
 
+  /** Returns whether `to` is the block `from`, or cached state diffs lead from that block to it. */
+  carries(from: Block, to: Block): boolean {
+    let at: Block | undefined = to;
+    while (at !== undefined && at.number > from.number) {
+      at = this.known(at)?.link?.parent.block;
+    }
+    return at !== undefined && isSame(at, from);
+  }
+
   /**
    * Returns the accounts and slots preloaded without PIR for well-known contracts, if they are cached at this block.
    */

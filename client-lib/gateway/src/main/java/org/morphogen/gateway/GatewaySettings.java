@@ -111,8 +111,7 @@ public record GatewaySettings(
     String coverDescription() {
         return head.cover()
                 .map(tick ->
-                        "Cover traffic is on: one wave every " + tick.toSeconds() + " s, whatever the wallet does. The"
-                                + " latest block moves every " + tick.toSeconds() * HeadSettings.COVER_TICKS + " s.")
+                        "Cover traffic is on: one wave every " + tick.toSeconds() + " s, whatever the wallet does.")
                 .orElse("The parties see when you read; --cover SECONDS hides that.");
     }
 

@@ -182,6 +182,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                         List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
                         node.state().stateDiffs().miss().stream().toList(),
+                        node.state().lagWarning().stream().toList(),
                         node.state().suspectContracts(),
                         LogContract.caveats(settings.limits()),
                         settings.limitations(parties.chain().servesBlocks()))

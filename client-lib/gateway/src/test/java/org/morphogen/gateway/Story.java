@@ -261,6 +261,9 @@ final class Story implements AutoCloseable {
                         .get()
                         .asString()
                         .contains(value.asText());
+            case "lagging" ->
+                assertThat(wallet.state().lagWarning().orElse("false"))
+                        .startsWith(value.isInt() ? "Party " + value : "false");
             case "suspects" ->
                 assertThat(wallet.state().suspectContracts())
                         .extracting(warning -> warning.replaceFirst(".*(0x\\w{40}).*", "$1"))

@@ -152,6 +152,7 @@ final class StoryChain {
                 "timestamp", unsigned(GENESIS.getEpochSecond() + 12 * number),
                 "extraData", label.getBytes(StandardCharsets.UTF_8),
                 "blockAccessListHash", Keccak256.of(list).bytes()));
+        values.put("baseFeePerGas", unsigned(plan.path("baseFee").asLong()));
         for (String root : List.of("transactionsRoot", "receiptsRoot")) {
             values.put(root, plan.has("body") ? Hex.bytes(BODY.path(root)) : AccountLeaf.EMPTY_ROOT.bytes());
         }

@@ -209,9 +209,12 @@ final class StoryParties implements Parties {
     /** Both claim to be up to date. */
     @Override
     public List<PartyHead> heads() {
-        Epoch epoch = new Epoch(0, Bytes32.ZERO, blocks().getLast(), Bytes32.ZERO);
         return Stream.of(0, 1)
-                .map(party -> new PartyHead(party, epoch, clock.instant(), Optional.empty()))
+                .map(party -> {
+                    BlockInfo head = party == behaviour.path("ahead").asInt(-1) ? stated(chain.tip()) : blocks().getLast();
+                    Epoch epoch = new Epoch(0, Bytes32.ZERO, head, Bytes32.ZERO);
+                    return new PartyHead(party, epoch, clock.instant(), Optional.empty());
+                })
                 .toList();
     }
 

@@ -170,8 +170,8 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--cover",
             paramLabel = "SECONDS",
             description = "Send cover traffic: one wave of lookups per interval, from 1 to 60 seconds, so that the"
-                    + " parties do not see when you read. Each wave takes some 2 MB, reads are slow, 'latest'"
-                    + " advances with every 16th wave, and --upstream is refused.")
+                    + " parties do not see when you read. Each wave takes some 2 MB, reads are slow,"
+                    + " and --upstream is refused.")
     private @Nullable Integer cover;
 
     @Option(
@@ -287,7 +287,7 @@ final class GatewayCommand implements Callable<Integer> {
                 "--public-logs: needs an upstream, which --cover does not allow. Leave one of them out.");
         require(
                 cover == null || refresh == 0,
-                "--refresh: with --cover, the ticks decide when 'latest' moves. Leave one of them out.");
+                "--refresh: with --cover, an older 'latest' would mark your fees. Leave one of them out.");
         require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(

@@ -30,6 +30,8 @@ import org.morphogen.snapshot.BlockInfo;
  * wallet hides user activity behind constant-rate traffic, requests get only prefetched blocks. Thread-safe.
  */
 public final class PartyBlocks {
+    /** With cover traffic, PIR lookups name blocks whose numbers are multiples of this, or of a divisor. */
+    public static final int MAX_WAVE_BLOCK_INTERVAL = 32;
     /** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
     private static final int MIN_FOLLOWED_BLOCKS = GasPriceOracle.BLOCKS + 1;
     /** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
@@ -154,7 +156,9 @@ public final class PartyBlocks {
     }
 
     private synchronized long advanceTo(BlockInfo latest) {
-        first = Math.min(first, latest.number() - MIN_FOLLOWED_BLOCKS + 1);
+        // With cover traffic, "latest" may be an older, aligned block, whose fees need the blocks before it.
+        long lag = chain.hasCoverTraffic() ? latest.number() % MAX_WAVE_BLOCK_INTERVAL : 0;
+        first = Math.min(first, latest.number() - lag - MIN_FOLLOWED_BLOCKS + 1);
         oldestFollowed = windowStart(latest);
         return oldestFollowed;
     }

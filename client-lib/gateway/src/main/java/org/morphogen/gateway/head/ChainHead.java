@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.morphogen.client.lookup.PartyHead;
+import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.rpc.RpcError;
@@ -25,7 +26,7 @@ import org.morphogen.snapshot.BlockInfo;
  * request finishes. During a burst, {@code latest} is pinned ("held"), so no request waits for a server to resolve the
  * tag. Without pinning, a server could announce new blocks one by one. The block or length of the next burst would then
  * tell that server when the previous request finished. If the wallet sends lookups at a constant rate (cover traffic),
- * {@code latest} is always pinned. Thread-safe.
+ * {@code latest} moves only with {@link #holdForCover}. Thread-safe.
  */
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
@@ -53,6 +54,7 @@ public final class ChainHead {
             new HeadPoller.Result(Optional.empty(), 0, Optional.of("The gateway has no block yet."));
     private Optional<Head> lastGood = Optional.empty();
     private Optional<Head> held = Optional.empty();
+    private Optional<CoverHead> cover = Optional.empty();
     /**
      * The head block, if any, that the user's light client or own node has rejected as not canonical, with the error
      * message.
@@ -66,7 +68,7 @@ public final class ChainHead {
         this.parties = parties;
         this.trust = trust;
         this.chain = chain;
-        this.freshness = Freshness.of(trust, settings);
+        this.freshness = new Freshness(trust, settings.maxAge());
         this.hasCoverTraffic = settings.cover().isPresent();
         this.poller = new HeadPoller(parties, trust, chain, freshness, settings.refresh(), clock);
         this.timeout = settings.timeout();
@@ -174,15 +176,28 @@ public final class ChainHead {
         return hasCoverTraffic ? held : held.or(live::head);
     }
 
-    /**
-     * Returns whether the wallet's constant-rate PIR lookups (cover traffic) may stay at {@code head} instead of moving
-     * to {@code newest}. The block of {@code head} must be canonical, not stale, and still served by the PIR servers.
-     */
-    public synchronized boolean mayStay(Head head, Head newest) {
-        return newest.window().contains(head.latest())
-                && newest.latest().number() - head.latest().number() < Freshness.STATE_WINDOW_BLOCKS
-                && conflictReason(head).isEmpty()
-                && freshness.staleness(head, clock.instant()).isEmpty();
+    /** Returns whether the last poll found this block in the views of both PIR servers. */
+    public synchronized boolean isServed(BlockInfo block) {
+        return live.head().filter(head -> head.window().contains(block)).isPresent();
+    }
+
+    /** Sets the blocks to use with cover traffic. Requests are answered only while both servers serve the latest. */
+    public synchronized void holdForCover(CoverHead blocks) {
+        cover = Optional.of(blocks);
+        BlockInfo latest = blocks.latest();
+        List<BlockInfo> window = blocks.followed().window().stream()
+                .filter(block -> block.number() <= latest.number())
+                .toList();
+        hold(new Head(window, latest, chain.known(latest.hash()).map(BlockHeader::time)));
+    }
+
+    /** Returns the block that PIR lookups for {@code latest} name. With cover traffic, it may be an ancestor. */
+    public synchronized Optional<BlockInfo> waveBlock() {
+        return cover.map(CoverHead::waveBlock).or(this::last);
+    }
+
+    private boolean mayAnswerAt(Head head) {
+        return !hasCoverTraffic || isServed(head.latest());
     }
 
     /**
@@ -206,7 +221,7 @@ public final class ChainHead {
 
     /** Returns the latest block without checking its age. Throws if there is none, or if it is not canonical. */
     public synchronized BlockInfo latestOfAnyAge() throws InterruptedException {
-        Optional<Head> last = current();
+        Optional<Head> last = current().filter(this::mayAnswerAt);
         if (last.isEmpty()) {
             return latest();
         }
@@ -249,15 +264,18 @@ public final class ChainHead {
     synchronized Head await(Predicate<List<BlockInfo>> wanted) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {
-            if (held.isPresent() && wanted.test(held.get().window())) {
+            if (!hasCoverTraffic && held.isPresent() && wanted.test(held.get().window())) {
                 return held.get();
             }
-            Optional<Head> head = hasCoverTraffic ? held : live.head();
+            Optional<Head> head = hasCoverTraffic ? held.filter(this::mayAnswerAt) : live.head();
             if (head.isPresent() && (wanted.test(head.get().window()) || System.nanoTime() >= end)) {
                 return head.get();
             }
             if (head.isEmpty() && !clock.instant().isBefore(waitUntil)) {
                 throw RpcError.failed(String.join(" ", problems().values()));
+            }
+            if (cover.isPresent() && head.isEmpty() && System.nanoTime() >= end) {
+                throw RpcError.failed(live.failure().orElse("A party has dropped the latest block. Ask again."));
             }
             wait(STEP.toMillis());
         }
@@ -280,7 +298,7 @@ public final class ChainHead {
     private Optional<String> staleness(Head head) {
         return conflictReason(head)
                 .or(() -> sourceLag(Freshness.MAX_LAG))
-                .or(() -> freshness.staleness(head, clock.instant()));
+                .or(() -> freshness.staleness(cover.map(CoverHead::followed).orElse(head), clock.instant()));
     }
 
     /**
@@ -320,7 +338,9 @@ public final class ChainHead {
         live.failure()
                 .filter(why -> !problems.containsValue(why))
                 .ifPresent(why -> problems.put("the latest block", why));
-        held.or(live::head)
+        cover.map(CoverHead::followed)
+                .or(() -> held)
+                .or(live::head)
                 .flatMap(head -> freshness.staleness(head, clock.instant()))
                 .ifPresent(why -> problems.put("the age of the latest block", why));
         sourceLag(USUAL_LAG + 1).ifPresent(why -> problems.put("the lag of the source of headers", why));

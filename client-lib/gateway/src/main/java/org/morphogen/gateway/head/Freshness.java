@@ -8,7 +8,7 @@ import java.util.Optional;
  * Decides whether a block is fresh enough to serve as {@code latest}. The block must be neither too old nor too far
  * behind the user's light client or own node. Thread-safe.
  */
-record Freshness(HeaderTrust trust, Duration maxAge, int maxLag) {
+record Freshness(HeaderTrust trust, Duration maxAge) {
     /**
      * The {@code latest} block is stale if it lags the user's light client or own node by more than this many blocks,
      * or if the light client or node lags the PIR servers by at least this many.
@@ -18,27 +18,13 @@ record Freshness(HeaderTrust trust, Duration maxAge, int maxLag) {
     static final int STATE_WINDOW_BLOCKS = 32;
 
     /**
-     * Allows the {@code latest} block more age and lag if the wallet sends batches of PIR lookups at a constant rate
-     * (cover traffic). In that mode, {@code latest} advances only once every 16 batches.
-     */
-    static Freshness of(HeaderTrust trust, HeadSettings settings) {
-        Duration maxAge = settings.maxAge();
-        return settings.cover()
-                .map(tick -> new Freshness(
-                        trust,
-                        maxAge.isZero() ? maxAge : maxAge.plus(tick.multipliedBy(HeadSettings.COVER_TICKS + 1)),
-                        MAX_LAG + STATE_WINDOW_BLOCKS))
-                .orElseGet(() -> new Freshness(trust, maxAge, MAX_LAG));
-    }
-
-    /**
      * Returns an error message if the PIR servers' latest block is too old, or too far behind the user's light client
      * or own node.
      */
     Optional<String> staleness(Head head, Instant now) {
         long number = head.latest().number();
         long behind = trust.newestNumber() - number;
-        if (behind > maxLag) {
+        if (behind > MAX_LAG) {
             return Optional.of(
                     "The latest block, " + number + ", is " + behind + " blocks behind the source of headers:"
                             + " a party lags, or answers too slowly. If that lasts, inform both operators.");

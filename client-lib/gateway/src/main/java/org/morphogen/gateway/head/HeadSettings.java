@@ -17,12 +17,6 @@ import java.util.Optional;
  */
 public record HeadSettings(
         Duration refresh, Duration maxAge, Duration timeout, boolean trustsChangeLists, Optional<Duration> cover) {
-    /**
-     * In cover-traffic mode, the wallet sends a batch of PIR lookups on every tick of a fixed timer. This is the number
-     * of ticks between updates of the {@code latest} block.
-     */
-    public static final int COVER_TICKS = 16;
-
     public static final HeadSettings USUAL =
             new HeadSettings(Duration.ZERO, Duration.ofMinutes(2), Duration.ofSeconds(12), false, Optional.empty());
 }

@@ -66,8 +66,7 @@ public record NamedBlocks(
                 .findFirst()
                 .orElseThrow(() -> RpcError.failed(what
                         + (chain.hasCoverTraffic()
-                                ? " is not cached. With --cover, the latest block moves every "
-                                        + HeadSettings.COVER_TICKS + " ticks, and is "
+                                ? " is not cached. With --cover, the latest block is "
                                         + now.latest().number() + " now: ask for \"latest\"."
                                 : " is outside the parties' window. The state of blocks "
                                         + now.window().getFirst().number() + " to "

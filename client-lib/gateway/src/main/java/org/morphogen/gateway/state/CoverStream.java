@@ -17,8 +17,9 @@ import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.CoverHead;
 import org.morphogen.gateway.head.Head;
-import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.head.LagWatch;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
@@ -48,13 +49,13 @@ public final class CoverStream extends WaveStream {
 
     private final Waves waves;
     private final ChainHead head;
-    private final StateDiffFollower stateDiffs;
+    private final CoverBlocks blocks;
+    private final LagWatch lag;
     private final PublicContracts contracts;
     private final long tick;
     private final Semaphore flights = new Semaphore(MAX_IN_FLIGHT);
-    /** The newest chain head for which state diff downloads have finished. PIR lookups never use a newer block. */
-    private volatile Optional<Head> followed = Optional.empty();
 
+    private volatile Optional<CoverHead> current = Optional.empty();
     private volatile Optional<Fault> fault = Optional.empty();
     /**
      * The block at which the wallet last loaded the storage roots of well-known contracts, such as popular tokens.
@@ -64,8 +65,6 @@ public final class CoverStream extends WaveStream {
 
     // The following fields are guarded by the lock.
     private final Set<FilledWave> unanswered = Collections.newSetFromMap(new IdentityHashMap<>());
-    private Optional<Head> pinned = Optional.empty();
-    private int pinnedTicks;
     private long answeredAt = Long.MIN_VALUE;
 
     // The following fields are confined to the thread that calls step().
@@ -78,7 +77,8 @@ public final class CoverStream extends WaveStream {
     CoverStream(
             Waves waves,
             ChainHead head,
-            StateDiffFollower stateDiffs,
+            CoverBlocks blocks,
+            LagWatch lag,
             PublicContracts contracts,
             StateCache cache,
             Duration tick,
@@ -86,18 +86,25 @@ public final class CoverStream extends WaveStream {
         super(cache, clock);
         this.waves = waves;
         this.head = head;
-        this.stateDiffs = stateDiffs;
+        this.blocks = blocks;
+        this.lag = lag;
         this.contracts = contracts;
         this.tick = tick.toMillis();
     }
 
     /**
      * Applies state diffs to the cache up to a new chain head, and only then lets PIR lookups use that head. A slow
-     * download thus cannot delay the lookups, which must leave at a constant rate.
+     * download thus cannot delay the lookups, which must leave at a constant rate. Called by one thread only.
      */
     public void follow(Head newest) throws InterruptedException {
-        stateDiffs.follow(newest.latest());
-        followed = Optional.of(newest);
+        lag.check(clock.getAsLong());
+        CoverHead chosen = blocks.follow(newest, clock.getAsLong());
+        current = Optional.of(chosen);
+        head.holdForCover(chosen);
+    }
+
+    Optional<String> lagWarning() {
+        return lag.warning(clock.getAsLong());
     }
 
     /**
@@ -106,12 +113,12 @@ public final class CoverStream extends WaveStream {
      */
     public void readPublicContracts() throws InterruptedException {
         contracts.update();
-        Optional<BlockInfo> latest = head.last();
+        Optional<BlockInfo> block = head.waveBlock();
         // Load the storage roots of the preloaded contracts only if the contracts' accounts and slots are cached at
         // this block. On a cache miss, `loadStorageRoots` would repeat the whole preload.
-        if (latest.flatMap(cache::publicLeaves).isPresent() && !latest.equals(rootsReadAt) && contracts.isLoaded()) {
-            rootsReadAt = latest;
-            var _ = contracts.loadStorageRoots(latest.get());
+        if (block.flatMap(cache::publicLeaves).isPresent() && !block.equals(rootsReadAt) && contracts.isLoaded()) {
+            rootsReadAt = block;
+            var _ = contracts.loadStorageRoots(block.get());
         }
     }
 
@@ -121,7 +128,7 @@ public final class CoverStream extends WaveStream {
      */
     public Duration step(Executor sender) {
         long now = clock.getAsLong();
-        if (followed.isEmpty()) {
+        if (current.isEmpty()) {
             nextTick = now + FIRST_BLOCK_POLL + FILL_LEAD_MILLIS;
         } else if (next.isEmpty() && now >= nextTick - FILL_LEAD_MILLIS) {
             next = Optional.of(locked(this::fill));
@@ -136,7 +143,7 @@ public final class CoverStream extends WaveStream {
     }
 
     private FilledWave fill() {
-        BlockInfo block = blockOfThisTick();
+        BlockInfo block = current.orElseThrow().waveBlock();
         cache.add(block);
         Set<Leaf> asked = unanswered.stream()
                 .filter(wave -> wave.block().equals(block))
@@ -144,10 +151,10 @@ public final class CoverStream extends WaveStream {
                         .filter(leaf -> !wave.spotChecked().contains(leaf)))
                 .collect(Collectors.toSet());
         // Also fetch state for RPC requests that target "latest" but began at an older block. These requests are about
-        // to restart at `block`, and will mostly need the same accounts and slots.
+        // to restart, and will mostly need the same accounts and slots.
         FilledWave filled = waves.fill(
                 waves.filler(SHAPE, block, asked),
-                reads().filter(read -> read.call.followsLatest || read.block.equals(block)),
+                reads().filter(read -> read.call.followsLatest || supplies(block, read)),
                 true,
                 // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a
                 // malicious server that the wallet had read the corrupted row.
@@ -155,17 +162,6 @@ public final class CoverStream extends WaveStream {
         unanswered.add(filled);
         serveAll();
         return filled;
-    }
-
-    private BlockInfo blockOfThisTick() {
-        Head newest = followed.orElseThrow();
-        if (pinned.isEmpty() || pinnedTicks == HeadSettings.COVER_TICKS || !head.mayStay(pinned.get(), newest)) {
-            pinned = Optional.of(newest);
-            pinnedTicks = 0;
-            head.hold(newest);
-        }
-        pinnedTicks++;
-        return pinned.get().latest();
     }
 
     /**
@@ -238,8 +234,8 @@ public final class CoverStream extends WaveStream {
     void prepare(BlockInfo block) {}
 
     /**
-     * With constant-rate cover traffic, an RPC call restarts whenever "latest" moves. Only the call's timeout limits
-     * the number of attempts.
+     * With constant-rate cover traffic, an RPC call restarts whenever lookups move past its block. Only the call's
+     * timeout limits the number of attempts.
      */
     @Override
     int maxAttempts() {
@@ -260,18 +256,37 @@ public final class CoverStream extends WaveStream {
                             + " slots: ask for less at a time. With a source of"
                             + " headers, --trust-change-lists keeps what was read when the latest block moves."));
         }
-        BlockInfo latest = pinned.orElseThrow().latest();
-        if (read.block.equals(latest)) {
-            return waves.outage();
+        return failureAtBlock(read, current.orElseThrow());
+    }
+
+    /** Returns an error if no batch of PIR lookups can supply what an RPC request lacks at its block. */
+    private Optional<RuntimeException> failureAtBlock(PendingRead read, CoverHead now) {
+        BlockInfo waveBlock = now.waveBlock();
+        if (head.isServed(read.block)) {
+            if (supplies(waveBlock, read)) {
+                return read.needs.stream()
+                        .<RuntimeException>flatMap(leaf -> cache.failure(waveBlock, leaf).stream())
+                        .findFirst()
+                        .or(waves::outage);
+            }
+            if (unanswered.stream().anyMatch(wave -> supplies(wave.block(), read))) {
+                return Optional.empty();
+            }
+            // State diffs carry no proofs, so a request for one waits until lookups name the latest block.
+            if (read.withProofs && read.call.followsLatest && !waveBlock.equals(now.latest())) {
+                return Optional.empty();
+            }
         }
         if (read.call.followsLatest) {
             return Optional.of(FailureReason.EPOCH_REPLACED.because("The latest block has moved."));
         }
-        return unanswered.stream().anyMatch(wave -> wave.block().equals(read.block))
-                ? Optional.empty()
-                : Optional.of(RpcError.failed("With --cover, state is looked up only at the latest block, "
-                        + latest.number() + ". What this call needs of block " + read.block.number()
-                        + " is not cached: ask for \"latest\"."));
+        return Optional.of(RpcError.failed("With --cover, state is looked up only at blocks " + waveBlock.number()
+                + " to " + now.latest().number() + ", and proofs only at block " + waveBlock.number()
+                + ". What this call needs of block " + read.block.number() + " is not cached: ask for \"latest\"."));
+    }
+
+    private boolean supplies(BlockInfo waveBlock, PendingRead read) {
+        return read.withProofs ? waveBlock.equals(read.block) : cache.carries(waveBlock, read.block);
     }
 
     @Override

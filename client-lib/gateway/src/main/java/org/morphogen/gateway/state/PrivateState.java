@@ -14,6 +14,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.disk.Leftovers;
 import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.LagWatch;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.rpc.Cancellation;
@@ -71,7 +72,15 @@ public final class PrivateState implements AutoCloseable {
         this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
         Waves waves = new Waves(parties, stateDiffs, cache, remembered, clock);
         this.stream = cover.isPresent()
-                ? new CoverStream(waves, head, stateDiffs, contracts, cache, cover.get(), clock)
+                ? new CoverStream(
+                        waves,
+                        head,
+                        new CoverBlocks(chain, stateDiffs, cache, cover.get()),
+                        new LagWatch(parties),
+                        contracts,
+                        cache,
+                        cover.get(),
+                        clock)
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
         this.sources = new Reading.Sources(stream, contracts, cache, remembered, new SuspectContracts());
         // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
@@ -178,6 +187,11 @@ public final class PrivateState implements AutoCloseable {
     /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */
     public Optional<String> problem() {
         return stateDiffs.problem().or(stream::problem);
+    }
+
+    /** Returns a warning for the user if, under cover traffic, a PIR server has recently shown new blocks late. */
+    public Optional<String> lagWarning() {
+        return cover().flatMap(CoverStream::lagWarning);
     }
 
     /**

@@ -117,7 +117,7 @@ public final class PublicContracts {
      * contracts again.
      */
     private Optional<BlockInfo> catchUpAndFindDueBlock() throws InterruptedException {
-        Optional<BlockInfo> latest = head.last().filter(_ -> !listed.isEmpty() && usage.isInUse());
+        Optional<BlockInfo> latest = head.waveBlock().filter(_ -> !listed.isEmpty() && usage.isInUse());
         if (latest.isPresent()) {
             stateDiffs.follow(latest.get());
         }

@@ -103,6 +103,15 @@ final class StateCache {
         return known(info).flatMap(block -> block.link).isPresent();
     }
 
+    /** Returns whether {@code to} is the block {@code from}, or cached state diffs lead from that block to it. */
+    synchronized boolean carries(BlockInfo from, BlockInfo to) {
+        Optional<BlockInfo> at = Optional.of(to);
+        while (at.isPresent() && at.get().number() > from.number()) {
+            at = known(at.get()).flatMap(block -> block.link).map(link -> link.parent().info);
+        }
+        return at.equals(Optional.of(from));
+    }
+
     /**
      * Returns the accounts and slots preloaded without PIR for well-known contracts, if they are cached at this block.
      */
