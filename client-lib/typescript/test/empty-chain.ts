@@ -5,7 +5,7 @@ import { word } from '../src/wallet/rpc/parameters.js';
 import { isCode, slotOf } from '../src/wallet/state/leaf.js';
 import { headerOf } from './party/state.js';
 
-const NO_ACCOUNTS: CallState = {
+export const NO_ACCOUNTS: CallState = {
   first: {},
   read: async (lacks) =>
     Object.fromEntries(lacks.map((leaf) => [leaf, isCode(leaf) ? '0x' : slotOf(leaf) ? word(0n) : null])),

@@ -6,3 +6,5 @@ export { connectProvider, type WalletProvider } from './provider.js';
 export type { ListProgress } from './state/public-contracts.js';
 export type { SuspectContract } from './state/suspect-contracts.js';
 export type { WalletSettings } from './settings.js';
+export type { EvmWorker } from './worker/evm-client.js';
+export { serveEvm } from './worker/evm-server.js';

@@ -7,12 +7,12 @@ import { stretched } from '../transport/tor.js';
 import type { Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
-import { Evm } from './evm/evm.js';
 import { ChainId } from './head/chain-id.js';
 import { partiesOf } from './head/party-connection.js';
 import { requestsOf } from './rpc/node-requests.js';
 import { requireValid, type WalletSettings } from './settings.js';
 import { type Peers, WalletNode } from './wallet-node.js';
+import { ProviderEvm } from './worker/provider-evm.js';
 
 /**
  * An EIP-1193 provider that answers as an execution client would. The provider emits three non-standard events:
@@ -68,6 +68,7 @@ export async function connectProvider(settings: WalletSettings<PartyNames>): Pro
 class Provider implements WalletProvider {
   private readonly fallback: (Requests & Partial<Events>) | undefined;
   private readonly node: WalletNode;
+  private readonly evm: ProviderEvm;
   /**
    * Listeners for the events that this provider emits. Listeners for other events, such as accountsChanged, go to the
    * wallet in the `fallback` setting.
@@ -87,6 +88,8 @@ class Provider implements WalletProvider {
     this.fallback = requestsOf(settings.fallback);
     const parties: Peers['parties'] = { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) };
     const chainId = new ChainId(settings.chainId, parties);
+    const rules = { chainId: chainId.value, fork: settings.fork, sendsCover: settings.coverSeconds !== undefined };
+    this.evm = new ProviderEvm(rules, settings.evmWorker, SYSTEM_CLOCK);
     const peers: Peers = {
       parties,
       chainId,
@@ -95,11 +98,7 @@ class Provider implements WalletProvider {
       // for old blocks, so cover traffic disables the upstream.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
       fallback: this.fallback,
-      evm: new Evm({
-        chainId: chainId.value,
-        fork: settings.fork,
-        sendsCover: settings.coverSeconds !== undefined,
-      }),
+      evm: this.evm,
       notes: settings.notes ?? usualNotes(),
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
       tell: (progress) => this.emit('publicContracts', progress),
@@ -114,6 +113,7 @@ class Provider implements WalletProvider {
       { ...settings, timeoutMillis: stretched(TIMEOUT_MILLIS, settings) },
       SYSTEM_CLOCK,
     );
+    this.evm.start();
     const tick = (): void => {
       warnOnce(chainId.warning());
       void this.node.tick();
@@ -156,6 +156,7 @@ class Provider implements WalletProvider {
   close(): void {
     clearInterval(this.timer);
     this.node.close();
+    this.evm.close();
     this.client.close();
   }
 

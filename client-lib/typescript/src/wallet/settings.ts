@@ -10,6 +10,7 @@ import { contractListOf, type PublicContracts } from './contracts/contract-list.
 import { UNKNOWN_CHAIN } from './contracts/list-entries.js';
 import type { Fork } from './evm/forks.js';
 import { logContractsOf } from './history/log-contract.js';
+import type { EvmWorker } from './worker/evm-client.js';
 
 const MAX_COVER_SECONDS = 60;
 
@@ -72,6 +73,11 @@ export interface WalletSettings<Parties extends PartyNames = PartyUrls> extends 
    * transfers a few megabytes, reads are slow, and the `upstream` setting is unavailable. Default: off.
    */
   readonly coverSeconds?: number | undefined;
+  /**
+   * Makes a Worker whose script calls `serveEvm`. Calls then run there, and do not delay the connections or cover
+   * traffic. If the Worker does not start, they run on this thread, with a warning.
+   */
+  readonly evmWorker?: (() => EvmWorker) | undefined;
   /** The hard fork whose rules the EVM applies. Default: the newest that matches a block's header and timestamp. */
   readonly fork?: Fork | undefined;
 }
@@ -80,6 +86,9 @@ export function requireValid(settings: WalletSettings<PartyNames>): void {
   const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
   requireNoFlagNames(settings);
   requireValidCover(settings);
+  if (settings.evmWorker !== undefined && typeof settings.evmWorker !== 'function') {
+    throw new MorphogenError('REQUEST_INVALID', 'evmWorker: must be a function, such as () => new Worker(url).');
+  }
   if (logContractsOf(settings.publicLogs).length > 0 && (settings.upstream ?? settings.fallback) === undefined) {
     throw new MorphogenError('REQUEST_INVALID', "publicLogs: needs 'upstream', which has these logs.");
   }

@@ -183,7 +183,7 @@ function explained(error: unknown, sendsCover: boolean): ProviderError {
   if (error instanceof PrecompileTooLong) {
     return failed(
       sendsCover
-        ? `execution aborted: with coverSeconds, a precompile gets at most ${MAX_PRECOMPILE_GAS_UNDER_COVER} gas, since a longer one would delay the waves. Use the gateway for this call.`
+        ? `execution aborted: with coverSeconds, a precompile gets at most ${MAX_PRECOMPILE_GAS_UNDER_COVER} gas, since a longer one would delay the waves. Use the gateway for this call, or set 'evmWorker'.`
         : `execution aborted: a precompile gets at most ${MAX_PRECOMPILE_GAS} gas here`,
     );
   }

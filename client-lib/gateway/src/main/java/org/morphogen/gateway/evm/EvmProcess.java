@@ -17,7 +17,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 
 /**
- * Runs the TypeScript EVM in a Node.js subprocess. {@code client-lib/typescript/gateway/main.ts} describes the
+ * Runs the TypeScript EVM in a Node.js subprocess. {@code evm-server.ts} describes the
  * protocol. Thread-safe.
  */
 public final class EvmProcess implements Evm, AutoCloseable {
