@@ -33,7 +33,7 @@ class AllowedOriginsTest {
     private final Gateway gateway = FakeServices.start(
             (method, _) -> TextNode.valueOf(method),
             Optional.of("secret"),
-            Set.of(new WebOrigin(PAGE), new WebOrigin("https://app.example")),
+            Set.of(new WebOrigin(PAGE), new WebOrigin("https://app.example"), new WebOrigin("frame")),
             "backing off");
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -44,7 +44,7 @@ class AllowedOriginsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {PAGE, "https://app.example"})
+    @ValueSource(strings = {PAGE, "https://app.example", "frame", "Frame"})
     void aNamedOriginPassesThePreflightAndCalls(String origin) throws Exception {
         HttpResponse<String> preflight = send("OPTIONS", "/secret", origin, "application/json");
         HttpResponse<String> call = send("POST", "/secret", origin, "application/json");
@@ -72,6 +72,8 @@ class AllowedOriginsTest {
                 "http://app.example",
                 "https://app.example.other.example",
                 "https://sub.app.example",
+                "http://frame",
+                "frames",
                 "null"
             })
     void anyOtherOriginIsRefusedAndHearsOfTheFlag(String origin) throws Exception {
@@ -135,6 +137,8 @@ class AllowedOriginsTest {
         "https://app.example/wallet, no path",
         "https://app.example?a, no path",
         "https://me@app.example, no path",
+        "localhost, needs http://",
+        "app.example, needs http://",
         "localhost:3000, needs http://",
         "file:///page.html, needs http://",
         "http://localhost:70000, needs http://",

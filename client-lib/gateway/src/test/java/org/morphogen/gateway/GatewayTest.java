@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -280,6 +281,28 @@ class GatewayTest {
         }
         assertThat(received).isEqualTo(expected);
         socket.abort();
+    }
+
+    /** web3.py sends its JSON so. The two fragments split a character. */
+    @Test
+    void answersBinaryFramesWithinTheSameLimits() throws Exception {
+        BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+        WebSocket socket = webSocket(gateway, "chrome-extension://wallet", answers);
+        String call = json(CALL.formatted("'é'", "one"));
+        byte[] bytes = call.getBytes(StandardCharsets.UTF_8);
+        int split = call.indexOf('é') + 1;
+
+        socket.sendBinary(ByteBuffer.wrap(bytes, 0, split), false).get();
+        socket.sendBinary(ByteBuffer.wrap(bytes, split, bytes.length - split), true)
+                .get();
+        assertThat(answers.take()).isEqualTo(json("{'jsonrpc':'2.0','id':'é','result':'eth_one'}"));
+
+        socket.sendBinary(ByteBuffer.wrap(new byte[] {0, -1, 0, 0}), true).get();
+        assertThat(answers.take()).contains("-32700");
+
+        socket.sendBinary(ByteBuffer.allocate((5 << 20) + 1), true).get();
+        assertThat(answers.take()).contains("-32600", "5 MiB");
+        assertThat(answers.take()).isEqualTo("closed 1009");
     }
 
     @Test

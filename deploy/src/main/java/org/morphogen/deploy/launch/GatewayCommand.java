@@ -241,7 +241,8 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--allow-origin",
             paramLabel = "ORIGIN",
-            description = "Answer calls from the web pages of this origin, such as http://localhost:3000. Repeatable.")
+            description = "Answer calls from the web pages of this origin, such as http://localhost:3000, or from a"
+                    + " program that sends this word as its origin, such as frame. Repeatable.")
     private List<String> origins = new ArrayList<>();
 
     @Mixin

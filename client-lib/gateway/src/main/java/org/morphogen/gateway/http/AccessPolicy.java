@@ -55,7 +55,7 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
                 && origin.equals("http://" + headers.get(HttpHeader.HOST))) {
             return Caller.BUTTON;
         }
-        if (origins.stream().anyMatch(one -> one.text().equals(origin))) {
+        if (origins.stream().anyMatch(one -> one.text().equalsIgnoreCase(origin))) {
             return Caller.ALLOWED_PAGE;
         }
         return origin.matches(EXTENSION) ? Caller.PROGRAM : Caller.OTHER_PAGE;

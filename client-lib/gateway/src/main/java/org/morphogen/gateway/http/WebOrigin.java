@@ -4,20 +4,30 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
-/** The origin of a web page, normalised to the form that browsers send in the {@code Origin} header (RFC 6454). */
+/**
+ * A value of the {@code Origin} header: a web page's origin in the form that browsers send (RFC 6454), or the one word
+ * by which a program such as Frame names itself.
+ */
 public record WebOrigin(String text) {
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of("http", 80, "https", 443);
     private static final int MAX_PORT = 65_535;
+    /** The only word that a page can send is "null". Whoever writes "localhost" means a page. */
+    private static final Pattern PROGRAM = Pattern.compile("(?!(?:null|localhost)$)[a-z][a-z0-9_-]*");
 
     /**
      * Lower-cases the origin, and drops a default port and a trailing slash. Fails with SETTINGS_INVALID for an invalid
      * origin.
      */
     public WebOrigin {
-        URI url = parse(text.toLowerCase(Locale.ROOT));
+        String lower = text.toLowerCase(Locale.ROOT);
+        text = PROGRAM.matcher(lower).matches() ? lower : normalised(parse(lower));
+    }
+
+    private static String normalised(URI url) {
         Integer defaultPort = DEFAULT_PORTS.get(String.valueOf(url.getScheme()));
         if (defaultPort == null || url.getHost() == null || url.getPort() > MAX_PORT) {
             throw invalid("it needs http:// or https://, a host, and perhaps a port");
@@ -29,7 +39,7 @@ public record WebOrigin(String text) {
             throw invalid("an origin has no path, query or user, and covers all pages of its host and port");
         }
         boolean hasDefaultPort = url.getPort() < 0 || url.getPort() == defaultPort;
-        text = url.getScheme() + "://" + url.getHost() + (hasDefaultPort ? "" : ":" + url.getPort());
+        return url.getScheme() + "://" + url.getHost() + (hasDefaultPort ? "" : ":" + url.getPort());
     }
 
     private static URI parse(String text) {
@@ -45,6 +55,6 @@ public record WebOrigin(String text) {
 
     private static MorphogenException invalid(String why) {
         return FailureReason.SETTINGS_INVALID.because(
-                "--allow-origin: " + why + ". Name each origin exactly, as in http://localhost:3000.");
+                "--allow-origin: " + why + ". Name each origin exactly, as in http://localhost:3000 or frame.");
     }
 }

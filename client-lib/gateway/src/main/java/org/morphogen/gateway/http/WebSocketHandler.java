@@ -1,6 +1,7 @@
 package org.morphogen.gateway.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
@@ -79,21 +81,31 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         arriving.getAndSet(Optional.empty()).ifPresent(RequestMemory.Reservation::close);
     }
 
+    @Override
+    public void onWebSocketPartialText(String piece, boolean isLast) {
+        receive(piece.getBytes(StandardCharsets.UTF_8), isLast);
+    }
+
+    /** Accepts JSON in binary frames, which web3.py sends. The response is text, as geth's is. */
+    @Override
+    public void onWebSocketPartialBinary(ByteBuffer piece, boolean isLast, Callback callback) {
+        receive(BufferUtil.toArray(piece), isLast);
+        callback.succeed();
+    }
+
     /**
      * Receives one fragment of a message, so that memory is reserved before a large message has fully arrived. Jetty
      * reads the next fragment only after this method returns. Blocking here therefore throttles a connection that has
      * too many calls in progress.
      */
-    @Override
-    public void onWebSocketPartialText(String piece, boolean isLast) {
+    private void receive(byte[] piece, boolean isLast) {
         if (hasEnded) {
             return;
         }
         RequestMemory.Reservation reservation =
                 arriving.getAndSet(Optional.empty()).orElseGet(() -> memory.open(-1));
         try {
-            byte[] bytes = piece.getBytes(StandardCharsets.UTF_8);
-            reservation.add(bytes, bytes.length);
+            reservation.add(piece, piece.length);
             if (isLast) {
                 begin(reservation.request(), reservation);
                 return;
