@@ -226,6 +226,12 @@ public final class MorphogenClient implements AutoCloseable {
         return new MorphogenClient(settings, views, executor, headers, choices, observer, proxyWarning);
     }
 
+    /** Returns the settings of party 0 and of party 1, in whichever order they were given. Asks nobody. */
+    public List<PartySettings> parties() {
+        List<PartySettings> given = List.of(settings.party0(), settings.party1());
+        return views.parties().getFirst().endpoints().equals(settings.party0().coordinators()) ? given : given.reversed();
+    }
+
     /** Returns the state that lookups use unless a block is chosen: the newest that both parties can answer. */
     public StateVersion newest() {
         return view().asOf();

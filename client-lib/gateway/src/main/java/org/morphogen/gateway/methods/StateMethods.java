@@ -141,7 +141,7 @@ public final class StateMethods implements RpcMethods {
             boolean withProofs,
             BiFunction<BlockInfo, List<Value>, JsonNode> answer)
             throws InterruptedException {
-        return at(parameters.block(blockAt), state.open(leaves, parameters.cancellation()), (block, reading) -> {
+        return at(parameters.block(blockAt), state.open(leaves, parameters), (block, reading) -> {
             Map<Leaf, Value> found = withProofs ? reading.prove(leaves) : reading.read(leaves, List.of());
             reading.done(leaves);
             return answer.apply(

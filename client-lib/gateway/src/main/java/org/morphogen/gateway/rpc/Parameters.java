@@ -11,8 +11,10 @@ import org.morphogen.hash.Bytes32;
 /**
  * Parses a JSON-RPC call's parameters, with the same rules and messages as the TypeScript implementation. Parameters
  * reveal what the user looks up, so parameters must never appear in errors or logs.
+ *
+ * @param isOneOff whether the call counts as new whatever was read before, and stays out of the record of reads
  */
-public record Parameters(JsonNode values, Cancellation cancellation) {
+public record Parameters(JsonNode values, Cancellation cancellation, boolean isOneOff) {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
     private static final Pattern ADDRESS = Pattern.compile("(?i)(0x)?[0-9a-f]{40}");
     private static final Pattern HASH = Pattern.compile("(?i)0x[0-9a-f]{64}");
@@ -22,6 +24,15 @@ public record Parameters(JsonNode values, Cancellation cancellation) {
     /** Creates the parameters of a call that is never cancelled. */
     public Parameters(JsonNode values) {
         this(values, new Cancellation());
+    }
+
+    /** Creates the parameters of a wallet's call. */
+    public Parameters(JsonNode values, Cancellation cancellation) {
+        this(values, cancellation, /* isOneOff= */ false);
+    }
+
+    public static Parameters oneOff(JsonNode values, Cancellation cancellation) {
+        return new Parameters(values, cancellation, /* isOneOff= */ true);
     }
 
     /** Returns the parameter at this index, or Jackson's MissingNode if it is absent. */

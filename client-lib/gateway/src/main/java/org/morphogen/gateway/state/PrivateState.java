@@ -17,7 +17,6 @@ import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.LagWatch;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.Usage;
-import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
@@ -120,14 +119,24 @@ public final class PrivateState implements AutoCloseable {
      * Opens a state reader for an RPC request that reads these accounts, slots or code directly, such as
      * eth_getBalance.
      */
-    public Reading open(List<Leaf> leaves, Cancellation cancellation) {
-        return new Reading(sources, CallProfile.of(leaves, contracts::has), cancellation);
+    public Reading open(List<Leaf> leaves, Parameters parameters) {
+        return new Reading(sourcesOf(parameters), CallProfile.of(leaves, contracts::has), parameters.cancellation());
     }
 
     /** Opens a state reader for an RPC request that executes in the EVM, such as eth_call. */
     public Reading openCalls(String method, Parameters parameters) {
         return new Reading(
-                sources, CallProfile.ofCalls(method, parameters.values(), contracts::has), parameters.cancellation());
+                sourcesOf(parameters),
+                CallProfile.ofCalls(method, parameters.values(), contracts::has),
+                parameters.cancellation());
+    }
+
+    private Reading.Sources sourcesOf(Parameters parameters) {
+        if (!parameters.isOneOff()) {
+            return sources;
+        }
+        ReadHistory empty = new ReadHistory(new PersistedJson(Optional.empty()));
+        return new Reading.Sources(stream, contracts, sources.cache(), empty, sources.suspects());
     }
 
     public PublicContracts contracts() {
