@@ -113,6 +113,9 @@ await compare('after the lie', await ask(names[1].address), ether(BigInt(await r
 
 await page.emulateMedia({ colorScheme: 'dark' });
 await page.setViewportSize({ width: 390, height: 844 });
+// This answer has a whole address in it.
+await page.getByRole('button', { name: 'somebody’s tokens' }).click();
+await answer();
 await page.screenshot({ path: `${folder}/phone.png`, fullPage: true });
 const phoneFits = await page.evaluate(() => document.documentElement.scrollWidth <= window.innerWidth);
 
