@@ -41,6 +41,15 @@ final class NamedPartiesTest {
 
     /** A further component would break this pattern, which programs written against 0.5.0 may have. */
     @Test
+    void namesThePartiesInTheOrderOfTheirNumbers() {
+        for (int first : new int[] {0, 1}) {
+            try (MorphogenClient client = MorphogenClient.connectInAnyOrder(ClientSettings.named(name(first), name(1 - first)))) {
+                assertThat(client.parties()).containsExactly(PartySettings.named(name(0)), PartySettings.named(name(1)));
+            }
+        }
+    }
+
+    @Test
     void theSettingsKeepTheirComponents() {
         Object settings = ClientSettings.named("a.onion", "b.onion");
 

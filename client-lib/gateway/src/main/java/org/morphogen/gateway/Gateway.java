@@ -8,10 +8,13 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -20,12 +23,16 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.morphogen.client.ClientMetrics;
+import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.dashboard.Dashboard;
+import org.morphogen.gateway.dashboard.GatewayStatus;
+import org.morphogen.gateway.dashboard.WalletCalls;
+import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.http.AccessPolicy;
 import org.morphogen.gateway.http.BrowserPages;
-import org.morphogen.gateway.http.GatewayStatus;
 import org.morphogen.gateway.http.HttpHandler;
 import org.morphogen.gateway.http.RequestMemory;
 import org.morphogen.gateway.http.WebOrigin;
@@ -49,6 +56,7 @@ public final class Gateway implements AutoCloseable {
     private final Server server = new Server(new VirtualThreadPool());
     private final ServerConnector connector;
     private final GatewayStatus status;
+    private final BrowserPages pages;
     private final String path;
     /** Closes the back end's threads, connections and subprocesses after the HTTP server has stopped. */
     private final Runnable closing;
@@ -70,58 +78,63 @@ public final class Gateway implements AutoCloseable {
         connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, server));
-        JsonRpc rpc = new JsonRpc(new RpcCounts(services.methods(), registry));
+        WalletCalls calls = new WalletCalls(InstantSource.system());
+        pages = new BrowserPages(new Dashboard(status, this::url, calls), registry);
+        RpcMethods counted = new RpcCounts(services.methods(), registry);
+        JsonRpc rpc = new JsonRpc((method, parameters) -> {
+            calls.note();
+            return counted.answer(method, parameters);
+        });
+        Subscriptions.Source feeds = parameters -> {
+            calls.note();
+            return services.feeds().open(parameters);
+        };
         RequestMemory memory = new RequestMemory();
         server.setHandler(new HttpHandler(
                 rpc,
-                new BrowserPages(status, this::url, registry),
+                pages,
                 access,
                 memory,
-                WebSocketHandler.handler(server, rpc, memory, services.feeds())));
+                WebSocketHandler.handler(server, rpc, memory, feeds)));
     }
 
     /**
      * Starts a gateway. If a dependency is unavailable, the gateway logs the problem and keeps retrying in the
      * background. The dependencies are the PIR servers, the EVM, and the user's light client or node.
      *
+     * @param named the settings that name the parties, which the dashboard shows before they have answered
      * @param connect opens a client to both PIR servers. The gateway retries a failed attempt, and closes the client at
      *     shutdown
      */
-    public static Gateway start(Supplier<MorphogenClient> connect, GatewaySettings settings)
+    public static Gateway start(ClientSettings named, Function<ClientSettings, MorphogenClient> connect, GatewaySettings settings)
             throws InterruptedException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Release.measure(registry);
+        AtomicReference<Optional<MorphogenClient>> connected = new AtomicReference<>(Optional.empty());
         PartyConnection parties = new PartyConnection(() -> {
-            MorphogenClient client = connect.get();
+            MorphogenClient client = connect.apply(named);
+            connected.set(Optional.of(client));
             new ClientMetrics(client).bindTo(registry);
             return client;
         });
+        Supplier<PartyLink> link = () -> connected.get().map(PartyLink::of).orElse(PartyLink.unconnected(named));
+        return start(parties, link, parties::close, settings, registry);
+    }
+
+    static Gateway start(
+            Parties parties,
+            Supplier<PartyLink> link,
+            Runnable disconnect,
+            GatewaySettings settings,
+            PrometheusMeterRegistry registry)
+            throws InterruptedException {
         WalletStarter wallet = new WalletStarter(parties, settings);
-        Gauge.builder(
-                        "morphogen.gateway.asking",
-                        wallet,
-                        asked -> asked.node()
-                                        .filter(node -> node.state().isAsking())
-                                        .isPresent()
-                                ? 1
-                                : 0)
-                .description("1 while a burst of reads, or a wave of cover traffic, is sent to the parties.")
-                .register(registry);
-        for (StateDiffOutcome outcome : StateDiffOutcome.values()) {
-            FunctionCounter.builder(
-                            "morphogen.gateway.lists",
-                            wallet,
-                            of -> of.node()
-                                    .map(node -> node.state().stateDiffs().count(outcome))
-                                    .orElse(0L))
-                    .description("Blocks whose access list or change list was wanted, by what came of it.")
-                    .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
-                    .register(registry);
-        }
+        measure(wallet, registry);
+        GatewayStatus status = new WalletStatus(wallet, parties, link, settings);
         Gateway gateway = start(
-                new Services(wallet.methods(), parameters -> wallet.awaitNode().subscribe(parameters), wallet, () -> {
+                new Services(wallet.methods(), parameters -> wallet.awaitNode().subscribe(parameters), status, () -> {
                     wallet.close();
-                    parties.close();
+                    disconnect.run();
                 }),
                 registry,
                 settings.listen(),
@@ -156,6 +169,30 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
+    private static void measure(WalletStarter wallet, PrometheusMeterRegistry registry) {
+        Gauge.builder(
+                        "morphogen.gateway.asking",
+                        wallet,
+                        asked -> asked.node()
+                                        .filter(node -> node.state().isAsking())
+                                        .isPresent()
+                                ? 1
+                                : 0)
+                .description("1 while a burst of reads, or a wave of cover traffic, is sent to the parties.")
+                .register(registry);
+        for (StateDiffOutcome outcome : StateDiffOutcome.values()) {
+            FunctionCounter.builder(
+                            "morphogen.gateway.lists",
+                            wallet,
+                            of -> of.node()
+                                    .map(node -> node.state().stateDiffs().count(outcome))
+                                    .orElse(0L))
+                    .description("Blocks whose access list or change list was wanted, by what came of it.")
+                    .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
+                    .register(registry);
+        }
+    }
+
     public int port() {
         return connector.getLocalPort();
     }
@@ -165,6 +202,14 @@ public final class Gateway implements AutoCloseable {
         boolean everywhere =
                 connector.getHost().equals("0.0.0.0") || connector.getHost().equals("::");
         return URI.create("http://" + new Endpoint(everywhere ? "127.0.0.1" : connector.getHost(), port()) + path);
+    }
+
+    /**
+     * Returns the dashboard's secret URL, where it has pending transactions too. Show it only to the user. It is new at
+     * each start, and no response holds it unless the request did.
+     */
+    public URI dashboardUrl() {
+        return URI.create(url() + pages.ownerPath());
     }
 
     /**

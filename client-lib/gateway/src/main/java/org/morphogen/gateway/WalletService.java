@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
@@ -24,7 +22,7 @@ import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.helios.Helios;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.LogContract;
-import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.gateway.holdings.HoldingsReader;
 import org.morphogen.gateway.npm.Npm;
 import org.morphogen.gateway.state.BurstStream;
 import org.morphogen.gateway.state.CoverStream;
@@ -38,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a {@link WalletNode}: owns its subprocesses, and the threads that follow the chain. Thread-safe.
  */
-final class WalletService implements GatewayStatus, AutoCloseable {
+final class WalletService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
     private static final Duration HEAD_POLL = Duration.ofMillis(50);
     private static final Duration SOURCE_POLL = Duration.ofSeconds(4);
@@ -50,6 +48,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     private final Parties parties;
     private final Optional<EvmProcess> evm;
     private final WalletNode node;
+    private final HoldingsReader holdings;
 
     /** Starts the subprocesses. Unless the settings have a chain id, the parties must have answered. */
     WalletService(Parties parties, NodeConnections nodes, GatewaySettings settings) throws InterruptedException {
@@ -69,6 +68,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                     ofWallet,
                     MonotonicClock.SYSTEM,
                     InstantSource.system()));
+            this.holdings = new HoldingsReader(
+                    node.methods(), evm.isPresent() ? ofWallet.publicContracts().addresses() : List.of());
         } catch (RuntimeException | InterruptedException e) {
             parts.close();
             throw e;
@@ -171,59 +172,43 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         return node;
     }
 
-    @Override
-    public List<String> description() {
+    HoldingsReader holdings() {
+        return holdings;
+    }
+
+    /** Returns those lines of the description that ask for the user's attention. */
+    List<String> warnings() {
+        return Stream.of(
+                        node.chainId().warning().stream().toList(),
+                        node.trust().caveats(),
+                        node.state().lagWarning().stream().toList(),
+                        node.state().suspectContracts())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    List<String> description() {
         HeaderTrust trust = node.trust();
         return Stream.of(
                         List.of(node.chainId().description() + " Answers rest on the word of " + trust.describeSources()
                                 + "."),
-                        node.chainId().warning().stream().toList(),
-                        trust.caveats(),
+                        warnings(),
                         List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
                         node.state().stateDiffs().miss().stream().toList(),
-                        node.state().lagWarning().stream().toList(),
-                        node.state().suspectContracts(),
                         LogContract.caveats(settings.limits()),
                         settings.limitations(parties.chain().servesBlocks()))
                 .flatMap(List::stream)
                 .toList();
     }
 
-    @Override
-    public String progress() {
-        String latest = node.head()
-                .last()
-                .map(block -> "The latest block is " + block.number() + ". ")
-                .orElse("");
-        try {
-            return latest
-                    + parties.heads().stream()
-                            .map(one -> "Party " + one.party() + " is at block "
-                                    + one.epoch().block().number() + ".")
-                            .collect(Collectors.joining(" "));
-        } catch (MorphogenException e) {
-            return latest;
-        }
-    }
-
-    @Override
-    public SequencedMap<String, String> problems() {
+    /** Returns a message for each current problem, keyed by a topic that is stable while the problem lasts. */
+    SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = node.head().problems();
         node.chainId().problem().ifPresent(why -> problems.put("the chain", why));
         evm.flatMap(EvmProcess::problem).ifPresent(why -> problems.put("the EVM", why));
         node.state().problem().ifPresent(why -> problems.put("the parties' answers", why));
         return problems;
-    }
-
-    @Override
-    public boolean isBackingOff() {
-        return node.state().isBackingOff();
-    }
-
-    @Override
-    public void resume() {
-        node.state().resume();
     }
 
     @Override

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.Parties;
-import org.morphogen.gateway.http.GatewayStatus;
 import org.morphogen.gateway.methods.NodeMethods;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Starts a {@link WalletService} once the chain id is known, and answers in its place until then. So a gateway can
  * start before its parties, and never tells a wallet an id that it would have to take back. Thread-safe.
  */
-final class WalletStarter implements GatewayStatus, AutoCloseable {
+final class WalletStarter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletStarter.class);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final String WAITING = "The chain is unknown until both parties answer.";
@@ -105,6 +104,10 @@ final class WalletStarter implements GatewayStatus, AutoCloseable {
         settled.countDown();
     }
 
+    Optional<WalletService> service() {
+        return service;
+    }
+
     Optional<WalletNode> node() {
         return service.map(WalletService::node);
     }
@@ -127,30 +130,14 @@ final class WalletStarter implements GatewayStatus, AutoCloseable {
                 node().map(WalletNode::methods).orElse(waiting).answer(method, parameters);
     }
 
-    @Override
-    public List<String> description() {
+    List<String> description() {
         return service.map(WalletService::description).orElse(List.of(WAITING));
     }
 
-    @Override
-    public String progress() {
-        return service.map(WalletService::progress).orElse("");
-    }
-
-    @Override
-    public SequencedMap<String, String> problems() {
+    /** Returns a message for each current problem, keyed by a topic that is stable while the problem lasts. */
+    SequencedMap<String, String> problems() {
         return service.map(WalletService::problems)
                 .orElseGet(() -> new LinkedHashMap<>(Map.of("the latest block", problem)));
-    }
-
-    @Override
-    public boolean isBackingOff() {
-        return service.filter(WalletService::isBackingOff).isPresent();
-    }
-
-    @Override
-    public void resume() {
-        service.ifPresent(WalletService::resume);
     }
 
     @Override

@@ -2,15 +2,18 @@ package org.morphogen.gateway;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.morphogen.gateway.http.GatewayStatus;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.gateway.dashboard.GatewayStatus;
+import org.morphogen.gateway.dashboard.Overview;
+import org.morphogen.gateway.history.PendingTransactions;
+import org.morphogen.gateway.holdings.Holdings;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.methods.Subscriptions;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.transport.Endpoint;
@@ -19,20 +22,25 @@ import org.morphogen.transport.Endpoint;
 final class FakeServices {
     private FakeServices() {}
 
-    private record Status(SequencedMap<String, String> problems) implements GatewayStatus {
+    private record Status(List<String> problems) implements GatewayStatus {
         @Override
         public List<String> description() {
             return List.of("The chain is <a test>.");
         }
 
         @Override
-        public String progress() {
-            return "";
+        public Overview overview() {
+            return new Overview(Optional.empty(), List.of(), 0, 0, List.of(), problems.contains("backing off"), List.of());
         }
 
         @Override
-        public boolean isBackingOff() {
-            return problems.containsKey("backing off");
+        public Optional<PendingTransactions> pending() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Holdings holdings(Address holder, Cancellation cancellation) {
+            throw RpcError.failed("There are no parties.");
         }
 
         @Override
@@ -46,13 +54,11 @@ final class FakeServices {
     }
 
     static Gateway start(RpcMethods methods, Optional<String> secret, Set<WebOrigin> origins, String... problems) {
-        SequencedMap<String, String> byTopic = new LinkedHashMap<>();
-        Stream.of(problems).forEach(problem -> byTopic.put(problem, problem));
         Subscriptions.Source feeds = _ -> {
             throw RpcError.refused("eth_subscribe", "no");
         };
         return Gateway.start(
-                new Gateway.Services(methods, feeds, new Status(byTopic), () -> {}),
+                new Gateway.Services(methods, feeds, new Status(new CopyOnWriteArrayList<>(List.of(problems))), () -> {}),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 Endpoint.parse("127.0.0.1:0"),
                 secret,

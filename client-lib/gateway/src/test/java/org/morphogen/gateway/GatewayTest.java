@@ -101,7 +101,7 @@ class GatewayTest {
                     "http://127.0.0.1:1",
                     "null",
                     waiting.url().toString())) {
-                assertThat(page(waiting, "/").body()).contains("<button>");
+                assertThat(page(waiting, "/").body()).contains("Go on now");
                 HttpRequest click = HttpRequest.newBuilder(waiting.url())
                         .headers("Origin", origin, "Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.noBody())
@@ -110,7 +110,7 @@ class GatewayTest {
                                 .statusCode())
                         .isEqualTo(origin.equals(waiting.url().toString()) ? 303 : 403);
             }
-            assertThat(page(waiting, "/").body()).doesNotContain("<button>");
+            assertThat(page(waiting, "/").body()).doesNotContain("Go on now");
         }
     }
 
@@ -335,7 +335,7 @@ class GatewayTest {
     void thePageCannotBeFramed() throws Exception {
         HttpResponse<String> page = page(gateway, "/");
 
-        assertThat(page.headers().firstValue("Content-Security-Policy")).contains("frame-ancestors 'none'");
+        assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow()).contains("frame-ancestors 'none'", "default-src 'none'");
         assertThat(page.headers().firstValue("X-Frame-Options")).contains("DENY");
     }
 
@@ -344,10 +344,7 @@ class GatewayTest {
         assertThat(page(gateway, "/").body())
                 .containsSubsequence(
                         "MetaMask",
-                        "Basic functionality",
-                        "Rabby",
-                        gateway.url().toString(),
-                        "maker")
+"Rabby", "makers", gateway.url().toString())
                 .doesNotContain("Nobody learns");
     }
 
@@ -359,7 +356,7 @@ class GatewayTest {
 
             assertThat(page.statusCode()).isEqualTo(UNAVAILABLE);
             assertThat(page.body()).startsWith("{\"status\":\"not ready\",\"reasons\":[\"Party 1 is away.");
-            assertThat(page(cutOff, "/").body()).contains("Not ready.", "Party 1 is away.", "is &lt;a test>");
+            assertThat(page(cutOff, "/").body()).contains("Not ready.", "Party 1 is away.", "is &lt;a test&gt;");
         }
     }
 

@@ -156,6 +156,7 @@ final class StoryChain {
         for (String root : List.of("transactionsRoot", "receiptsRoot")) {
             values.put(root, plan.has("body") ? Hex.bytes(BODY.path(root)) : AccountLeaf.EMPTY_ROOT.bytes());
         }
+        plan.path("header").forEachEntry((name, value) -> values.put(name, Hex.bytes(value)));
         int fields = plan.path("fields")
                 .asInt(parent.map(one -> one.header.fields().size()).orElse(0));
         byte[] rlp = Rlp.list(Stream.concat(HeaderFields.NAMES.stream(), Stream.of("of a later fork"))

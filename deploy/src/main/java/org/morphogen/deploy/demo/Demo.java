@@ -142,13 +142,13 @@ final class Demo implements AutoCloseable {
         return Optional.ofNullable(openChain).flatMap(DemoChain::wallet);
     }
 
-    /** Starts a gateway for wallets after the demo has run, and returns its address. */
-    synchronized URI openEndpoint() throws InterruptedException {
+    /** Starts a gateway for wallets after the demo has run. The demo closes it. */
+    synchronized DemoEndpoint openEndpoint() throws InterruptedException {
         DemoChain chain = Optional.ofNullable(openChain).orElseThrow();
         ClientSettings settings = SettingsFile.load(cluster.clientSettings(), ClientSettings.class);
         DemoEndpoint opened = new DemoEndpoint(settings, chain, plan, cluster.freeEndpoint());
         endpoint = Optional.of(opened);
-        return opened.url();
+        return opened;
     }
 
     /**

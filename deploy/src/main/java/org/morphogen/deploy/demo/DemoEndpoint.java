@@ -46,7 +46,8 @@ final class DemoEndpoint implements AutoCloseable {
             throws InterruptedException {
         Optional<URI> node = chain.node().map(live -> URI.create(live.url()));
         return Gateway.start(
-                () -> MorphogenClient.connect(settings),
+                settings,
+                MorphogenClient::connect,
                 GatewaySettings.forTestChain(
                                 listen,
                                 chain.wallet().map(DemoWallet::chainId).orElse(1L),
@@ -64,6 +65,10 @@ final class DemoEndpoint implements AutoCloseable {
     /** Returns the address for wallets. */
     URI url() {
         return gateway.url();
+    }
+
+    URI dashboardUrl() {
+        return gateway.dashboardUrl();
     }
 
     @Override

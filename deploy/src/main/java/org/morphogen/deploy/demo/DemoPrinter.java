@@ -5,7 +5,6 @@ import com.google.errorprone.annotations.FormatString;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -168,18 +167,20 @@ final class DemoPrinter {
             List<String> coordinators,
             List<String> webUrls,
             DemoReport report,
-            URI endpoint,
+            DemoEndpoint endpoint,
             Optional<DemoWallet> wallet) {
         say("");
         say(
                 "The clusters keep running until Ctrl-C. This RPC URL is for a wallet; a browser shows there how to use it:");
-        say("   %s", endpoint);
+        say("   %s", endpoint.url());
         wallet.ifPresentOrElse(
                 account -> printWallet(account, report.tokens().getFirst().contract()), () -> {
                     say(
                             "Its chain is a test that begins with mainnet's first block: take the URL out of the wallet afterwards.");
                     say("To send from a wallet, install geth or Go, and run the demo with --keep alone.");
                 });
+        say("The gateway's dashboard, with your pending transactions:");
+        say("   %s", endpoint.dashboardUrl());
         say("The TypeScript provider needs no gateway, but the URLs of the two parties:");
         say("   %s", String.join(" ", webUrls));
         say("Try these commands in another terminal:");

@@ -52,7 +52,8 @@ import picocli.CommandLine.Spec;
             "",
             "Example:",
             "  morphogen gateway pir.a.example pir.b.example --relay https://rpc.example",
-            "Then give your wallet the RPC URL http://127.0.0.1:8545."
+            "Then give your wallet the RPC URL http://127.0.0.1:8545, and open the",
+            "dashboard at the secret URL that the gateway prints."
         },
         mixinStandardHelpOptions = true)
 final class GatewayCommand implements Callable<Integer> {
@@ -259,8 +260,9 @@ final class GatewayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ClientSettings settings = proxy.applyTo(parties.settings(names));
-        Gateway gateway = Gateway.start(() -> parties.connect(settings), gatewaySettings(settings));
+        Gateway gateway = Gateway.start(settings, parties::connect, gatewaySettings(settings));
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
+        spec.commandLine().getOut().println("Dashboard, for you alone: " + gateway.dashboardUrl());
         gateway.description().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
         HeapTrimmer.start();

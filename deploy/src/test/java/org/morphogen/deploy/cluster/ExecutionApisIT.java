@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.MorphogenClient;
 import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
@@ -24,9 +26,11 @@ import org.morphogen.deploy.TestLauncher;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.settings.SettingsFile;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.transport.Endpoint;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * Runs those cases of Ethereum's test set for JSON-RPC (ethereum/execution-apis) that need no execution client. The set is not
@@ -69,7 +73,7 @@ class ExecutionApisIT {
                             file.getName(file.getNameCount() - 2).toString().matches(METHODS))
                     .toList();
             try (Gateway gateway = Gateway.start(
-                            cluster::connect,
+                            SettingsFile.load(cluster.clientSettings(), ClientSettings.class), MorphogenClient::connect,
                             GatewaySettings.forTestChain(
                                     Endpoint.parse("127.0.0.1:0"),
                                     CHAIN_ID,

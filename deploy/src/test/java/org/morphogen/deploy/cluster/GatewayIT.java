@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.QueryObserver;
@@ -48,6 +49,7 @@ import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.tokens.BalanceSearch;
 import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 
 /** Wallets and programs read a live chain through the gateway, without geth. {@link WalletsIT} compares with geth. */
@@ -107,7 +109,7 @@ class GatewayIT {
         upstream = parts.add(new RecordingNode(chain.url()));
         Optional<URI> node = Optional.of(chain.url());
         gateway = parts.add(Gateway.start(
-                () -> cluster.connect(headers, seen),
+                SettingsFile.load(cluster.clientSettings(), ClientSettings.class), named -> MorphogenClient.connect(named, headers, seen),
                 GatewaySettings.forTestChain(
                         Endpoint.parse("127.0.0.1:0"),
                         1,

@@ -8,11 +8,18 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.morphogen.failure.FailureReason;
 
-/** A secret path for the gateway's URL. It is persisted, so that the URL stays the same across restarts. */
+/** Secrets for the gateway's URLs. That of the RPC URL is persisted, so that it stays the same across restarts. */
 public final class UrlSecret {
     private static final int BYTES = 16;
 
     private UrlSecret() {}
+
+    /** Returns a new secret, which is not stored. */
+    public static String random() {
+        byte[] secret = new byte[BYTES];
+        new SecureRandom().nextBytes(secret);
+        return HexFormat.of().formatHex(secret);
+    }
 
     /**
      * Returns the secret path segment of the gateway's URL. The first call generates the secret and stores it in
@@ -22,9 +29,7 @@ public final class UrlSecret {
         Path file = folder.resolve("private/url-secret");
         try {
             if (Files.notExists(file)) {
-                byte[] secret = new byte[BYTES];
-                new SecureRandom().nextBytes(secret);
-                PrivateFolder.write(file, HexFormat.of().formatHex(secret).getBytes(StandardCharsets.US_ASCII));
+                PrivateFolder.write(file, random().getBytes(StandardCharsets.US_ASCII));
             }
             String secret = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
             if (!secret.matches("[0-9a-f]{" + 2 * BYTES + "}")) {

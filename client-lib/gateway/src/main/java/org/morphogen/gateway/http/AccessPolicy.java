@@ -28,7 +28,7 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
     enum Caller {
         /** A non-browser program, a browser extension, or the user typing the URL into a browser. */
         PROGRAM,
-        /** The button on the gateway's own status page, which resumes PIR lookups after a corrupt response. */
+        /** A form of the gateway's own dashboard. */
         BUTTON,
         /** A web page whose origin is allowed by --allow-origin. */
         ALLOWED_PAGE,
@@ -51,7 +51,7 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
             return isEmbedded(request) ? Caller.OTHER_PAGE : Caller.PROGRAM;
         }
         if (request.getMethod().equals("POST")
-                && FORM.equals(headers.get(HttpHeader.CONTENT_TYPE))
+                && String.valueOf(headers.get(HttpHeader.CONTENT_TYPE)).startsWith(FORM)
                 && origin.equals("http://" + headers.get(HttpHeader.HOST))) {
             return Caller.BUTTON;
         }
@@ -70,6 +70,18 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
         return request.getMethod().equals("GET")
                 && (headers.contains("Sec-Fetch-Site", "cross-site") || headers.contains("Sec-Fetch-Site", "same-site"))
                 && !headers.contains("Sec-Fetch-Dest", "document");
+    }
+
+    /**
+     * Returns whether a script of another origin sent a GET. An extension with access to this host sends no Origin
+     * header, but the browser still says that the request is neither a navigation nor the dashboard's own.
+     */
+    static boolean isForeignFetch(Request request) {
+        HttpFields headers = request.getHeaders();
+        return headers.contains(HttpHeader.ORIGIN)
+                || (headers.contains("Sec-Fetch-Site")
+                        && !headers.contains("Sec-Fetch-Site", "same-origin")
+                        && !headers.contains("Sec-Fetch-Dest", "document"));
     }
 
     boolean isOwnHost(Request request) {

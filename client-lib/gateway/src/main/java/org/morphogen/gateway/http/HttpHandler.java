@@ -13,7 +13,9 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.morphogen.gateway.dashboard.Dashboard;
 import org.morphogen.gateway.http.AccessPolicy.Caller;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.server.metrics.MonitoringPage;
 import org.slf4j.Logger;
@@ -43,6 +45,7 @@ public final class HttpHandler extends Handler.Wrapper {
     private static final String OTHER_PAGE =
             "Browser pages are not answered. For a page of your own, start the gateway with --allow-origin ORIGIN.\n";
     private static final String CALLS_ONLY = "--allow-origin admits only JSON-RPC, by POST or over a WebSocket.\n";
+    private static final String OWN_TAB = "Open the dashboard in a tab of its own.\n";
     private static final String NO_SECRET =
             "Use the whole URL that the gateway has printed. For metrics, add /metrics to it.\n";
     private static final String NO_JSON = "Send JSON, with the header Content-Type: application/json.\n";
@@ -51,6 +54,18 @@ public final class HttpHandler extends Handler.Wrapper {
     private final BrowserPages pages;
     private final AccessPolicy access;
     private final RequestMemory memory;
+
+    private record Reply(int status, String type, ByteBuffer body) {
+        static Reply of(MonitoringPage page) {
+            return new Reply(page.status(), page.type(), StandardCharsets.UTF_8.encode(page.text()));
+        }
+    }
+
+    /** Answers the body of a POST: JSON-RPC, or a form of the dashboard. */
+    private interface Responder {
+        Reply reply(byte[] body, RequestMemory.Reservation reservation, Cancellation cancellation)
+                throws IOException, InterruptedException;
+    }
 
     /** @param webSockets handles WebSocket upgrade requests */
     public HttpHandler(JsonRpc rpc, BrowserPages pages, AccessPolicy access, RequestMemory memory, Handler webSockets) {
@@ -65,21 +80,18 @@ public final class HttpHandler extends Handler.Wrapper {
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
         Caller caller = access.callerOf(request);
         String method = request.getMethod();
-        String path = Request.getPathInContext(request);
+        String wholePath = Request.getPathInContext(request);
+        String path = access.afterSecret(wholePath).orElse(wholePath);
         addBrowserHeaders(request, response, caller);
         Optional<String> refusal = refusal(request, caller);
         if (refusal.isPresent()) {
             refuse(request, response, callback, HttpStatus.FORBIDDEN_403, refusal.get());
         } else if (caller == Caller.BUTTON) {
-            pages.resume();
-            Response.sendRedirect(request, response, callback, HttpStatus.SEE_OTHER_303, path, true);
+            answer(request, response, callback, (form, _, cancellation) -> Reply.of(pages.post(path, form, cancellation)));
         } else if (isUpgrade(request)) {
             return super.handle(request, response, callback);
         } else if (method.equals("GET")) {
-            MonitoringPage page = pages.find(access.afterSecret(path).orElse(path))
-                    .orElseGet(() ->
-                            new MonitoringPage(HttpStatus.NOT_FOUND_404, "text/plain", "There is a page at /.\n"));
-            send(response, callback, page.status(), page.type(), text(page.text()));
+            send(response, callback, Reply.of(pages.get(path)));
         } else if (method.equals("OPTIONS") && caller == Caller.ALLOWED_PAGE) {
             answerPreflight(response, callback);
         } else if (!method.equals("POST")) {
@@ -87,7 +99,7 @@ public final class HttpHandler extends Handler.Wrapper {
         } else if (!isJson(request)) {
             refuse(request, response, callback, HttpStatus.UNSUPPORTED_MEDIA_TYPE_415, NO_JSON);
         } else {
-            answer(request, response, callback);
+            answer(request, response, callback, this::call);
         }
         return true;
     }
@@ -108,13 +120,20 @@ public final class HttpHandler extends Handler.Wrapper {
         if (access.afterSecret(path).isEmpty() && !(readsPage && pages.isProbe(path))) {
             return Optional.of(NO_SECRET);
         }
+        if (readsPage && AccessPolicy.isForeignFetch(request)) {
+            return access.afterSecret(path).filter(BrowserPages::isDashboard).map(_ -> OWN_TAB);
+        }
         return Optional.empty();
     }
 
     private static void addBrowserHeaders(Request request, Response response, Caller caller) {
-        // Forbid framing, to prevent clickjacking of the status page's button.
+        // No other page may frame the dashboard or keep a handle on its window, and no cache or referrer may hold it.
         response.getHeaders()
-                .put("Content-Security-Policy", "frame-ancestors 'none'")
+                .put("Content-Security-Policy", Dashboard.CONTENT_SECURITY_POLICY)
+                .put("Cross-Origin-Opener-Policy", "same-origin")
+                .put("Referrer-Policy", "same-origin")
+                .put("X-Content-Type-Options", "nosniff")
+                .put(HttpHeader.CACHE_CONTROL, "no-store")
                 .put("X-Frame-Options", "DENY")
                 .put(HttpHeader.VARY, "Origin");
         if (caller == Caller.ALLOWED_PAGE) {
@@ -146,33 +165,39 @@ public final class HttpHandler extends Handler.Wrapper {
         return String.valueOf(request.getHeaders().get(HttpHeader.CONTENT_TYPE)).startsWith(JSON);
     }
 
-    private void answer(Request request, Response response, Callback callback) throws Exception {
+    private void answer(Request request, Response response, Callback callback, Responder responder)
+            throws IOException, InterruptedException {
         RequestMemory.Reservation reservation = memory.open(request.getLength());
         Request.addCompletionListener(request, _ -> reservation.close());
         try {
             byte[] body = read(request, reservation);
             // Ignore the idle timeout: a call may wait long for PIR lookups, and has its own timeout.
             request.addIdleTimeoutListener(_ -> false);
-            send(response, callback, HttpStatus.OK_200, JSON, answer(body, reservation, request, response));
+            send(response, callback, whileConnected(responder, body, reservation, response));
         } catch (RefusedException e) {
             reservation.close();
             drainBody(request);
-            send(response, callback, e.httpStatus(), JSON, e.answer());
+            send(response, callback, new Reply(e.httpStatus(), JSON, ByteBuffer.wrap(e.answer())));
         }
     }
 
-    private byte[] answer(byte[] body, RequestMemory.Reservation reservation, Request request, Response response)
+    private static Reply whileConnected(
+            Responder responder, byte[] body, RequestMemory.Reservation reservation, Response response)
             throws IOException, InterruptedException {
-        DisconnectWatch watch = DisconnectWatch.start(request);
+        DisconnectWatch watch = DisconnectWatch.start(response.getRequest());
         try {
-            return new JsonRpc(rpc.methods(), watch.cancellation())
-                    .answer(body, reservation::tryReserveAnswer)
-                    .orElse(new byte[0]);
+            return responder.reply(body, reservation, watch.cancellation());
         } finally {
             if (!watch.stop()) {
                 response.getHeaders().put(HttpHeader.CONNECTION, "close");
             }
         }
+    }
+
+    private Reply call(byte[] body, RequestMemory.Reservation reservation, Cancellation cancellation)
+            throws IOException, InterruptedException {
+        Optional<byte[]> answer = new JsonRpc(rpc.methods(), cancellation).answer(body, reservation::tryReserveAnswer);
+        return new Reply(HttpStatus.OK_200, JSON, ByteBuffer.wrap(answer.orElse(new byte[0])));
     }
 
     private static byte[] read(Request request, RequestMemory.Reservation reservation)
@@ -197,7 +222,7 @@ public final class HttpHandler extends Handler.Wrapper {
 
     private static void refuse(Request request, Response response, Callback callback, int status, String reason) {
         drainBody(request);
-        send(response, callback, status, "text/plain", text(reason));
+        send(response, callback, new Reply(status, "text/plain", StandardCharsets.UTF_8.encode(reason)));
     }
 
     /**
@@ -224,17 +249,16 @@ public final class HttpHandler extends Handler.Wrapper {
         }
     }
 
-    private static byte[] text(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
     /** Sends a response. Any status but 200 closes the connection, since part of the request may still be unread. */
-    private static void send(Response response, Callback callback, int status, String type, byte[] body) {
-        response.setStatus(status);
-        if (status != HttpStatus.OK_200) {
+    private static void send(Response response, Callback callback, Reply reply) {
+        response.setStatus(reply.status());
+        if (reply.status() == HttpStatus.SEE_OTHER_303) {
+            response.getHeaders().put(HttpHeader.LOCATION, Request.getPathInContext(response.getRequest()));
+        }
+        if (reply.status() != HttpStatus.OK_200) {
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, type);
-        response.write(true, ByteBuffer.wrap(body), callback);
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, reply.type());
+        response.write(true, reply.body(), callback);
     }
 }

@@ -1,4 +1,4 @@
-/** The HTTP and WebSocket server: access control, request limits, the status page and metrics. */
+/** The HTTP and WebSocket server: access control, request limits, and the routes of dashboard and metrics. */
 @NullMarked
 package org.morphogen.gateway.http;
 

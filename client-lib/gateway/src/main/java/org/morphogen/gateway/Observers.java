@@ -1,0 +1,145 @@
+package org.morphogen.gateway;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.morphogen.client.PartySettings;
+import org.morphogen.gateway.dashboard.Overview;
+
+/**
+ * Works out who sees what under a gateway's settings. Nodes are named by their hosts, since a URL may hold a key.
+ *
+ * @param hasList whether there are public contracts, or may be once the chain is known
+ */
+record Observers(GatewaySettings settings, List<PartySettings> parties, boolean hasList, boolean partiesServeBlocks) {
+    private static final String IP_ADDRESS = "Your IP address";
+    private static final String READS = "Which accounts and tokens you read";
+
+    List<Overview.Observer> all() {
+        GatewaySettings.Peers peers = settings.peers();
+        List<Row> rows = new ArrayList<>(List.of(eachParty()));
+        rows.add(new Row("Both parties", "if they collude")
+                .sees("Everything that you read")
+                .remedy("Choose independent operators"));
+        peers.relay().map(this::relay).ifPresent(rows::add);
+        peers.upstream().map(this::upstream).ifPresent(rows::add);
+        peers.headers()
+                .map(url -> node("Source of headers", url, "That you follow the chain")
+                        .sees("Requests for safe, finalized and old blocks"))
+                .ifPresent(rows::add);
+        peers.helios()
+                .map(helios -> node("Consensus client", helios.consensus(), "That you follow the chain"))
+                .ifPresent(rows::add);
+        rows.addAll(List.of(network(), neighbours(), maker()));
+        return rows.stream().map(Row::observer).toList();
+    }
+
+    private Row eachParty() {
+        Row row = new Row("Each party", "").hides(READS).seesUnless(hasProxy(), IP_ADDRESS, "--proxy, with Tor");
+        row.seesUnless(hasCover(), "When you read, and roughly how much", "--cover SECONDS");
+        if (hasCover()) {
+            row.sees("When the gateway runs").remedy("Leave it running");
+        } else {
+            row.sees("Your account, if it matches those times to a transaction, or a contract signals by them");
+        }
+        if (hasList) {
+            row.sees("Your list of public contracts");
+        }
+        if (parties.stream().anyMatch(party -> party.tls().token().isPresent())) {
+            row.sees("Who you are, if it gave you an access token");
+        }
+        return row;
+    }
+
+    private Row relay(URI url) {
+        return node("Relay", url, "Your transactions, and so your accounts");
+    }
+
+    private Row upstream(URI url) {
+        Row row = node("Upstream", url, "The ranges of old blocks that you read; three can identify you");
+        if (!settings.limits().publicLogs().isEmpty()) {
+            row.sees("The contracts of --public-logs");
+        }
+        if (!partiesServeBlocks) {
+            row.sees("When you send, while neither party serves blocks");
+        }
+        return row.remedy("Leave out --upstream");
+    }
+
+    private Row node(String role, URI url, String sees) {
+        return new Row(role, hostOf(url))
+                .sees(sees)
+                .hides(READS)
+                .seesUnless(
+                        settings.peers().proxy().covers(url),
+                        IP_ADDRESS,
+                        hasProxy() ? "Name only a node of your own in --proxy-except" : "--proxy, or a node of your own");
+    }
+
+    /** Omits long labels, since some providers put the user's key into the host name. */
+    private static String hostOf(URI url) {
+        return Objects.requireNonNullElse(url.getHost(), "").replaceAll("[^.]{20,}", "…");
+    }
+
+    private Row network() {
+        return new Row("Your network", "")
+                .sees("Times and sizes of your traffic")
+                .hides(READS)
+                .seesUnless(hasProxy(), "Which parties you use", "--proxy, with Tor");
+    }
+
+    private Row neighbours() {
+        Row row = settings.listen().isLoopback()
+                ? new Row("Others on this computer", "users and extensions")
+                : new Row("Others who reach the gateway", settings.listen().toString())
+                        .sees("On the way to it, all calls and URLs in plain text")
+                        .remedy("--listen on loopback");
+        return row.sees("That a gateway runs")
+                .seesUnless(settings.secret().isPresent(), "This page, and answers to their calls", "--secret-url")
+                .hides("The list of pending transactions, without the dashboard’s URL");
+    }
+
+    private static Row maker() {
+        return new Row("Your wallet’s maker", "whatever the RPC URL")
+                .sees("With MetaMask or Rabby on mainnet: your addresses, transactions and IP address")
+                .hides("Anything, with viem, ethers, cast or this page")
+                .remedy("MetaMask: turn off Basic functionality, simulations, security alerts and Smart Transactions,"
+                        + " and remove other networks. Some requests may remain")
+                .remedy("Rabby has no such switch");
+    }
+
+    private boolean hasProxy() {
+        return settings.peers().proxy().proxy().isPresent();
+    }
+
+    private boolean hasCover() {
+        return settings.head().cover().isPresent();
+    }
+
+    /** Fills an observer's lists. */
+    private record Row(Overview.Observer observer) {
+        Row(String role, String name) {
+            this(new Overview.Observer(role, name, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
+        }
+
+        Row sees(String what) {
+            observer.sees().add(what);
+            return this;
+        }
+
+        Row hides(String what) {
+            observer.hidden().add(what);
+            return this;
+        }
+
+        Row remedy(String how) {
+            observer.remedies().add(how);
+            return this;
+        }
+
+        Row seesUnless(boolean isHidden, String what, String remedy) {
+            return isHidden ? hides(what) : sees(what).remedy(remedy);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package org.morphogen.gateway;
+
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.PartySettings;
+import org.morphogen.client.lookup.PartyHead;
+import org.morphogen.gateway.dashboard.Figures;
+import org.morphogen.gateway.dashboard.Overview;
+import org.morphogen.gateway.head.Parties;
+import org.morphogen.transport.Endpoint;
+
+/**
+ * What the gateway knows of its connections to the parties at one moment.
+ *
+ * @param parties as the user has named them; in the order of their numbers once they are connected
+ */
+record PartyLink(
+        List<PartySettings> parties,
+        boolean isConnected,
+        long sentBytes,
+        long receivedBytes,
+        Optional<String> proxyWarning) {
+
+    static PartyLink unconnected(ClientSettings settings) {
+        return new PartyLink(List.of(settings.party0(), settings.party1()), false, 0, 0, Optional.empty());
+    }
+
+    static PartyLink of(MorphogenClient client) {
+        return new PartyLink(client.parties(), true, client.bytesSent(), client.bytesReceived(), client.proxyWarning());
+    }
+
+    /** Returns the name and state of each party. Sends no request. */
+    List<Overview.Party> describe(Parties states, List<PartyHead> heads) {
+        return List.of(describe(0, states, heads), describe(1, states, heads));
+    }
+
+    private Overview.Party describe(int party, Parties states, List<PartyHead> heads) {
+        List<Endpoint> coordinators = parties.get(party).coordinators();
+        String name = coordinators.getFirst().toString().replaceFirst(":443$", "")
+                + (coordinators.size() > 1 ? " and " + (coordinators.size() - 1) + " more" : "");
+        if (!isConnected) {
+            return new Overview.Party(Optional.empty(), name, "Not connected", false);
+        }
+        Optional<Integer> number = Optional.of(party);
+        if (states.outages().stream().anyMatch(outage -> outage.contains("party " + party))) {
+            return new Overview.Party(number, name, "Does not answer", false);
+        }
+        if (states.withoutNode().contains(party)) {
+            return new Overview.Party(number, name, "Lacks a node", false);
+        }
+        if (heads.isEmpty()) {
+            return new Overview.Party(number, name, "No common block", false);
+        }
+        boolean follows = heads.get(party).stalled().isEmpty();
+        String block = Figures.number(heads.get(party).epoch().block().number());
+        return new Overview.Party(number, name, (follows ? "At block " : "Stalled at block ") + block, follows);
+    }
+}

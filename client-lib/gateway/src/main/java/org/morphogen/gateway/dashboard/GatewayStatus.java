@@ -1,0 +1,34 @@
+package org.morphogen.gateway.dashboard;
+
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.gateway.history.PendingTransactions;
+import org.morphogen.gateway.holdings.Holdings;
+import org.morphogen.gateway.rpc.Cancellation;
+
+/**
+ * The gateway as the dashboard, /readyz and the command see it. Only {@link #holdings} causes traffic or puts the
+ * wallet into use, so nobody can tell that the dashboard is open. Thread-safe.
+ */
+public interface GatewayStatus {
+    /** Returns which chain is served, who is trusted, and which features are unavailable, with all warnings. */
+    List<String> description();
+
+    /** Returns why the gateway is not ready, the first cause first. */
+    List<String> problems();
+
+    Overview overview();
+
+    /**
+     * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
+     * what a malicious PIR server can learn by tampering.
+     */
+    void resume();
+
+    /** Returns the user's transactions; empty until the chain is known. */
+    Optional<PendingTransactions> pending();
+
+    /** Looks an address up at the parties. Throws RpcError or MorphogenException, as a wallet's call does. */
+    Holdings holdings(Address holder, Cancellation cancellation) throws InterruptedException;
+}

@@ -1,0 +1,90 @@
+package org.morphogen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.gateway.http.WebOrigin;
+
+/**
+ * Chromium uses the dashboard of a whole gateway. Its script checks what it sees, and names the steps that this side
+ * takes. Its pictures stay in {@code target/dashboard}.
+ */
+@Tag("slow")
+class DashboardBrowserTest {
+    private static final Path SCRIPTS = Path.of("../../deploy/src/test/javascript");
+    private static final Path BROWSER = Path.of(System.getenv().getOrDefault("BROWSER_PATH", "/usr/bin/chromium"));
+    private static final long HOLDER = 0xa11ce;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aUserSeesAndDoesAllAndNoOtherOriginDoes() throws Exception {
+        assumeTrue(Files.isExecutable(BROWSER), "not installed: chromium");
+        assumeTrue(
+                Files.isDirectory(SCRIPTS.resolve("node_modules/playwright-core")),
+                "not installed: npm ci --prefix deploy/src/test/javascript");
+        Path pictures = Files.createDirectories(Path.of("target/dashboard").toAbsolutePath());
+        Path errors = pictures.resolve("errors.txt");
+        Process browser = new ProcessBuilder("node", "gateway-page.mjs", BROWSER.toString(), pictures.toString())
+                .directory(SCRIPTS.toFile())
+                .redirectError(errors.toFile())
+                .start();
+        try (BufferedReader steps = browser.inputReader(StandardCharsets.UTF_8);
+                PrintWriter done = new PrintWriter(browser.outputWriter(StandardCharsets.UTF_8), true)) {
+            WebOrigin allowed = new WebOrigin(Objects.requireNonNull(steps.readLine(), "see " + errors));
+            try (GatewayOnStory story = new GatewayOnStory(state(), Set.of(allowed), folder)) {
+                done.println(story.gateway.dashboardUrl());
+                for (String step = steps.readLine(); step != null && !step.equals("stop"); step = steps.readLine()) {
+                    done.println(take(step, story));
+                }
+            }
+            done.println();
+            int status = browser.waitFor();
+            assertThat(status).as(Files.readString(errors)).isZero();
+        } finally {
+            browser.destroy();
+        }
+        assertThat(folder.resolve("private/reads-1.json")).content().doesNotContain("%040x".formatted(HOLDER));
+    }
+
+    /** Takes a step, and returns the number of requests that the parties have had. */
+    private static int take(String step, GatewayOnStory story) {
+        StoryParties parties = story.parties;
+        switch (step) {
+            case "connect" -> story.connect(1_200_000, 17_300_000, Optional.empty());
+            case "lose isolation" -> story.connect(0, 0, Optional.of("The proxy takes no <i>credentials</i>."));
+            case "go offline" -> parties.behaviour = JsonNodeFactory.instance.objectNode().put("away", true).set("unreachable", JsonNodeFactory.instance.arrayNode().add(0).add(1));
+            default -> assertThat(step).isEqualTo("count");
+        }
+        return parties.waves.size() + parties.fetched.size() + parties.clear.size() + parties.lists.size();
+    }
+
+    private static JsonNode state() {
+        ObjectNode state = JsonNodeFactory.instance.objectNode();
+        state.putObject("0x%040x".formatted(HOLDER)).put("balance", 4_250_000_000_000_000_000L);
+        add(state, "a1", "0xfe", 0); // It uses up all gas that it gets.
+        add(state, "a2", GatewayOnStory.token("USDC", 6), 12_345_670_000L);
+        add(state, "a3", GatewayOnStory.token("DAI", 18), 0);
+        add(state, "a4", GatewayOnStory.token("<img src=x onerror=alert(1)>", 18), 1);
+        return state;
+    }
+
+    private static void add(ObjectNode state, String digits, String code, long balance) {
+        state.putObject("0x" + digits.repeat(20)).put("code", code).putObject("slots").put(Long.toString(HOLDER), balance);
+    }
+}

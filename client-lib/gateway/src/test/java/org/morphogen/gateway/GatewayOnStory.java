@@ -1,0 +1,128 @@
+package org.morphogen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.fixture.Waits;
+import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.http.WebOrigin;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.transport.Endpoint;
+
+/** A whole gateway in this process, with the real EVM, a relay that mines nothing, and fake parties. */
+final class GatewayOnStory implements AutoCloseable {
+    private static final Path CLIENT = Path.of("../typescript").toAbsolutePath();
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    private static final ClientSettings NAMES = ClientSettings.named("pir.a.example", "pir.b.example");
+
+    final StoryParties parties;
+    final Gateway gateway;
+    private final HttpServer relay = startRelay();
+    private volatile PartyLink link = PartyLink.unconnected(NAMES);
+
+    /** Starts while the parties are away. All accounts that have code are listed. */
+    GatewayOnStory(JsonNode state, Set<WebOrigin> origins, Path folder) throws IOException, InterruptedException {
+        StoryChain chain = new StoryChain(state, 21);
+        ObjectNode block = JSON.objectNode();
+        block.putObject("header").put("miner", "0x" + "c0".repeat(20)).put("mixHash", Bytes32.ZERO.toString());
+        chain.mine(block);
+        parties = new StoryParties(chain, () -> StoryChain.GENESIS, _ -> {});
+        parties.serve = true;
+        parties.behaviour = JSON.objectNode().put("away", true);
+        ContractList list = new ContractList(state.propertyStream()
+                .filter(account -> account.getValue().has("code"))
+                .map(account -> Address.parse(account.getKey()))
+                .toList());
+        GatewaySettings settings = new GatewaySettings(
+                new Endpoint("127.0.0.1", 0),
+                Optional.empty(),
+                origins,
+                OptionalLong.empty(),
+                new GatewaySettings.Peers(
+                        Optional.empty(), Optional.of(URI.create("http://127.0.0.1:" + relay.getAddress().getPort())), Optional.empty(), Optional.empty(), NodeProxy.NONE),
+                Optional.of(new GatewaySettings.Evm(installEvm(folder), Optional.empty())),
+                folder,
+                true,
+                Duration.ofMillis(20),
+                new HeadSettings(Duration.ZERO, Duration.ZERO, Waits.TIMEOUT, false, Optional.empty()),
+                HistoryLimits.USUAL,
+                _ -> list);
+        gateway = Gateway.start(
+                parties, () -> link, () -> {}, settings, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+    }
+
+    private static HttpServer startRelay() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            ObjectMapper mapper = new ObjectMapper();
+            JsonNode id = mapper.readTree(exchange.getRequestBody()).path("id");
+            exchange.sendResponseHeaders(200, 0);
+            mapper.writeValue(exchange.getResponseBody(), Map.of("jsonrpc", "2.0", "id", id, "result", "0x1"));
+        });
+        server.start();
+        return server;
+    }
+
+    /** Puts the EVM where a release has it, from the packages that are installed, and returns the launcher's path. */
+    private static Path installEvm(Path folder) throws IOException, InterruptedException {
+        Process esbuild = new ProcessBuilder(
+                        CLIENT.resolve("node_modules/.bin/esbuild").toString(),
+                        CLIENT.resolve("gateway/main.ts").toString(),
+                        "--bundle",
+                        "--platform=node",
+                        "--format=esm",
+                        "--outfile=" + folder.resolve("lib/evm.mjs"),
+                        "--banner:js=import { createRequire } from 'node:module';"
+                                + " const require = createRequire(import.meta.url);")
+                .start();
+        String said = new String(esbuild.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(esbuild.waitFor()).as(said).isZero();
+        return folder.resolve("bin/morphogen");
+    }
+
+    void connect(long sentBytes, long receivedBytes, Optional<String> proxyWarning) {
+        link = new PartyLink(List.of(NAMES.party1(), NAMES.party0()), true, sentBytes, receivedBytes, proxyWarning);
+        parties.behaviour = JSON.objectNode().set("chainIds", JSON.arrayNode().add(1).add(1));
+    }
+
+    /** Returns the code of a token that keeps each balance in the slot whose number is the holder's address. */
+    static String token(String symbol, int decimals) {
+        byte[] text = symbol.getBytes(StandardCharsets.UTF_8);
+        String returnWord = "60005260206000f3";
+        return "0x60003560e01c806370a082311460575763313ce56714604c57" // Jumps to balanceOf or decimals.
+                + "602060005260%02x6020527f%s60405260606000f3" // Returns the symbol.
+                        .formatted(text.length, HexFormat.of().formatHex(Arrays.copyOf(text, Bytes32.LENGTH)))
+                + "5b60%02x".formatted(decimals) + returnWord
+                + "5b60043554" + returnWord;
+    }
+
+    @Override
+    public void close() {
+        gateway.close();
+        relay.stop(0);
+    }
+}

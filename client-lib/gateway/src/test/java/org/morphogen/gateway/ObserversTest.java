@@ -1,0 +1,79 @@
+package org.morphogen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.dashboard.Overview;
+import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.SocksProxy;
+
+class ObserversTest {
+    private static final String IP_ADDRESS = "Your IP address";
+    private static final String TIMES = "When you read, and roughly how much";
+    private static final Optional<URI> KEYED = Optional.of(URI.create("https://me:KEY@" + "KEY".repeat(8) + ".rpc.example/KEY"));
+
+    @Test
+    void withoutProtectionsEachLeakHasItsRemedy() {
+        Map<String, Overview.Observer> rows = rows(
+                new GatewaySettings.Peers(KEYED, Optional.empty(), Optional.empty(), Optional.empty(), NodeProxy.NONE),
+                Optional.empty(),
+                "0.0.0.0");
+
+        assertThat(rows).containsKey("Others who reach the gateway").doesNotContainKeys("Relay", "Source of headers");
+        assertThat(rows).hasEntrySatisfying("Each party", row -> {
+            assertThat(row.sees()).contains(IP_ADDRESS, TIMES);
+            assertThat(row.remedies().toString()).contains("--proxy", "--cover");
+        });
+        assertThat(rows.toString())
+                .contains("rpc.example", "When you send")
+                .containsSubsequence("MetaMask", "Basic functionality", "Rabby")
+                .doesNotContain("KEY");
+    }
+
+    @Test
+    void torAndCoverHideWhatTheyDoButNotFromAnException() {
+        URI own = URI.create("http://127.0.0.1:8551");
+        NodeProxy proxy = NodeProxy.of(
+                Optional.of(new SocksProxy(new Endpoint("127.0.0.1", 9050))), List.of(own.toString()), List.of(own));
+        Map<String, Overview.Observer> rows = rows(
+                new GatewaySettings.Peers(Optional.empty(), KEYED, Optional.of(own), Optional.empty(), proxy),
+                Optional.of(Duration.ofSeconds(6)),
+                "127.0.0.1");
+
+        assertThat(rows)
+                .doesNotContainKey("Upstream")
+                .hasEntrySatisfying("Each party", row -> assertThat(row.hidden()).contains(IP_ADDRESS, TIMES))
+                .hasEntrySatisfying("Relay", row -> assertThat(row.hidden()).contains(IP_ADDRESS))
+                .hasEntrySatisfying("Source of headers", row -> assertThat(row.sees()).contains(IP_ADDRESS));
+    }
+
+    private static Map<String, Overview.Observer> rows(GatewaySettings.Peers peers, Optional<Duration> cover, String host) {
+        GatewaySettings settings = new GatewaySettings(
+                new Endpoint(host, 8545),
+                Optional.empty(),
+                Set.of(),
+                OptionalLong.empty(),
+                peers,
+                Optional.empty(),
+                Path.of("unused"),
+                true,
+                Duration.ofMillis(20),
+                new HeadSettings(Duration.ZERO, Duration.ZERO, Duration.ZERO, false, cover),
+                HistoryLimits.USUAL,
+                _ -> ContractList.NONE);
+        return Maps.uniqueIndex(new Observers(settings, List.of(), true, false).all(), Overview.Observer::role);
+    }
+}
