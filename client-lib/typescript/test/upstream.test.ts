@@ -159,7 +159,7 @@ function longChain(named: string, { maxBlocks = Infinity, cutsAt = Infinity, dat
   const chain = new HeaderChain(undefined, { hashOf: async () => undefined });
   const logs = new PublicLogs(new Upstream({ request }, 1), chain, limits);
   const count = async (first: number, last: number): Promise<number> =>
-    (await logs.logs(new LogFilter({ address: POOL }), { first, last }, HeaderJson.parse(header)!)).length;
+    (await logs.logs(new LogFilter({ address: POOL }), { first, last }, HeaderJson.parse(header)!, () => [])).length;
   return { seen, count };
 }
 

@@ -65,6 +65,11 @@ export class BlockStore {
     this.indexes = new Recent(2 * searchBlocks + 5 * ALIGNED);
   }
 
+  /** Returns a block with its receipts if both are cached. */
+  cached(header: BlockHeader): BlockReceipts | undefined {
+    return this.cache.find(header)?.receipts;
+  }
+
   /** Returns the canonical block with this number, without fetching its receipts. */
   async block(newest: Block, number: number): Promise<VerifiedBlock> {
     return (await this.inRange(newest, only(number), this.bodies))[0];

@@ -163,6 +163,15 @@ export class ChainBlocks {
     return this.upstream?.findCached(transaction) ?? [];
   }
 
+  /** Returns the canonical blocks of a range that are cached with their receipts. Makes no network request. */
+  cachedIn(latest: Block, { first, last }: Range): BlockReceipts[] {
+    const ofParties = new Map(this.parties.cached().map((block) => [block.header.hash, block]));
+    return this.chain
+      .cachedAncestry(latest.hash, latest.number - first + 1)
+      .filter(({ number }) => number <= last)
+      .flatMap((header) => ofParties.get(header.hash) ?? this.upstream?.cached(header) ?? []);
+  }
+
   /**
    * Returns whether block `number` is too old for the wallet's cache of recent blocks, but may still be downloaded from
    * the PIR servers. If so, also fetches the headers back to the start of that block's aligned 64-block range.

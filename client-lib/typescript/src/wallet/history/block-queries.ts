@@ -79,7 +79,7 @@ export class BlockQueries {
       throw invalid(sizeOf(range) < 1 ? 'invalid block range params' : 'block range extends beyond current head block');
     }
     if (this.publicLogs?.shouldAnswer(filter, range, latest)) {
-      return this.publicLogs.logs(filter, range, latest);
+      return this.publicLogs.logs(filter, range, latest, () => this.store.cachedIn(latest, range));
     }
     if (sizeOf(range) > limits.searchBlocks) {
       throw invalid(

@@ -1,11 +1,12 @@
 import type { Hex } from '../../hex.js';
 import { contains, type Range } from '../blocks/block-range.js';
+import type { Json } from '../blocks/rlp-shape.js';
 import { bytesOf, fieldsOf, hashOf, isAbsent, listOf, quantity, uint64Of } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 
 const MAX_TOPICS = 4;
 
-/** An unverified log from the upstream RPC provider. */
+/** A log of a contract whose logs may come unverified from the upstream RPC provider. */
 export interface PublicLog {
   readonly number: number;
   readonly index: number;
@@ -46,7 +47,7 @@ function logOf(sent: unknown, address: Hex): PublicLog {
   const topics = listOf('topics', fields.topics).map((topic) => hashOf('topic', topic));
   check(String(fields.address).toLowerCase() === address, 'one is of another contract');
   check(topics.length <= MAX_TOPICS && fields.removed !== true, 'one is malformed');
-  const log = {
+  return publicLogOf({
     address,
     topics,
     data: bytesOf('data', fields.data),
@@ -58,7 +59,11 @@ function logOf(sent: unknown, address: Hex): PublicLog {
     // Not every execution client includes blockTimestamp in logs.
     blockTimestamp: isAbsent(fields.blockTimestamp) ? undefined : number('blockTimestamp'),
     removed: false,
-  };
+  });
+}
+
+/** Wraps a well-formed log. */
+export function publicLogOf(log: Json): PublicLog {
   const { blockNumber, logIndex, blockHash } = log;
   return { number: Number(blockNumber), index: Number(logIndex), blockHash, json: JSON.stringify(log) };
 }

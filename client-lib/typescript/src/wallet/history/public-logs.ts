@@ -1,6 +1,7 @@
 import type { Block } from '../../read/account.js';
 import { Turns } from '../../turns.js';
 import { ALIGNED, type Range, sizeOf } from '../blocks/block-range.js';
+import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import type { Upstream } from '../blocks/upstream.js';
@@ -11,7 +12,7 @@ import { between, endOf, LogCache, MAX_CACHE_BYTES, type Page, SECTION_BLOCKS, s
 import type { LogContract } from './log-contract.js';
 import type { LogFilter } from './log-filter.js';
 import { LogPages, MAX_PAGES } from './log-pages.js';
-import { bytesOfLogs, compareLogs, type PublicLog } from './public-log.js';
+import { bytesOfLogs, compareLogs, type PublicLog, publicLogOf } from './public-log.js';
 
 /** Logs less than this many blocks deep are never cached, even if the RPC provider calls their blocks finalized. */
 const MIN_DEPTH = 2 * ALIGNED;
@@ -69,15 +70,24 @@ export class PublicLogs {
   /**
    * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the RPC provider never
    * sees the requested topics.
+   *
+   * @param cached returns those verified blocks of the range that take no fetch
    */
-  async logs(filter: LogFilter, range: Range, latest: Block): Promise<Json[]> {
+  async logs(filter: LogFilter, range: Range, latest: Block, cached: () => BlockReceipts[]): Promise<Json[]> {
     this.cache.forgetIfBeyond(latest.number);
     const lastCacheable = Math.floor((latest.number - MIN_DEPTH) / ALIGNED) * ALIGNED - 1;
     const search: Search = { latest, lastCacheable, found: [], timeoutBefore: this.lastTimeout, bytes: 0, fetched: 0 };
     for (const contract of this.contractsOf(filter)) {
       await this.collect(search, contract, range);
     }
-    const wanted = search.found.flat().filter(({ json }) => filter.matches(JSON.parse(json)));
+    // Verified blocks overrule the upstream, which could mark a user of a shielded pool by hiding the newest deposits.
+    // Only cached ones are taken, since a fetch would show the parties that the pool is used.
+    const verified = cached();
+    const overruled = new Set(verified.map(({ header }) => header.number));
+    const wanted = search.found
+      .flat()
+      .filter(({ number, json }) => !overruled.has(number) && filter.matches(JSON.parse(json)))
+      .concat(verified.flatMap((block) => filter.select(block)).map(publicLogOf));
     if (bytesOfLogs(wanted) > MAX_ANSWER_BYTES) {
       throw tooMany(MAX_ANSWER_BYTES);
     }

@@ -62,6 +62,11 @@ public final class BlockStore {
         this.indexes = new Recent<>(2 * searchBlocks + 5 * BlockRange.ALIGNED);
     }
 
+    /** Returns a block with its receipts if both are cached. */
+    Optional<BlockReceipts> cached(BlockHeader header) {
+        return cache.receipts(header);
+    }
+
     /** Returns the canonical block with this number, without fetching its receipts. */
     public VerifiedBlock block(BlockInfo newest, long number) throws InterruptedException {
         upstream.setNewest(newest);

@@ -1,7 +1,9 @@
 package org.morphogen.gateway.blocks;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.rpc.RpcError;
@@ -177,6 +179,18 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
      */
     public List<BlockInfo> findCached(Bytes32 transaction) {
         return upstream.map(store -> store.findCached(transaction)).orElse(List.of());
+    }
+
+    /** Returns the canonical blocks of a range that are cached with their receipts. Makes no network request. */
+    public List<BlockReceipts> cachedIn(BlockInfo latest, BlockRange range) {
+        Map<Bytes32, BlockReceipts> ofParties = Maps.uniqueIndex(cached(), one -> one.block().hash());
+        return chain.cachedAncestry(latest.hash())
+                .takeWhile(header -> header.block().number() >= range.first())
+                .filter(header -> header.block().number() <= range.last())
+                .flatMap(header -> Optional.ofNullable(ofParties.get(header.block().hash()))
+                        .or(() -> upstream.flatMap(store -> store.cached(header)))
+                        .stream())
+                .toList();
     }
 
     /** Returns the blocks already downloaded from the PIR servers, canonical or not. Makes no network request. */

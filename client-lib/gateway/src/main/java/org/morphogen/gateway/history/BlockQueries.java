@@ -184,7 +184,7 @@ public record BlockQueries(
             throw RpcError.parameters("block range extends beyond current head block");
         }
         if (publicLogs.isPresent() && publicLogs.get().shouldAnswer(filter, range, latest)) {
-            return publicLogs.get().logs(filter, range, latest);
+            return publicLogs.get().logs(filter, range, latest, () -> store.cachedIn(latest, range));
         }
         if (range.size() > limits.searchBlocks()) {
             throw RpcError.parameters("block range is too large: logs are searched in at most " + limits.searchBlocks()

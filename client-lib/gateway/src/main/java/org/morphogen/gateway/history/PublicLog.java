@@ -13,7 +13,7 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * An unverified log from the upstream RPC provider.
+ * A log of a contract whose logs may come unverified from the upstream RPC provider.
  *
  * @param json the log in geth's format, as a string, which takes far less memory than a parsed tree
  */
@@ -66,11 +66,16 @@ record PublicLog(long number, long index, Bytes32 blockHash, String json) {
         if (sent.hasNonNull("blockTimestamp")) {
             json.put("blockTimestamp", Hex.of(Hex.smallNumber(sent.path("blockTimestamp"))));
         }
+        return wrap(json.put("removed", false));
+    }
+
+    /** Wraps a well-formed log. */
+    static PublicLog wrap(JsonNode log) {
         return new PublicLog(
-                Hex.smallNumber(sent.path("blockNumber")),
-                Hex.smallNumber(sent.path("logIndex")),
-                hash(sent.path("blockHash")),
-                json.put("removed", false).toString());
+                Hex.smallNumber(log.path("blockNumber")),
+                Hex.smallNumber(log.path("logIndex")),
+                hash(log.path("blockHash")),
+                log.toString());
     }
 
     private static Bytes32 hash(JsonNode text) {

@@ -10,9 +10,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
@@ -78,15 +82,24 @@ public final class PublicLogs {
     /**
      * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the RPC provider
      * never sees the requested topics.
+     *
+     * @param cached returns those verified blocks of the range that take no fetch
      */
-    List<JsonNode> logs(LogFilter filter, BlockRange range, BlockInfo latest) throws InterruptedException {
+    List<JsonNode> logs(LogFilter filter, BlockRange range, BlockInfo latest, Supplier<List<BlockReceipts>> cached)
+            throws InterruptedException {
         cache.forgetIfBeyond(latest.number());
         Search search = new Search(latest);
         for (LogContract contract : contractsOf(filter)) {
             search.collect(contract, range);
         }
-        List<PublicLog> wanted = search.found.stream()
-                .filter(log -> filter.matches(tree(log)))
+        // Verified blocks overrule the upstream, which could mark a user of a shielded pool by hiding the newest
+        // deposits. Only cached ones are taken, since a fetch would show the parties that the pool is used.
+        List<BlockReceipts> verified = cached.get();
+        Set<Long> overruled = verified.stream().map(one -> one.block().number()).collect(Collectors.toSet());
+        List<PublicLog> wanted = Stream.concat(
+                        search.found.stream()
+                                .filter(log -> !overruled.contains(log.number()) && filter.matches(tree(log))),
+                        verified.stream().flatMap(one -> filter.select(one).stream()).map(PublicLog::wrap))
                 .sorted(PublicLog.ORDER)
                 .toList();
         if (PublicLog.bytesOf(wanted) > MAX_ANSWER_BYTES) {

@@ -89,7 +89,7 @@ class PublicLogsTest {
 
     private int count(PublicLogs logs, long first, long last) throws InterruptedException {
         LogFilter filter = LogFilter.of(JSON.createObjectNode().put("address", POOL));
-        return logs.logs(filter, new BlockRange(first, last), latest).size();
+        return logs.logs(filter, new BlockRange(first, last), latest, List::of).size();
     }
 
     @Test
