@@ -9,6 +9,7 @@ import { HeaderTrust } from './wallet/head/header-trust.js';
 import { partiesOf } from './wallet/head/party-connection.js';
 import { blockNameOf } from './wallet/rpc/block-name.js';
 import { asProviderError, CODE, failed, invalid, ProviderError } from './wallet/rpc/rpc-error.js';
+import { boundToChain, isChainEvent } from './wallet/methods/chain-guard.js';
 import { isHarmless } from './wallet/methods/forwarding.js';
 import { accountMethods } from './wallet/methods/account-methods.js';
 import { type Method, quantity, word } from './wallet/rpc/parameters.js';
@@ -110,7 +111,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     // Helios asks for this before it runs a contract. It then reads one by one what is not in the list.
     eth_createAccessList: async () => ({ gasUsed: '0x0', accessList: [] }),
   };
-  return {
+  const ethereum: Requests & Events = {
     async request({ method, params = [] }) {
       if (Object.hasOwn(methods, method)) {
         return methods[method](params).catch((error) => {
@@ -129,13 +130,21 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
             "connectProvider() of '@morphogen/client/evm' does not.",
         );
       }
-      await chainId.requireMayForward(method, fallback);
-      return fallback.request({ method, params });
+      return fallback.request({ method, params: await boundToChain(chainId, fallback, method, params) });
     },
-    // Accounts and chains are the wallet's, and so are the events about them.
-    on: (event, listener) => fallback?.on?.(event, listener),
-    removeListener: (event, listener) => fallback?.removeListener?.(event, listener),
+    // Accounts are the wallet's, and so are the events about them.
+    on(event, listener) {
+      if (!isChainEvent(event)) {
+        fallback?.on?.(event, listener);
+      }
+      return ethereum;
+    },
+    removeListener(event, listener) {
+      fallback?.removeListener?.(event, listener);
+      return ethereum;
+    },
   };
+  return ethereum;
 }
 
 /** Passes on why a contract has failed. Helios gives no code, and a revert's data only if it cannot decode them. */

@@ -13,7 +13,10 @@ const contract = `0x${STATE.addressWith(3)}`;
 const CALL = { method: 'eth_call', params: [{ to: contract }, 'latest'] };
 
 function wallet(asked: string[]) {
-  return { request: async ({ method }: { method: string }) => (asked.push(method), '0x2a') };
+  return {
+    request: async ({ method }: { method: string }) =>
+      method === 'eth_chainId' ? '0x1' : (asked.push(method), '0x2a'),
+  };
 }
 
 test("the fallback gets what is the wallet's, and what the application lists", async () => {

@@ -3,6 +3,7 @@ export type { Fork } from './evm/forks.js';
 export { MorphogenError } from '../failure.js';
 export { ProviderError } from './rpc/rpc-error.js';
 export { connectProvider, type WalletProvider } from './provider.js';
+export type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';
 export type { ListProgress } from './state/public-contracts.js';
 export type { SuspectContract } from './state/suspect-contracts.js';
 export type { WalletSettings } from './settings.js';

@@ -9,19 +9,22 @@ import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
 import { ChainId } from './head/chain-id.js';
 import { partiesOf } from './head/party-connection.js';
+import type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';
+import { isChainEvent } from './methods/chain-guard.js';
 import { requestsOf } from './rpc/node-requests.js';
 import { requireValid, type WalletSettings } from './settings.js';
 import { type Peers, WalletNode } from './wallet-node.js';
 import { ProviderEvm } from './worker/provider-evm.js';
 
 /**
- * An EIP-1193 provider that answers as an execution client would. The provider emits three non-standard events:
+ * An EIP-1193 provider that answers as an execution client would. The provider emits four non-standard events:
  *
  * - `problem` (a MorphogenError): a PIR server sent a wrong answer. Fires even if no request failed.
  * - `suspectContract` (a SuspectContract): a contract may be signalling data to the PIR servers by triggering lookups.
+ * - `droppedTransaction` (a DroppedTransaction): a transaction's nonce is free again, which cancels nothing.
  * - `publicContracts` (a ListProgress): the progress of prefetching well-known contracts without PIR.
  *
- * Show `problem` and `suspectContract` to the user.
+ * Show `problem`, `suspectContract` and `droppedTransaction` to the user.
  */
 export interface WalletProvider extends Requests, Events {
   /** Sends an EIP-1193 request. Aborting `signal` cancels the request's state reads. */
@@ -33,6 +36,10 @@ export interface WalletProvider extends Requests, Events {
    * what a malicious PIR server can learn by tampering.
    */
   resume(): void;
+  /** Returns the user's transactions that have not been seen in a block, and count as pending. Asks nobody. */
+  pendingTransactions(): PendingTransaction[];
+  /** Frees the nonce of a pending transaction, which cancels nothing. Returns undefined if none has this hash. */
+  forgetTransaction(hash: string): DroppedTransaction | undefined;
   /** Stops following the chain, and closes all connections. */
   close(): void;
 }
@@ -74,6 +81,7 @@ class Provider implements WalletProvider {
    * wallet in the `fallback` setting.
    */
   private readonly listeners = new Map<string, Set<Listener>>([
+    ['droppedTransaction', new Set()],
     ['message', new Set()],
     ['problem', new Set()],
     ['publicContracts', new Set()],
@@ -103,6 +111,7 @@ class Provider implements WalletProvider {
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
       tell: (progress) => this.emit('publicContracts', progress),
       warn: (suspect) => this.emit('suspectContract', suspect),
+      dropped: (transaction) => this.emit('droppedTransaction', transaction),
       report: (problem) => {
         warnOnce(problem.message);
         this.emit('problem', problem);
@@ -133,7 +142,7 @@ class Provider implements WalletProvider {
   readonly on = (event: string, listener: Listener): this => {
     if (this.listeners.has(event)) {
       this.listeners.get(event)!.add(listener);
-    } else {
+    } else if (!isChainEvent(event)) {
       this.fallback?.on?.(event, listener);
     }
     return this;
@@ -151,6 +160,14 @@ class Provider implements WalletProvider {
   resume(): void {
     this.node.resume();
     this.client.resume();
+  }
+
+  pendingTransactions(): PendingTransaction[] {
+    return this.node.pending.list();
+  }
+
+  forgetTransaction(hash: string): DroppedTransaction | undefined {
+    return this.node.pending.forget(hash);
   }
 
   close(): void {

@@ -64,7 +64,8 @@ export interface WalletSettings<Parties extends PartyNames = PartyUrls> extends 
   readonly publicContracts?: PublicContracts | undefined;
   /**
    * Whether to save contract code and a list of the accounts and slots that the wallet read. The saved data speeds up
-   * the next page load. The `notes` setting says where to save. Default: true.
+   * the next page load. The `notes` setting says where to save. Default: true. If false, sent transactions are saved
+   * only until they are settled.
    */
   readonly remember?: boolean | undefined;
   /**

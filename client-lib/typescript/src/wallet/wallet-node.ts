@@ -15,8 +15,11 @@ import type { PartiesWithPlainReads } from './head/parties.js';
 import { Usage } from './head/usage.js';
 import { History } from './history/history.js';
 import { logContractsOf } from './history/log-contract.js';
+import { Mempool } from './history/mempool.js';
+import { type DroppedTransaction, PendingTransactions } from './history/pending-transactions.js';
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
+import { boundToChain } from './methods/chain-guard.js';
 import { chainMethods } from './methods/chain-methods.js';
 import { deadlineMethods } from './methods/deadline-methods.js';
 import { EvmCalls } from './methods/evm-calls.js';
@@ -32,7 +35,7 @@ import { PrivateState } from './state/private-state.js';
 import type { ListProgress } from './state/public-contracts.js';
 import { type SuspectContract, SuspectContracts } from './state/suspect-contracts.js';
 
-const SENDING = /^eth_send(Raw)?Transaction$/;
+const SENDING = /^(eth_sendRaw|(eth|wallet|personal)_send)Transaction$/;
 
 /** The wallet's external dependencies (PIR servers, Ethereum nodes, EVM and storage), and its event callbacks. */
 export interface Peers {
@@ -47,6 +50,7 @@ export interface Peers {
   readonly report: (problem: MorphogenError) => void;
   readonly tell: (progress: ListProgress) => void;
   readonly warn: (suspect: SuspectContract) => void;
+  readonly dropped?: (transaction: DroppedTransaction) => void;
 }
 
 /**
@@ -54,6 +58,7 @@ export interface Peers {
  */
 export class WalletNode {
   readonly state: PrivateState;
+  readonly pending: PendingTransactions;
   private readonly head: ChainHead;
   private readonly upstream: Upstream | undefined;
   private readonly history: History;
@@ -85,15 +90,11 @@ export class WalletNode {
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
     const names = new NamedBlocks(head, trust, chain, parties, upstream);
     const usage = (this.usage = new Usage(clock, isCovered));
-    const sent = new SentStore(notes, `morphogen-sent-${chainId}`);
-    if (chainId !== configured) {
-      sent.adopt(new SentStore(notes, `morphogen-sent-${configured}`), chainId);
-    }
-    // Else a party could hide the user's transactions by stating no id, and the search for them would be seen.
-    for (const id of peers.chainId.unconfirmed()) {
-      sent.adopt(new SentStore(notes, `morphogen-sent-${id}`), id);
-    }
-    this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
+    const sent = SentStore.ofChain(notes, peers.chainId, remember);
+    const relayUrl = typeof settings.fallback === 'string' ? settings.fallback : '';
+    this.relay = fallback && new Relay(fallback, relayUrl, peers.chainId, sent, head);
+    this.pending = new PendingTransactions(sent, () => head.last, peers.dropped);
+    const mempool = new Mempool(sent, this.pending, this.relay, () => head.last);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);
     // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. If only the
@@ -122,8 +123,8 @@ export class WalletNode {
     this.ownMethods = nodeMethods(peers.chainId, head);
     this.methods = {
       ...this.ownMethods,
-      ...stateMethods(names, this.state, calls, sent),
-      ...deadlineMethods({ ...chainMethods(this.history), ...filters.methods() }, upstream),
+      ...stateMethods(names, this.state, calls, mempool),
+      ...deadlineMethods({ ...chainMethods(this.history, mempool), ...filters.methods() }, upstream),
       ...this.subscriptions.methods(),
     };
   }
@@ -217,12 +218,12 @@ export class WalletNode {
       }
       throw refused(method, "it needs a wallet or a node. Set 'fallback'.");
     }
-    await this.peers.chainId.requireMayForward(method, fallback);
+    const bound = await boundToChain(this.peers.chainId, fallback, method, params);
     if (method === 'eth_sendRawTransaction') {
       return this.relay.sendRaw(bytesOf('transaction', listOf('params', params)[0]));
     }
-    return method === 'eth_sendTransaction'
-      ? this.relay.send(listOf('params', params))
-      : fallback.request({ method, params });
+    return SENDING.test(method)
+      ? this.relay.send(method, listOf('params', bound))
+      : fallback.request({ method, params: bound });
   }
 }

@@ -7,6 +7,7 @@ import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
 import { STORY_EVM } from './evm.js';
 import { StoryParties } from './parties.js';
+import { StorySending } from './sending.js';
 import { StoryUpstream } from './upstream.js';
 
 function has(value: any, part: any): boolean {
@@ -28,6 +29,7 @@ export class Story {
   private upstreamAsked: string[] = [];
   private settings: any = {};
   private source = 'honest';
+  private readonly sending = new StorySending();
   private relayError: unknown;
   private relayChain: unknown = null;
   private relayed = 0;
@@ -100,6 +102,7 @@ export class Story {
       headers: headers === 'function' ? stateRootOf : headers && { request: askSource },
       upstream: upstream && { request: askUpstream },
       fallback: { request: ({ method }: any) => this.askRelay(method) },
+      dropped: ({ message }: { message: string }) => void (this.sending.notice = message),
       evm: STORY_EVM,
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
@@ -120,6 +123,9 @@ export class Story {
   }
 
   private async askRelay(method: string): Promise<unknown> {
+    if (method === 'eth_getTransactionByHash') {
+      return this.sending.lookUp();
+    }
     if (method === 'eth_chainId') {
       return this.relayChain ?? Promise.reject(new Error('It only sends.'));
     }
@@ -182,7 +188,7 @@ export class Story {
       case 'stored':
         return assert.equal(Boolean(this.notes.get('morphogen-reads-1') || this.notes.get('morphogen-code')), value);
       default:
-        assert.fail(`no step: ${name}`);
+        return this.sending.play(name, value, this.wallet, this.notes);
     }
   }
 

@@ -82,6 +82,12 @@ export class ChainHead {
     return (this.held ?? (this.settings.coverSeconds ? undefined : this.live.head))?.latest;
   }
 
+  /** Whether there is a latest block that is not stale. Sends no request. */
+  get isFresh(): boolean {
+    const head = this.last && (this.held ?? this.live.head);
+    return head !== undefined && this.staleness(head) === undefined;
+  }
+
   /** The block that PIR lookups for `latest` name. With cover traffic, it may be an ancestor of `latest`. */
   get waveBlock(): Block | undefined {
     return this.cover?.waveBlock ?? this.last;

@@ -1,9 +1,6 @@
 import type { Requests } from '../../view/headers.js';
-import { failed } from '../rpc/rpc-error.js';
+import { CODE, failed } from '../rpc/rpc-error.js';
 import type { Parties } from './parties.js';
-
-/** Matches the methods that send: eth_sendTransaction, eth_sendRawTransaction, wallet_sendCalls and the like. */
-const SENDS = /_send/;
 
 /**
  * The chain id in use: the user's, else the one that both parties state, else mainnet's. It never changes, since
@@ -51,9 +48,13 @@ export class ChainId {
     }
   }
 
-  /** Rejects a method that sends if a party or the relay states another id. A wallet may switch chains at any time. */
-  async requireMayForward(method: string, relay: Requests): Promise<void> {
-    const why = SENDS.test(method) && (this.contradiction() ?? (await this.contradictionOf(relay)));
+  /**
+   * Rejects if a party or the relay states another id. A wallet may switch chains at any time.
+   *
+   * @param signs whether the relay is to sign. It then must state its id, unless it has no such method
+   */
+  async requireMaySend(relay: Requests, signs: boolean): Promise<void> {
+    const why = this.contradiction() ?? (await this.contradictionOf(relay, signs));
     if (why) {
       throw failed(why);
     }
@@ -69,13 +70,18 @@ export class ChainId {
     return zero ?? one;
   }
 
-  private async contradictionOf(relay: Requests): Promise<string | undefined> {
+  private async contradictionOf(relay: Requests, signs: boolean): Promise<string | undefined> {
+    // Some relays take nothing but signed transactions.
+    const ifUnknown = signs
+      ? 'The wallet does not state its chain id, so nothing is signed. Check that it is connected.'
+      : undefined;
     try {
-      const id = Number(await relay.request({ method: 'eth_chainId', params: [] }));
-      return this.refusal('The relay', id, "'fallback' and 'chainId'");
-    } catch {
-      // Some relays take nothing but transactions.
-      return undefined;
+      const id = Number(String(await relay.request({ method: 'eth_chainId', params: [] })).replace('eip155:', ''));
+      const remedy = signs ? `that the wallet is on chain ${this.value}` : "'fallback' and 'chainId'";
+      return id === this.value ? undefined : (this.refusal('The relay', id, remedy) ?? ifUnknown);
+    } catch (error) {
+      const { code } = (error ?? {}) as { code?: unknown };
+      return code === CODE.unsupported || code === CODE.noSuchMethod ? undefined : ifUnknown;
     }
   }
 

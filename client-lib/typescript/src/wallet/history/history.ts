@@ -28,7 +28,7 @@ export class History {
 
   constructor(
     names: NamedBlocks,
-    sent: SentStore,
+    private readonly sent: SentStore,
     limits: HistoryLimits,
     chainId: number,
     private readonly usage: Usage,
@@ -102,6 +102,10 @@ export class History {
    * transactions. Calls must not overlap.
    */
   async follow(latest: Block): Promise<void> {
+    if (this.blocks.names.head.isFresh) {
+      this.sent.date(latest);
+    }
+    this.sent.prune(latest);
     await this.upstreamFollower?.follow(latest);
     if (this.store.areFromParties ? this.usage.isInUse : this.upstreamFollower !== undefined) {
       this.transactions.advance(latest);

@@ -1,20 +1,34 @@
+import { utf8ToBytes } from '@ethereumjs/util';
+import { hashOfBytes } from '../blocks/rlp-shape.js';
 import { Transaction } from '../blocks/transaction.js';
 import type { Requests } from '../../view/headers.js';
 import type { Hex } from '../../hex.js';
+import type { ChainHead } from '../head/chain-head.js';
+import type { ChainId } from '../head/chain-id.js';
+import { type Fields, quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { SentStore } from './sent-store.js';
+import { type SentTransaction, UNDATED } from './sent-transaction.js';
 
 /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
 const IN_POOL = /already ?known|\bknown transaction/i;
 
 /** Submits the user's transactions, and records them to answer later requests for receipts and pending nonces. */
 export class Relay {
-  /** @param latestNumber returns the latest block number, if known; must be quick and never throw */
+  /** Tells this relay from those of other runs. It is stored, so it is a digest: a URL may have a key. */
+  private readonly id: string;
+  private readonly completing = new Map<Hex, Promise<void>>();
+
+  /** @param url the node's URL; empty for a provider object, which has no name */
   constructor(
     private readonly node: Requests,
+    url: string,
+    private readonly chainId: ChainId,
     private readonly sent: SentStore,
-    private readonly latestNumber: () => number | undefined,
-  ) {}
+    private readonly head: Pick<ChainHead, 'last' | 'isFresh'>,
+  ) {
+    this.id = hashOfBytes(utf8ToBytes(url));
+  }
 
   /** Answers eth_sendRawTransaction. A rejection keeps the execution client's own error code and message. */
   async sendRaw(raw: Hex): Promise<unknown> {
@@ -25,9 +39,8 @@ export class Relay {
     }
     const { hash } = transaction;
     const before = this.sent.find(hash);
-    const now = this.latestNumber();
+    const now = this.head.last?.number;
     const record = { hash, pending: transaction.json(), sentAt: now };
-    const accept = (): void => this.sent.add({ ...record, ...this.sent.find(hash), isAccepted: true, resentAt: now });
     if (before === undefined) {
       // Record the transaction before sending it: it may be mined even if no response arrives.
       this.sent.add({ ...record, isAccepted: false });
@@ -37,7 +50,7 @@ export class Relay {
     } catch (error) {
       const { code, message } = (error ?? {}) as { code?: unknown; message?: unknown };
       if (IN_POOL.test(String(message))) {
-        accept();
+        this.accept(record, false);
       } else if (typeof code !== 'number') {
         throw failed('The relay has not answered. The transaction may have been sent all the same.');
       } else if (before === undefined && !this.sent.find(hash)?.isAccepted) {
@@ -45,20 +58,72 @@ export class Relay {
       }
       throw error;
     }
-    accept();
+    this.accept(record, false);
     return hash;
   }
 
-  /**
-   * Forwards eth_sendTransaction to the signing wallet, and records only the transaction hash, since that wallet does
-   * not return the signed transaction.
-   */
-  async send(params: readonly unknown[]): Promise<unknown> {
-    const sentAt = this.latestNumber();
-    const hash: unknown = await this.node.request({ method: 'eth_sendTransaction', params });
-    if (typeof hash === 'string' && /^0x[0-9a-f]{64}$/i.test(hash)) {
-      this.sent.add({ hash: hash.toLowerCase() as Hex, isAccepted: true, sentAt });
+  /** Has the wallet sign and send a transaction, as by eth_sendTransaction. */
+  async send(method: string, params: unknown): Promise<unknown> {
+    const sentAt = this.head.last?.number;
+    const result: unknown = await this.node.request({ method, params });
+    if (typeof result === 'string' && /^0x[0-9a-f]{64}$/i.test(result)) {
+      const hash = result.toLowerCase() as Hex;
+      this.accept({ hash, sentAt }, true);
+      // Ask at once, since the wallet forgets the transaction when the user speeds it up.
+      void this.complete(this.sent.find(hash)!);
     }
-    return hash;
+    return result;
+  }
+
+  /** Asks the wallet for the fields of a transaction that it has signed, and keeps them if they fit the hash. */
+  complete(one: SentTransaction): Promise<void> {
+    const asking =
+      this.completing.get(one.hash) ?? this.fetchFields(one).finally(() => this.completing.delete(one.hash));
+    this.completing.set(one.hash, asking);
+    return asking;
+  }
+
+  /** Another relay would not know the transaction, and would learn whose it is. */
+  hasGot({ relay }: SentTransaction): boolean {
+    return relay === this.id;
+  }
+
+  /** Returns the relay's result of eth_getTransactionByHash; undefined if it fails, or must not be asked. */
+  async lookUp(one: SentTransaction): Promise<unknown> {
+    try {
+      if (!this.hasGot(one) || (await this.isAnotherWallet(one))) {
+        return undefined;
+      }
+      await this.chainId.requireMaySend(this.node, one.isSignedByRelay === true);
+      return await this.node.request({ method: 'eth_getTransactionByHash', params: [one.hash] });
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Wallets have no name, so they are told apart by their accounts. */
+  private async isAnotherWallet({ isSignedByRelay, pending }: SentTransaction): Promise<boolean> {
+    const accounts: unknown =
+      isSignedByRelay && pending && (await this.node.request({ method: 'eth_accounts', params: [] }).catch(() => {}));
+    return Array.isArray(accounts) && !accounts.some((account) => String(account).toLowerCase() === pending?.from);
+  }
+
+  private async fetchFields(one: SentTransaction): Promise<void> {
+    try {
+      const fields = (await this.lookUp(one)) as Fields;
+      // A wallet that answers from its own records may leave out the chain id.
+      const transaction = Transaction.of({ ...fields, chainId: quantity(this.chainId.value) });
+      if (transaction.hash === one.hash) {
+        this.sent.amend(one, { pending: transaction.json() });
+      }
+    } catch {
+      // The wallet does not show the transaction yet, or not whole.
+    }
+  }
+
+  private accept(record: Pick<SentTransaction, 'hash' | 'pending' | 'sentAt'>, isSignedByRelay: boolean): void {
+    const resentAt = this.head.isFresh ? this.head.last?.number : UNDATED;
+    const submission = { isAccepted: true, isDropped: false, isSignedByRelay, relay: this.id };
+    this.sent.add({ ...record, ...this.sent.find(record.hash), ...submission, resentAt });
   }
 }

@@ -1,25 +1,20 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { ALIGNED, piecesOf } from '../blocks/block-range.js';
-import type { BlockReceipts } from '../blocks/block-receipts.js';
 import { within } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { notCachedError } from '../blocks/header-chain.js';
+import type { Transaction } from '../blocks/transaction.js';
 import type { VerifiedBlock } from '../blocks/verified-block.js';
 import type { BlockQueries } from './block-queries.js';
 import type { SentStore } from './sent-store.js';
-import { NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-transaction.js';
+import { isDeep, NONE, outcomeOf, type SentTransaction } from './sent-transaction.js';
 
 /**
  * The search for a transaction starts this many blocks before the submission, since a lagging node may accept a
  * transaction that is already mined.
  */
 const LOOKBACK_BLOCKS = 2;
-/**
- * Number of confirmations after which a transaction is treated as final; far deeper than any reorg since the Merge.
- * After a receipt request, the wallet prefetches new blocks for long enough to see all of these confirmations.
- */
-const SETTLED_DEPTH = 32;
 const MAX_WAIT_MILLIS = 25_000;
 
 /**
@@ -105,7 +100,7 @@ export class SentSearch {
       one = { ...one, searched: undefined, outcome: undefined, isSettled: false };
     }
     one = one.outcome === undefined ? await this.search(one, first, latest) : one;
-    if (one.outcome !== undefined && !one.isSettled && latest.number - one.searched!.number >= SETTLED_DEPTH) {
+    if (!one.isSettled && isDeep(one, latest)) {
       one = { ...one, isSettled: true };
       this.sent.update(one);
     }
@@ -119,7 +114,7 @@ export class SentSearch {
    */
   private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
     for (const found of await this.blocks.store.suffix(latest)) {
-      if ((await outcomeIn(found.block, one, async () => found)) !== undefined) {
+      if (indexIn(found.block, one) >= 0) {
         return this.search(one, found.header.number, latest);
       }
     }
@@ -148,28 +143,37 @@ export class SentSearch {
     for (const piece of piecesOf({ first, last: latest.number })) {
       for (const block of await this.blocks.store.blocksSinceSent(latest, piece)) {
         const { number, hash } = block.header;
-        const outcome = await outcomeIn(block, one, () => this.blocks.store.receiptsSinceSent(latest, piece, number));
-        one = { ...one, searched: { number, hash }, outcome };
-        if (one.outcome !== undefined) {
-          this.sent.update(one);
-          return one;
+        const index = indexIn(block, one);
+        one = { ...one, searched: { number, hash } };
+        if (index >= 0) {
+          const outcome = outcomeOf(await this.blocks.store.receiptsSinceSent(latest, piece, number), index);
+          return this.saveFound({ ...one, outcome }, block.transactions[index]);
         }
       }
       this.sent.update(one);
     }
     return one;
   }
+
+  /**
+   * Saves what has used a transaction's nonce. That is the user's own from now on, and pending again after a reorg.
+   * Libraries ask for a replacement's receipt, and a search for its hash would show the parties when it was mined.
+   */
+  private saveFound(found: SentTransaction, mined: Transaction): SentTransaction {
+    const one = mined.hash === found.hash ? found : { ...found, outcome: NONE };
+    const last = this.sent.withNonce(mined.sender, Number(mined.nonce));
+    if (last?.hash !== mined.hash || last.isDropped) {
+      this.sent.add({ ...found, hash: mined.hash, pending: mined.json(), isAccepted: true, isDropped: false });
+    }
+    this.sent.update(one);
+    return { ...one, sequence: (this.sent.find(one.hash) ?? one).sequence };
+  }
 }
 
-async function outcomeIn(
-  { transactions }: VerifiedBlock,
-  { hash, pending }: SentTransaction,
-  receipts: () => Promise<BlockReceipts>,
-): Promise<Outcome | undefined> {
+/** Returns the position of a transaction or its replacement in a block, or -1. */
+function indexIn({ transactions }: VerifiedBlock, { hash, pending }: SentTransaction): number {
   const index = transactions.findIndex((one) => one.hash === hash);
-  if (index >= 0) {
-    return outcomeOf(await receipts(), index);
-  }
-  const isReplaced = transactions.some((one) => one.nonce === pending?.nonce && one.sender === pending.from);
-  return isReplaced ? NONE : undefined;
+  return index >= 0
+    ? index
+    : transactions.findIndex((one) => one.nonce === pending?.nonce && one.sender === pending.from);
 }

@@ -2,7 +2,8 @@ import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { Hex } from '../../hex.js';
 import type { Json } from '../blocks/rlp-shape.js';
-import { isRecent, type SentTransaction } from './sent-transaction.js';
+import type { ChainId } from '../head/chain-id.js';
+import { ageOf, isDeep, isLive, MAX_PENDING_BLOCKS, type SentTransaction, UNDATED } from './sent-transaction.js';
 
 /**
  * Maximum number of stored transactions. It is low because a browser's localStorage holds about 5 million characters.
@@ -25,11 +26,33 @@ const HEADER_HASHES = 64;
 export class SentStore {
   private text = '';
   private parsed: readonly SentTransaction[] = [];
+  private readonly adopted: SentStore[] = [];
+  private latest: Block | undefined;
 
+  /** @param remembers whether settled and expired transactions are stored too, and not only kept in memory */
   constructor(
     private readonly notes: Notes,
     private readonly key: string,
-  ) {}
+    private readonly remembers = true,
+  ) {
+    if (!remembers && !this.all().every((one) => this.isStored(one))) {
+      this.save(this.parsed);
+    }
+  }
+
+  /** Opens the store of the chain in use, with those of its transactions that were stored under another id. */
+  static ofChain(notes: Notes, chainId: ChainId, remembers: boolean): SentStore {
+    const open = (id: number): SentStore => new SentStore(notes, `morphogen-sent-${id}`, remembers);
+    const sent = open(chainId.value);
+    if (chainId.value !== chainId.configured) {
+      sent.adopt(open(chainId.configured), chainId.value);
+    }
+    // Else a party could hide the user's transactions by stating no id, and the search for them would be seen.
+    for (const id of chainId.unconfirmed()) {
+      sent.adopt(open(id), id);
+    }
+    return sent;
+  }
 
   /**
    * Returns all sent transactions, oldest first. Rereads the storage, since another browser tab may have added some.
@@ -39,7 +62,12 @@ export class SentStore {
       const text = this.notes.getItem(this.key) ?? '';
       if (text !== this.text) {
         this.text = text;
-        this.parsed = (JSON.parse(text) as SentTransaction[]).filter(({ hash }) => typeof hash === 'string');
+        const stored = (JSON.parse(text) as SentTransaction[]).filter(({ hash }) => typeof hash === 'string');
+        // Keep what is no longer stored, since the parties would see a search for it.
+        const others = this.parsed.filter(
+          (one) => !this.remembers && one.isAccepted && !stored.some(({ hash }) => hash === one.hash),
+        );
+        this.parsed = [...others, ...stored].slice(-MAX_TRANSACTIONS);
       }
     } catch {
       // The storage is unreadable or corrupt, so use the copy in memory.
@@ -52,6 +80,7 @@ export class SentStore {
    * its chain. Those that name no chain are copied only into an empty store.
    */
   adopt(other: SentStore, chainId: number): void {
+    this.adopted.push(other);
     const own = this.all();
     const missing = other.all().filter(({ hash, pending, outcome }) => {
       const named = (pending ?? outcome?.transaction)?.chainId;
@@ -59,6 +88,27 @@ export class SentStore {
     });
     if (missing.length > 0) {
       this.save([...missing, ...own].slice(-MAX_TRANSACTIONS));
+    }
+  }
+
+  /** Lets the undated transactions age from this block, which must be fresh. */
+  date({ number }: Block): void {
+    for (const one of this.all().filter(({ resentAt }) => resentAt === UNDATED)) {
+      this.amend(one, { resentAt: number });
+    }
+  }
+
+  /** Unless the store remembers, deletes the stored copies of the transactions that are over at this block. */
+  prune(latest: Block): void {
+    if (!this.remembers && latest.number !== this.latest?.number) {
+      this.latest = latest;
+      const over = this.all().filter((one) => !this.isStored(one));
+      for (const other of this.adopted) {
+        over.filter(({ hash }) => other.find(hash)).forEach(({ hash }) => other.remove(hash));
+      }
+      if (over.some(({ hash }) => this.text.includes(hash))) {
+        this.save(this.parsed);
+      }
     }
   }
 
@@ -84,13 +134,19 @@ export class SentStore {
 
   /** Stores a transaction as the newest, replacing any record with the same hash. Evicts the oldest when full. */
   add(sent: Omit<SentTransaction, 'sequence'>): void {
-    const sequence = (this.all().at(-1)?.sequence ?? 0) + 1;
+    const sequence = Math.max(0, ...this.all().map((one) => one.sequence)) + 1;
     this.save([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }].slice(-MAX_TRANSACTIONS));
   }
 
   /** Saves the progress of the search for a transaction, unless the transaction was resent or removed meanwhile. */
   update(sent: SentTransaction): void {
-    const all = this.all().map((one) => (one.hash === sent.hash && one.sequence === sent.sequence ? sent : one));
+    const { sentAt, searched, outcome, isSettled } = sent;
+    this.amend(sent, { sentAt, searched, outcome, isSettled });
+  }
+
+  /** Changes some fields of a transaction, unless it was resent or removed meanwhile. */
+  amend({ hash, sequence }: SentTransaction, fields: Partial<SentTransaction>): void {
+    const all = this.all().map((one) => (one.hash === hash && one.sequence === sequence ? { ...one, ...fields } : one));
     this.save(withoutOldBlocks(all));
   }
 
@@ -98,34 +154,37 @@ export class SentStore {
     this.save(this.all().filter((one) => one.hash !== hash));
   }
 
-  /**
-   * Returns whether an unmined transaction is probably still in the mempool: a node accepted it recently, and the user
-   * has not replaced it.
-   */
-  isPending(one: SentTransaction, block: Block): boolean {
-    const replaces = (other: SentTransaction): boolean =>
-      other.isAccepted &&
-      other.sequence > one.sequence &&
-      other.pending?.from === one.pending?.from &&
-      other.pending?.nonce === one.pending?.nonce;
-    return isRecent(one, block) && !this.all().some(replaces);
+  /** Returns the last transaction that was accepted with this sender and nonce, which replaces the others. */
+  withNonce(sender: Hex, nonce: number): SentTransaction | undefined {
+    return this.all()
+      .filter(({ isAccepted, pending }) => isAccepted && pending?.from === sender && Number(pending?.nonce) === nonce)
+      .sort((one, other) => one.sequence - other.sequence)
+      .at(-1);
+  }
+
+  /** Returns whether an unmined transaction is probably still in the mempool. */
+  isPending({ hash, pending }: SentTransaction, block: Block): boolean {
+    const last = pending && this.withNonce(pending.from, Number(pending.nonce));
+    return last?.hash === hash && isLive(last, block);
   }
 
   /** Returns the lowest nonce, starting at `nonce`, that none of the sender's pending transactions uses. */
   nextNonce(sender: Hex, nonce: number, block: Block): number {
-    const own = this.all().filter((one) => isRecent(one, block) && one.pending?.from === sender);
-    const used = new Set(own.map(({ pending }) => Number(pending?.nonce)));
-    let next = nonce;
-    while (used.has(next)) {
-      next++;
-    }
-    return next;
+    const last = this.withNonce(sender, nonce);
+    return last && isLive(last, block) ? this.nextNonce(sender, nonce + 1, block) : nonce;
+  }
+
+  private isStored(one: SentTransaction): boolean {
+    const { latest } = this;
+    return (
+      this.remembers || !(one.isSettled || (latest && (isDeep(one, latest) || ageOf(one, latest) > MAX_PENDING_BLOCKS)))
+    );
   }
 
   private save(all: readonly SentTransaction[]): void {
     this.parsed = withinMaxChars(all);
     try {
-      const text = JSON.stringify(this.parsed);
+      const text = JSON.stringify(this.parsed.filter((one) => this.isStored(one)));
       this.notes.setItem(this.key, text);
       this.text = text;
     } catch {

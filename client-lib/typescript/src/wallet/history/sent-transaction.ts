@@ -4,11 +4,15 @@ import { ALIGNED } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
 
+/** Maximum age of a pending transaction. This is about three hours, roughly as long as mempools keep one. */
+export const MAX_PENDING_BLOCKS = 1024;
+/** The height of a submission while the latest block was stale or missing, as after sleep. It does not age. */
+export const UNDATED = -1;
 /**
- * Number of blocks for which a sent transaction counts as pending. This is about three hours, roughly as long as
- * mempools keep a transaction.
+ * Number of confirmations after which a transaction is treated as final; far deeper than any reorg since the Merge.
+ * After a receipt request, the wallet prefetches new blocks for long enough to see all of these confirmations.
  */
-export const PENDING_BLOCKS = 1024;
+const SETTLED_DEPTH = 32;
 
 /**
  * The results of eth_getTransactionByHash and eth_getTransactionReceipt for one hash. Both are JSON null if the
@@ -41,8 +45,8 @@ export function outcomeOf(receipts: BlockReceipts, index: number): Outcome {
 export interface SentTransaction {
   readonly hash: Hex;
   /**
-   * The pending transaction in JSON-RPC form; undefined if it was sent with eth_sendTransaction, which returns only the
-   * hash.
+   * The pending transaction in JSON-RPC form. eth_sendTransaction returns only the hash, so this is undefined until the
+   * signing wallet has shown the rest.
    */
   readonly pending?: Json | undefined;
   /**
@@ -52,9 +56,15 @@ export interface SentTransaction {
   readonly sequence: number;
   /** Whether the RPC endpoint to which the transaction was sent has acknowledged it. */
   readonly isAccepted: boolean;
+  /** The id of the relay that acknowledged the transaction, if known. */
+  readonly relay?: string;
+  /** Whether that relay is a wallet which signed the transaction too. */
+  readonly isSignedByRelay?: boolean;
+  /** Whether the relay has lost the transaction since, or the user has had it forgotten. */
+  readonly isDropped?: boolean;
   /** The chain height at the transaction's first submission, if known. */
   readonly sentAt?: number | undefined;
-  /** The chain height at the transaction's most recent submission. */
+  /** The chain height at the transaction's most recent submission, or UNDATED. */
   readonly resentAt?: number | undefined;
   /**
    * The last block searched for the transaction. The search stops at the block that contains the transaction or its
@@ -65,15 +75,21 @@ export interface SentTransaction {
   /**
    * Whether the block in which the transaction was mined or replaced has enough confirmations to be treated as final.
    */
-  readonly isSettled?: boolean;
+  readonly isSettled?: boolean | undefined;
 }
 
 /** Returns how many blocks ago a transaction was last sent. */
 export function ageOf({ sentAt, resentAt }: SentTransaction, block: Block): number {
-  return block.number - (resentAt ?? sentAt ?? block.number);
+  return resentAt === UNDATED ? 0 : block.number - (resentAt ?? sentAt ?? block.number);
 }
 
-export function isRecent(one: SentTransaction, block: Block): boolean {
+/** Returns whether a transaction may still be in a mempool, unless a later one has replaced it. */
+export function isLive(one: SentTransaction, block: Block): boolean {
   const age = ageOf(one, block);
-  return one.isAccepted && !one.isSettled && age <= PENDING_BLOCKS && age >= -ALIGNED;
+  return !one.isSettled && !one.isDropped && age <= MAX_PENDING_BLOCKS && age >= -ALIGNED;
+}
+
+/** Returns whether the block in which a transaction or its replacement was found is too deep for a reorg. */
+export function isDeep({ outcome, searched }: SentTransaction, latest: Block): boolean {
+  return outcome !== undefined && latest.number - searched!.number >= SETTLED_DEPTH;
 }

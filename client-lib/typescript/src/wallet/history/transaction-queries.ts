@@ -8,7 +8,7 @@ import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import type { BlockQueries } from './block-queries.js';
 import { SentSearch } from './sent-search.js';
 import type { SentStore } from './sent-store.js';
-import { ageOf, NONE, type Outcome, outcomeOf, PENDING_BLOCKS, type SentTransaction } from './sent-transaction.js';
+import { ageOf, MAX_PENDING_BLOCKS, NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-transaction.js';
 
 const MAX_AWAITED = 4096;
 
@@ -57,7 +57,7 @@ export class TransactionQueries {
         this.blocks.store.parties.anchorWindow(latest);
       }
       const maySearch = !this.blocks.store.areFromParties || this.search.needsNoFetch(one, latest);
-      if (maySearch && !one.isSettled && ageOf(one, latest) <= PENDING_BLOCKS) {
+      if (maySearch && !one.isSettled && ageOf(one, latest) <= MAX_PENDING_BLOCKS) {
         if (one.outcome === undefined) {
           this.keepFollowing(latest);
         }

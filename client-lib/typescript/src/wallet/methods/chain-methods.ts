@@ -3,6 +3,7 @@ import type { Fees } from '../blocks/fees.js';
 import type { VerifiedBlock } from '../blocks/verified-block.js';
 import { History } from '../history/history.js';
 import { LogFilter } from '../history/log-filter.js';
+import type { Mempool } from '../history/mempool.js';
 import { type BlockName, blockNameOf } from '../rpc/block-name.js';
 import { countOf, flagOf, hashOf, listOf, type Method, quantity, requireAtMost } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
@@ -10,7 +11,7 @@ import { failed } from '../rpc/rpc-error.js';
 const MAX_FEE_BLOCKS = 1024;
 const MAX_PERCENTILES = 100;
 
-type HistoryMethod = (history: History, parameters: readonly unknown[]) => Promise<unknown>;
+type HistoryMethod = (history: History, parameters: readonly unknown[], mempool: Mempool) => Promise<unknown>;
 
 /** Returns the ByNumber and ByHash variants of a JSON-RPC method on blocks. */
 function ofBlock(
@@ -51,9 +52,9 @@ const BLOCKS = ofBlock(
 
 const METHODS: Readonly<Record<string, HistoryMethod>> = {
   ...BLOCKS,
-  async eth_getBlockByHash(history, parameters) {
+  async eth_getBlockByHash(history, parameters, mempool) {
     const own = history.blocks.ownBlock(hashOf('block', parameters[0]));
-    return own !== undefined && !flagOf(parameters[1]) ? own : BLOCKS.eth_getBlockByHash(history, parameters);
+    return own !== undefined && !flagOf(parameters[1]) ? own : BLOCKS.eth_getBlockByHash(history, parameters, mempool);
   },
   ...ofBlock(
     (by) => `eth_getBlockTransactionCountBy${by}`,
@@ -92,17 +93,20 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
     await found?.block.recoverSenders();
     return found?.block.transactions.map((_, index) => found.receipt(index)) ?? null;
   },
-  eth_getTransactionByHash: async ({ transactions }, [hash]) => transactions.transaction(hashOf('hash', hash)),
+  async eth_getTransactionByHash({ transactions }, [given], mempool) {
+    const hash = hashOf('hash', given);
+    return mempool.transaction(hash, () => transactions.transaction(hash));
+  },
   eth_getTransactionReceipt: async ({ transactions }, [hash]) => transactions.receipt(hashOf('hash', hash)),
   eth_getLogs: async ({ blocks }, [filter]) => blocks.logs(new LogFilter(filter)),
 };
 
 /** Returns the JSON-RPC methods for blocks, transactions, logs and fees. */
-export function chainMethods(history: History): Record<string, Method> {
+export function chainMethods(history: History, mempool: Mempool): Record<string, Method> {
   return Object.fromEntries(
     Object.entries(METHODS).map(([name, answer]): [string, Method] => [
       name,
-      async (params) => answer(await history.require(name), params),
+      async (params) => answer(await history.require(name), params, mempool),
     ]),
   );
 }

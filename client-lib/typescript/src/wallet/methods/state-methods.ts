@@ -4,9 +4,9 @@ import type { EvmMethod } from '../evm/evm.js';
 import { type AccountLeaf, CODE_OF, type Leaf } from '../evm/leaves.js';
 import { requireFresh } from '../head/chosen-block.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
-import type { SentStore } from '../history/sent-store.js';
+import type { Mempool } from '../history/mempool.js';
 import { blockNameOf } from '../rpc/block-name.js';
-import { type Method, requireAtMost } from '../rpc/parameters.js';
+import { addressOf, type Method, quantity, requireAtMost } from '../rpc/parameters.js';
 import { ProviderError } from '../rpc/rpc-error.js';
 import type { PrivateState } from '../state/private-state.js';
 import type { Reading } from '../state/reading.js';
@@ -27,7 +27,7 @@ export function stateMethods(
   names: NamedBlocks,
   state: PrivateState,
   calls: EvmCalls,
-  sent: SentStore,
+  mempool: Mempool,
 ): Record<string, Method> {
   // Runs a state read at the requested block. If the PIR servers stop serving the block, as after a reorg, a read at
   // "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the servers what
@@ -82,11 +82,8 @@ export function stateMethods(
   return {
     ...accountMethods({
       async account(name, address, signal) {
-        const [[{ balance, nonce }], block] = await read<AccountLeaf>(name, [address], signal);
-        return {
-          balance: BigInt(balance),
-          nonce: name === 'pending' ? sent.nextNonce(address, Number(nonce), block) : BigInt(nonce),
-        };
+        const [[{ balance, nonce }]] = await read<AccountLeaf>(name, [address], signal);
+        return { balance: BigInt(balance), nonce: BigInt(nonce) };
       },
       async words(name, wanted, signal) {
         const [words] = await read<Hex>(name, slotLeaves(wanted), signal);
@@ -103,6 +100,12 @@ export function stateMethods(
         return { ...(account as Account), storageProof: slots as Slot[] };
       },
     }),
+    async eth_getTransactionCount([given, name], signal) {
+      const address = addressOf('address', given);
+      const [[{ nonce }], block] = await read<AccountLeaf>(name, [address], signal);
+      // Ask the relay only after the read has ended: a burst waits for open reads, so the parties would see the delay.
+      return quantity(name === 'pending' ? await mempool.nextNonce(address, Number(nonce), block) : BigInt(nonce));
+    },
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),
     eth_createAccessList: run('eth_createAccessList'),

@@ -34,7 +34,7 @@ final class NodeConnections implements AutoCloseable {
         }
         try {
             this.upstream = client(peers.upstream()).map(Upstream.Node.class::cast);
-            this.relay = peers.relay().map(this::relayAt);
+            this.relay = peers.relay().map(url -> Relay.Node.at(url.toString(), relayAt(url)));
             this.headers = client(peers.headers()).map(TrustedNode::new);
         } catch (RuntimeException e) {
             parts.close();

@@ -1,6 +1,5 @@
 package org.morphogen.gateway;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.history.History;
+import org.morphogen.gateway.history.Mempool;
 import org.morphogen.gateway.history.PendingTransactions;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.history.SentStore;
@@ -81,9 +81,10 @@ final class WalletNode implements AutoCloseable {
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
         this.usage = new Usage(clock, cover.isPresent());
-        SentStore sent = sentStore(settings.folder(), chainId);
-        Optional<Relay> relay = peers.relay().map(node -> new Relay(node, sent, head::last));
+        SentStore sent = SentStore.ofChain(settings.folder(), chainId, settings.remembers());
+        Optional<Relay> relay = peers.relay().map(node -> new Relay(node, sent, head::last, head::isFresh));
         this.pending = new PendingTransactions(sent, head::last);
+        Mempool mempool = new Mempool(sent, pending, relay, chainId);
         this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);
         StateFiles files = new StateFiles(settings.folder(), chainId.configured(), settings.remembers());
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
@@ -108,8 +109,8 @@ final class WalletNode implements AutoCloseable {
                 names,
                 state,
                 calls,
-                relay,
-                DeadlineMethods.around(new ChainMethods(names, history, relay, filters), upstream));
+                mempool,
+                DeadlineMethods.around(new ChainMethods(names, history, relay, mempool, filters), upstream));
         this.methods = new NodeMethods(chainId::value, this::latest, head::last, (method, parameters) -> {
             usage.note();
             requireSameChain();
@@ -118,18 +119,6 @@ final class WalletNode implements AutoCloseable {
             }
             return ofChain.answer(method, parameters);
         });
-    }
-
-    private static SentStore sentStore(Path folder, ChainId chainId) {
-        SentStore sent = new SentStore(folder.resolve("private/sent-" + chainId.value()));
-        if (chainId.value() != chainId.configured()) {
-            sent.adopt(new SentStore(folder.resolve("private/sent-" + chainId.configured())), chainId.value());
-        }
-        // Else a party could hide the user's transactions by stating no id, and the search for them would be seen.
-        for (long id : chainId.unconfirmed()) {
-            sent.adopt(new SentStore(folder.resolve("private/sent-" + id)), id);
-        }
-        return sent;
     }
 
     private BlockInfo latest() throws InterruptedException {

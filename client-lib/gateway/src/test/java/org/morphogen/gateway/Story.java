@@ -68,6 +68,7 @@ final class Story implements AutoCloseable {
     private final StoryUpstream storyUpstream;
     private final AtomicLong millis = new AtomicLong();
     private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get());
+    private final StorySending sending = new StorySending();
     private final AtomicInteger relayed = new AtomicInteger();
     private final AtomicInteger addresses = new AtomicInteger();
     private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
@@ -132,7 +133,7 @@ final class Story implements AutoCloseable {
                 parties,
                 settings.has("headers") ? List.of(new TrustedNode(this::askSource)) : List.of(),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),
-                Optional.of((method, _) -> askRelay(method)),
+                Optional.of(sending.relay(settings, (method, _) -> askRelay(method))),
                 Optional.of(new StoryEvm()));
         WalletSettings of = new WalletSettings(
                 new ChainId(StoryParties.chainId(settings.path("chainId")), parties),
@@ -269,7 +270,7 @@ final class Story implements AutoCloseable {
                         .extracting(warning -> warning.replaceFirst(".*(0x\\w{40}).*", "$1"))
                         .isEqualTo(value.valueStream().map(JsonNode::asText).toList());
             case "stored" -> assertThat(hasStoredReads()).isEqualTo(value.asBoolean());
-            default -> throw new IllegalArgumentException("no step: " + step);
+            default -> sending.play(step, wallet.pending(), folder);
         }
     }
 

@@ -230,6 +230,7 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--no-remember",
             description =
                     "Keep nothing that was read on disk, code included, and delete what an earlier run kept of it."
+                            + " Keep your transactions there only until they are settled."
                             + " After a restart, a wallet then opens more slowly.")
     private boolean noRemember;
 

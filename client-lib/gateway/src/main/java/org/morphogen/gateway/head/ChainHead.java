@@ -234,6 +234,11 @@ public final class ChainHead {
         return current().map(Head::latest);
     }
 
+    /** Returns whether there is a latest block that is not stale. Never waits. */
+    public synchronized boolean isFresh() {
+        return current().filter(head -> staleness(head).isEmpty()).isPresent();
+    }
+
     /** Returns the latest block. Throws if none is known, or if it is stale. */
     public BlockInfo latest() throws InterruptedException {
         ChosenBlock latest = latestToRead();

@@ -106,6 +106,10 @@ public final class History {
      * transactions. Calls must not overlap.
      */
     public void follow(BlockInfo latest) throws InterruptedException {
+        if (blocks.names().head().isFresh()) {
+            blocks.sent().date(latest);
+        }
+        blocks.sent().prune(latest);
         if (upstreamFollower.isPresent()) {
             upstreamFollower.get().follow(latest);
         }

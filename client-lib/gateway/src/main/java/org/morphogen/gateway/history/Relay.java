@@ -4,23 +4,26 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.blocks.UpstreamFailure;
+import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Submits the user's transactions, and records them to answer later requests for receipts and pending nonces.
  * Thread-safe.
  */
-public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest) {
+public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest, BooleanSupplier isFresh) {
     /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
     private static final Pattern IN_POOL = Pattern.compile("(?i)already ?known|\\bknown transaction");
 
@@ -35,11 +38,27 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         default String id() {
             return "unnamed";
         }
+
+        /** Returns a node whose id is a digest of its URL. */
+        static Node at(String url, Node node) {
+            return new Node() {
+                @Override
+                public JsonNode reply(String method, Object... parameters) {
+                    return node.reply(method, parameters);
+                }
+
+                @Override
+                public String id() {
+                    return Keccak256.of(url.getBytes(StandardCharsets.UTF_8)).toString();
+                }
+            };
+        }
     }
 
     /** Answers eth_sendRawTransaction. A rejection keeps the execution client's own error code and message. */
     public JsonNode send(byte[] raw) {
         Optional<Transaction> transaction = Transaction.parse(raw);
+        boolean isDated = isFresh.getAsBoolean();
         OptionalLong now = latest.get().stream().mapToLong(BlockInfo::number).findFirst();
         // Record the transaction before sending it: it may be mined even if no response arrives.
         boolean isNew = transaction.isPresent() && sent.add(transaction.get(), now);
@@ -47,7 +66,7 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         boolean isAccepted = reply.has("result");
         boolean isInPool = IN_POOL.matcher(reply.at("/error/message").asText()).find();
         if (isAccepted || isInPool) {
-            transaction.ifPresent(one -> sent.accept(one, now, node.id()));
+            transaction.ifPresent(one -> sent.accept(one, isDated ? now : OptionalLong.empty(), node.id()));
         } else if (isNew) {
             transaction.ifPresent(one -> sent.refuse(one.hash()));
         }
@@ -72,8 +91,19 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         }
     }
 
-    /** Returns the lowest nonce, starting at {@code nonce}, that none of the sender's pending transactions uses. */
-    public BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) {
-        return sent.nextNonce(sender, nonce, block);
+    /** Another relay would not know the transaction, and would learn whose it is. */
+    boolean hasGot(SentTransaction one) {
+        return one.submission().relay().equals(node.id());
+    }
+
+    /** Returns the relay's result of eth_getTransactionByHash; empty if it fails, or is on another chain. */
+    Optional<JsonNode> lookUp(SentTransaction one, ChainId chainId) {
+        try {
+            chainId.requireMaySend(() -> node.reply("eth_chainId"));
+            JsonNode reply = node.reply("eth_getTransactionByHash", one.transaction().hash().toString());
+            return reply.optional("result").filter(_ -> !reply.hasNonNull("error"));
+        } catch (MorphogenException | RpcError e) {
+            return Optional.empty();
+        }
     }
 }

@@ -33,12 +33,6 @@ final class SentSearch {
      */
     private static final int LOOKBACK_BLOCKS = 2;
 
-    /**
-     * Number of confirmations after which a transaction is treated as final; far deeper than any reorg since the Merge.
-     * After a receipt request, the wallet prefetches new blocks for long enough to see all of these confirmations.
-     */
-    private static final int SETTLED_DEPTH = 32;
-
     private static final Duration MAX_WAIT = Duration.ofSeconds(25);
 
     private final SentStore sent;
@@ -129,9 +123,7 @@ final class SentSearch {
         if (one.outcome().isEmpty()) {
             one = search(one, new BlockRange(first, latest.number()), latest);
         }
-        if (one.outcome().isPresent()
-                && !one.isSettled()
-                && latest.number() - one.searched().orElseThrow().number() >= SETTLED_DEPTH) {
+        if (!one.isSettled() && one.isDeep(latest)) {
             one = one.settled();
             sent.update(one, true);
         }
@@ -178,7 +170,7 @@ final class SentSearch {
         SentTransaction one = from;
         for (BlockRange piece : range.pieces()) {
             for (VerifiedBlock block : store.blocksSinceSent(latest, piece)) {
-                one = one.searched(block.header().block(), outcomeIn(block, one.transaction(), latest, piece));
+                one = searchBlock(one, block, latest, piece);
                 if (one.outcome().isPresent()) {
                     sent.update(one, true);
                     return one;
@@ -189,15 +181,20 @@ final class SentSearch {
         return one;
     }
 
-    private Optional<SentTransaction.Outcome> outcomeIn(
-            VerifiedBlock block, Transaction wanted, BlockInfo latest, BlockRange piece) throws InterruptedException {
-        int index = Iterables.indexOf(block.transactions(), one -> one.conflictsWith(wanted));
+    private SentTransaction searchBlock(SentTransaction one, VerifiedBlock block, BlockInfo latest, BlockRange piece)
+            throws InterruptedException {
+        BlockInfo searched = block.header().block();
+        int index = Iterables.indexOf(block.transactions(), other -> other.conflictsWith(one.transaction()));
         if (index < 0) {
-            return Optional.empty();
+            return one.searched(searched, Optional.empty());
         }
-        return Optional.of(
-                block.transactions().get(index).hash().equals(wanted.hash())
-                        ? SentTransaction.Outcome.of(store.receiptsSinceSent(latest, piece, block.number()), index)
-                        : SentTransaction.Outcome.NONE);
+        BlockReceipts receipts = store.receiptsSinceSent(latest, piece, block.number());
+        SentTransaction found = one.searched(searched, Optional.of(SentTransaction.Outcome.of(receipts, index)));
+        Transaction mined = block.transactions().get(index);
+        sent.addMined(found, mined);
+        if (mined.hash().equals(one.transaction().hash())) {
+            return found.with(sent.find(mined.hash()).orElse(found).submission());
+        }
+        return one.searched(searched, Optional.of(SentTransaction.Outcome.NONE));
     }
 }

@@ -1,12 +1,10 @@
 package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,29 +12,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.morphogen.gateway.blocks.Transaction;
-import org.morphogen.gateway.disk.Leftovers;
-import org.morphogen.gateway.disk.PrivateFolder;
+import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.history.SentTransaction.Submission;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the transactions that the user has sent, in memory and in one file each. Holds data that could identify the
  * user. Thread-safe.
  */
 public final class SentStore {
-    private static final Logger LOG = LoggerFactory.getLogger(SentStore.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_TRANSACTIONS = 4096;
     /** Bounds the transactions with their receipts, as JSON. One of them may have megabytes of data or logs. */
     private static final long MAX_BYTES = 32 << 20;
 
-    private static final long MAX_FILE_BYTES = 64 << 20;
     /**
      * Each of the user's mined transactions is stored with its block. Together, the stored blocks may list this many
      * transaction hashes (about 20 mainnet blocks' worth). Beyond that limit, the oldest blocks are dropped.
@@ -45,52 +38,54 @@ public final class SentStore {
     /** The limit on stored blocks counts their transaction hashes. Each header counts as this number of hashes. */
     private static final int HEADER_HASHES = 64;
 
-    private final Path folder;
+    private final SentFolder folder;
+    private final List<SentFolder> adopted = new ArrayList<>();
     private final Map<Bytes32, SentTransaction> all = new HashMap<>();
     private final Map<Bytes32, Long> sizes = new HashMap<>();
     private final long maxBytes;
+    private final boolean remembers;
+    private Optional<BlockInfo> latest = Optional.empty();
 
-    /** Loads the stored transactions from the folder, if it exists. Unreadable files are skipped and left in place. */
-    public SentStore(Path folder) {
-        this(folder, MAX_BYTES);
+    SentStore(Path folder) {
+        this(folder, MAX_BYTES, true);
     }
 
-    SentStore(Path folder, long maxBytes) {
-        this.folder = folder;
+    SentStore(Path folder, long maxBytes, boolean remembers) {
+        this.folder = new SentFolder(folder);
         this.maxBytes = maxBytes;
-        if (Files.notExists(folder)) {
-            return;
+        this.remembers = remembers;
+        this.folder.load((one, bytes) -> {
+            all.put(one.transaction().hash(), one);
+            sizes.put(one.transaction().hash(), bytes);
+        });
+        all.values().forEach(this::deleteUnlessStored);
+    }
+
+    /**
+     * Opens the store of the chain in use, with those of its transactions that were stored under another id.
+     *
+     * @param remembers whether settled and expired transactions are stored too, and not only kept in memory
+     */
+    public static SentStore ofChain(Path gatewayFolder, ChainId chainId, boolean remembers) {
+        LongFunction<SentStore> open =
+                id -> new SentStore(gatewayFolder.resolve("private/sent-" + id), MAX_BYTES, remembers);
+        SentStore sent = open.apply(chainId.value());
+        if (chainId.value() != chainId.configured()) {
+            sent.adopt(open.apply(chainId.configured()), chainId.value());
         }
-        Leftovers.removeUnfinished(folder);
-        int damaged = 0;
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.json")) {
-            for (Path file : files) {
-                Optional<SentTransaction> sent = read(file);
-                sent.ifPresent(one -> {
-                    all.put(one.transaction().hash(), one);
-                    sizes.put(one.transaction().hash(), file.toFile().length());
-                });
-                damaged += sent.isEmpty() ? 1 : 0;
-            }
-        } catch (IOException e) {
-            LOG.warn(
-                    "The transactions in {} cannot be read: {}",
-                    folder,
-                    e.getClass().getSimpleName());
+        // Else a party could hide the user's transactions by stating no id, and the search for them would be seen.
+        for (long id : chainId.unconfirmed()) {
+            sent.adopt(open.apply(id), id);
         }
-        if (damaged > 0) {
-            LOG.warn(
-                    "{} files in {} are damaged. Their transactions are searched like those of others.",
-                    damaged,
-                    folder);
-        }
+        return sent;
     }
 
     /**
      * Copies a chain's transactions from another store. A wallet uses that of the default id while it does not know
      * its chain. Those that name no chain are copied only into an empty store.
      */
-    public synchronized void adopt(SentStore other, long chainId) {
+    private synchronized void adopt(SentStore other, long chainId) {
+        adopted.add(other.folder);
         String own = Hex.of(chainId);
         String unnamed = all.isEmpty() ? own : "";
         for (SentTransaction one : other.all()) {
@@ -102,13 +97,31 @@ public final class SentStore {
         trim();
     }
 
-    private static Optional<SentTransaction> read(Path file) {
-        try {
-            return Files.size(file) > MAX_FILE_BYTES
-                    ? Optional.empty()
-                    : Optional.of(SentTransaction.parse(JSON.readTree(Files.readAllBytes(file))));
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty();
+    /** Lets the undated transactions age from this block, which must be fresh. */
+    synchronized void date(BlockInfo block) {
+        for (SentTransaction one : all()) {
+            if (one.submission().height() == Submission.UNDATED) {
+                put(one.with(one.submission().at(block.number())), true);
+            }
+        }
+    }
+
+    /** Unless the store remembers, deletes the files of the transactions that are over at this block. */
+    synchronized void prune(BlockInfo block) {
+        List<SentTransaction> stored = all.values().stream().filter(this::isStored).toList();
+        latest = Optional.of(block);
+        stored.forEach(this::deleteUnlessStored);
+    }
+
+    private boolean isStored(SentTransaction one) {
+        Predicate<BlockInfo> isOver = block -> one.isDeep(block) || one.age(block) > SentTransaction.MAX_PENDING_BLOCKS;
+        return remembers || (!one.isSettled() && latest.filter(isOver).isEmpty());
+    }
+
+    private void deleteUnlessStored(SentTransaction one) {
+        if (!isStored(one)) {
+            folder.delete(one.transaction().hash());
+            adopted.forEach(other -> other.delete(one.transaction().hash()));
         }
     }
 
@@ -180,6 +193,20 @@ public final class SentStore {
         return true;
     }
 
+    /**
+     * Saves what has used a transaction's nonce. That is the user's own from now on, and pending again after a reorg.
+     * Libraries ask for a replacement's receipt, and a search for its hash would show the parties when it was mined.
+     */
+    synchronized void addMined(SentTransaction found, Transaction mined) {
+        if (withNonce(mined.sender(), mined.nonce())
+                .filter(last -> last.transaction().hash().equals(mined.hash()) && !last.submission().isDropped())
+                .isEmpty()) {
+            put(found.minedAs(mined, nextSequence()), true);
+            forgetOldBlocks();
+            trim();
+        }
+    }
+
     /** Forgets the oldest transactions beyond the limits, but never the newest. For bytes, settled ones go first. */
     private void trim() {
         Comparator<SentTransaction> oldestFirst = Comparator.comparingLong(SentTransaction::sequence);
@@ -211,7 +238,7 @@ public final class SentStore {
     synchronized void accept(Transaction transaction, OptionalLong now, String relay) {
         add(transaction, now);
         SentTransaction known = find(transaction.hash()).orElseThrow();
-        long height = now.orElse(known.submission().height());
+        long height = now.orElse(Submission.UNDATED);
         put(known.with(new Submission(nextSequence(), true, height, relay, false)), true);
     }
 
@@ -268,31 +295,19 @@ public final class SentStore {
         all.put(sent.transaction().hash(), sent);
         sizes.computeIfAbsent(
                 sent.transaction().hash(), _ -> 2L * sent.transaction().raw().length);
-        try {
-            if (shouldPersist && sent.sentAt().isPresent()) {
-                byte[] json = JSON.writeValueAsBytes(sent.json());
-                sizes.put(sent.transaction().hash(), (long) json.length);
-                PrivateFolder.write(file(sent.transaction().hash()), json);
+        if (shouldPersist && sent.sentAt().isPresent()) {
+            byte[] json = sent.json().toString().getBytes(StandardCharsets.UTF_8);
+            sizes.put(sent.transaction().hash(), (long) json.length);
+            if (isStored(sent)) {
+                folder.write(sent.transaction().hash(), json);
             }
-        } catch (IOException e) {
-            LOG.warn(
-                    "A transaction cannot be kept in {}, so it is forgotten at a restart: {}",
-                    folder,
-                    e.getClass().getSimpleName());
         }
+        deleteUnlessStored(sent);
     }
 
     private void remove(Bytes32 hash) {
         all.remove(hash);
         sizes.remove(hash);
-        try {
-            Files.deleteIfExists(file(hash));
-        } catch (IOException e) {
-            LOG.warn("A file in {} cannot be deleted: {}", folder, e.getClass().getSimpleName());
-        }
-    }
-
-    private Path file(Bytes32 hash) {
-        return folder.resolve(hash.hex() + ".json");
+        folder.delete(hash);
     }
 }

@@ -32,16 +32,29 @@ record SentTransaction(
     static final int MAX_PENDING_BLOCKS = 1024;
 
     /**
+     * Number of confirmations after which a transaction is treated as final; far deeper than any reorg since the Merge.
+     * After a receipt request, the wallet prefetches new blocks for long enough to see all of these confirmations.
+     */
+    private static final int SETTLED_DEPTH = 32;
+
+    /**
      * A transaction's most recent submission.
      *
      * @param sequence the position in submission order. A later transaction replaces earlier ones with the same sender
      *     and nonce
      * @param accepted whether the relay has acknowledged the transaction
-     * @param height the chain height at the acknowledgement, or 0
+     * @param height the chain height at the acknowledgement, or {@link #UNDATED}; 0 before it
      * @param relay the {@link Relay.Node#id} of the relay that acknowledged it; empty if that is unknown
      * @param isDropped whether the relay has lost the transaction since, or the user has had it forgotten
      */
     record Submission(long sequence, boolean accepted, long height, String relay, boolean isDropped) {
+        /** The height of a submission while the latest block was stale or missing, as after sleep. */
+        static final long UNDATED = -1;
+
+        Submission at(long newHeight) {
+            return new Submission(sequence, accepted, newHeight, relay, isDropped);
+        }
+
         Submission dropped() {
             return new Submission(sequence, accepted, height, relay, true);
         }
@@ -115,13 +128,25 @@ record SentTransaction(
 
     /** Returns how many blocks ago this transaction was last sent. */
     long age(BlockInfo block) {
-        return block.number() - Math.max(sentAt.orElse(block.number()), submission.height());
+        long height = submission.height() == 0 ? sentAt.orElse(Submission.UNDATED) : submission.height();
+        return height == Submission.UNDATED ? 0 : block.number() - height;
     }
 
     /** Returns whether this transaction may still be in a mempool, unless a later one has replaced it. */
     boolean isLive(BlockInfo block) {
         long age = age(block);
         return !isSettled && !submission.isDropped() && age <= MAX_PENDING_BLOCKS && age >= -BlockRange.ALIGNED;
+    }
+
+    /** Returns whether the block in which this transaction or its replacement was found is too deep for a reorg. */
+    boolean isDeep(BlockInfo latest) {
+        return outcome.isPresent() && latest.number() - searched.orElseThrow().number() >= SETTLED_DEPTH;
+    }
+
+    /** Returns a record for what was mined with this transaction's nonce, as if the same relay had accepted it. */
+    SentTransaction minedAs(Transaction other, long sequence) {
+        Submission same = new Submission(sequence, true, submission.height(), submission.relay(), false);
+        return new SentTransaction(other, same, sentAt, searched, outcome, false);
     }
 
     ObjectNode json() {

@@ -15,6 +15,7 @@ import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.history.LogFilter;
+import org.morphogen.gateway.history.Mempool;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.rpc.BlockName;
 import org.morphogen.gateway.rpc.Hex;
@@ -35,13 +36,15 @@ public final class ChainMethods implements RpcMethods {
     private final NamedBlocks names;
     private final History history;
     private final Optional<Relay> relay;
+    private final Mempool mempool;
     private final RpcMethods others;
 
     /** If {@code relay} is empty, eth_sendRawTransaction is refused. */
-    public ChainMethods(NamedBlocks names, History history, Optional<Relay> relay, RpcMethods others) {
+    public ChainMethods(NamedBlocks names, History history, Optional<Relay> relay, Mempool mempool, RpcMethods others) {
         this.names = names;
         this.history = history;
         this.relay = relay;
+        this.mempool = mempool;
         this.others = others;
     }
 
@@ -80,7 +83,9 @@ public final class ChainMethods implements RpcMethods {
                         .map(ChainMethods::receipts)
                         .orElse(JSON.nullNode());
             case "eth_getTransactionByHash" ->
-                history.require(method).transactions().transaction(Parameters.hash("hash", parameters.at(0)));
+                mempool.unlessDropped(
+                        history.require(method).transactions().transaction(Parameters.hash("hash", parameters.at(0))),
+                        names.head().last());
             case "eth_getTransactionReceipt" ->
                 history.require(method).transactions().receipt(Parameters.hash("hash", parameters.at(0)));
             case "eth_getLogs" -> list(history.require(method).blocks().logs(LogFilter.of(parameters.at(0))));

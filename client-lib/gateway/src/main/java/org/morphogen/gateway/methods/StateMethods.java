@@ -19,7 +19,7 @@ import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.ChosenBlock;
 import org.morphogen.gateway.head.NamedBlocks;
-import org.morphogen.gateway.history.Relay;
+import org.morphogen.gateway.history.Mempool;
 import org.morphogen.gateway.rpc.BlockName;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
@@ -44,19 +44,19 @@ public final class StateMethods implements RpcMethods {
     private final NamedBlocks names;
     private final PrivateState state;
     private final Optional<EvmCalls> calls;
-    private final Optional<Relay> relay;
+    private final Mempool mempool;
     private final RpcMethods others;
 
-    private interface AtBlock {
-        JsonNode answer(BlockInfo block, Reading reading) throws InterruptedException;
+    private interface AtBlock<T> {
+        T answer(BlockInfo block, Reading reading) throws InterruptedException;
     }
 
     public StateMethods(
-            NamedBlocks names, PrivateState state, Optional<EvmCalls> calls, Optional<Relay> relay, RpcMethods others) {
+            NamedBlocks names, PrivateState state, Optional<EvmCalls> calls, Mempool mempool, RpcMethods others) {
         this.names = names;
         this.state = state;
         this.calls = calls;
-        this.relay = relay;
+        this.mempool = mempool;
         this.others = others;
     }
 
@@ -101,14 +101,14 @@ public final class StateMethods implements RpcMethods {
      * "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the servers what
      * the wallet reads.
      */
-    private JsonNode at(BlockName name, Reading reading, AtBlock read) throws InterruptedException {
+    private <T> T at(BlockName name, Reading reading, AtBlock<T> read) throws InterruptedException {
         boolean namesLatest = name == BlockName.Tag.LATEST;
         try (reading) {
             for (int attempt = 1; true; attempt++) {
                 ChosenBlock chosen = names.withState(name);
                 try {
                     reading.begin(chosen.block(), namesLatest);
-                    JsonNode result = read.answer(chosen.block(), reading);
+                    T result = read.answer(chosen.block(), reading);
                     chosen.requireFresh();
                     return result;
                 } catch (RpcError e) {
@@ -134,12 +134,12 @@ public final class StateMethods implements RpcMethods {
                 (block, found) -> JSON.textNode(text.apply(block, found.getFirst())));
     }
 
-    private JsonNode read(
+    private <T> T read(
             List<Leaf> leaves,
             Parameters parameters,
             int blockAt,
             boolean withProofs,
-            BiFunction<BlockInfo, List<Value>, JsonNode> answer)
+            BiFunction<BlockInfo, List<Value>, T> answer)
             throws InterruptedException {
         return at(parameters.block(blockAt), state.open(leaves, parameters), (block, reading) -> {
             Map<Leaf, Value> found = withProofs ? reading.prove(leaves) : reading.read(leaves, List.of());
@@ -154,13 +154,13 @@ public final class StateMethods implements RpcMethods {
 
     private JsonNode nonce(Parameters parameters) throws InterruptedException {
         Address address = Parameters.address(parameters.at(0));
-        Optional<Relay> pending = relay.filter(_ -> parameters.at(1).asText().equals("pending"));
-        return read(Leaf.account(address), parameters, 1, (block, found) -> {
-            BigInteger nonce =
-                    UnsignedLong.fromLongBits(found.account().nonce()).bigIntegerValue();
-            return Hex.of(pending.map(sent -> sent.nextNonce(Hex.of(address), nonce, block))
-                    .orElse(nonce));
-        });
+        record Found(BlockInfo block, Value value) {}
+        Found found = read(
+                List.of(Leaf.account(address)), parameters, 1, false, (block, all) -> new Found(block, all.getFirst()));
+        BigInteger nonce = UnsignedLong.fromLongBits(found.value().account().nonce()).bigIntegerValue();
+        // Ask the relay only after the read: a burst waits for open reads, so the parties would see the delay.
+        boolean isPending = parameters.at(1).asText().equals("pending");
+        return JSON.textNode(Hex.of(isPending ? mempool.nextNonce(Hex.of(address), nonce, found.block()) : nonce));
     }
 
     private static AccountSlots accountSlots(JsonNode address, JsonNode slots) {

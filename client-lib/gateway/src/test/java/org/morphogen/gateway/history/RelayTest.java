@@ -51,7 +51,7 @@ class RelayTest {
 
     private Relay relay(String reply) throws IOException {
         JsonNode parsed = new ObjectMapper().readTree(reply);
-        return new Relay((_, _) -> parsed, new SentStore(folder), () -> Optional.of(block(100)));
+        return new Relay((_, _) -> parsed, new SentStore(folder), () -> Optional.of(block(100)), () -> true);
     }
 
     @Test
@@ -86,9 +86,9 @@ class RelayTest {
         assertThat(relay(TAKEN).send(RAW).asText()).isEqualTo(Keccak256.of(RAW).toString());
 
         Relay again = relay(TAKEN);
-        assertThat(again.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
-        assertThat(again.nextNonce(SENDER, BigInteger.TWO, block(100))).isEqualTo(2);
-        assertThat(again.nextNonce(SENDER, NINE, block(101 + SentTransaction.MAX_PENDING_BLOCKS)))
+        assertThat(again.sent().nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
+        assertThat(again.sent().nextNonce(SENDER, BigInteger.TWO, block(100))).isEqualTo(2);
+        assertThat(again.sent().nextNonce(SENDER, NINE, block(101 + SentTransaction.MAX_PENDING_BLOCKS)))
                 .isEqualTo(9);
         try (Stream<Path> files = Files.list(folder)) {
             assertThat(Files.getPosixFilePermissions(files.findFirst().orElseThrow()))
@@ -100,9 +100,9 @@ class RelayTest {
     void aTransactionThatIsSentAgainMuchLaterIsPendingAgain() throws IOException {
         relay(TAKEN).send(RAW);
         JsonNode taken = new ObjectMapper().readTree(TAKEN);
-        new Relay((_, _) -> taken, new SentStore(folder), () -> Optional.of(block(5000))).send(RAW);
+        new Relay((_, _) -> taken, new SentStore(folder), () -> Optional.of(block(5000)), () -> true).send(RAW);
 
-        assertThat(relay(TAKEN).nextNonce(SENDER, NINE, block(5001))).isEqualTo(10);
+        assertThat(relay(TAKEN).sent().nextNonce(SENDER, NINE, block(5001))).isEqualTo(10);
         assertThat(new SentStore(folder).all().getFirst().sentAt()).hasValue(100);
     }
 
@@ -123,16 +123,16 @@ class RelayTest {
     @Test
     void aRefusalDoesNotUndoWhatWasTakenMeanwhile() throws IOException {
         SentStore sent = new SentStore(folder);
-        Relay other = new Relay(relay(TAKEN).node(), sent, () -> Optional.of(block(100)));
+        Relay other = new Relay(relay(TAKEN).node(), sent, () -> Optional.of(block(100)), () -> true);
         JsonNode refusal = new ObjectMapper().readTree("{\"error\":{\"message\":\"too many requests\"}}");
         Relay.Node slow = (_, _) -> {
             other.send(RAW);
             return refusal;
         };
 
-        assertThatThrownBy(() -> new Relay(slow, sent, other.latest()).send(RAW))
+        assertThatThrownBy(() -> new Relay(slow, sent, other.latest(), () -> true).send(RAW))
                 .isInstanceOf(RpcError.class);
-        assertThat(other.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
+        assertThat(other.sent().nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
     }
 
     @Test
@@ -153,13 +153,13 @@ class RelayTest {
                     throw FailureReason.UNAVAILABLE.because("No answer.");
                 },
                 new SentStore(folder),
-                () -> Optional.of(block(100)));
+                () -> Optional.of(block(100)), () -> true);
 
         assertThatThrownBy(() -> relay.send(RAW))
                 .isInstanceOfSatisfying(
                         RpcError.class, e -> assertThat(e.text()).contains("may have been sent"));
         assertThat(new SentStore(folder).find(Keccak256.of(RAW))).isPresent();
-        assertThat(relay.nextNonce(SENDER, NINE, block(100))).isEqualTo(9);
+        assertThat(relay.sent().nextNonce(SENDER, NINE, block(100))).isEqualTo(9);
     }
 
     @ParameterizedTest
@@ -177,7 +177,7 @@ class RelayTest {
         for (byte nonce = 1; nonce <= 5; nonce++) {
             byte[] raw = RAW.clone();
             raw[2] = nonce;
-            new SentStore(folder, 700).accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100), "");
+            new SentStore(folder, 700, true).accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100), "");
         }
 
         assertThat(new SentStore(folder).all())
@@ -187,7 +187,7 @@ class RelayTest {
 
     @Test
     void aHugeReceiptEvictsSettledTransactionsButNeitherItselfNorAPendingOne() {
-        SentStore store = new SentStore(folder, 10_000);
+        SentStore store = new SentStore(folder, 10_000, true);
         List<Bytes32> hashes = new ArrayList<>();
         for (byte nonce = 1; nonce <= 4; nonce++) {
             byte[] raw = RAW.clone();

@@ -1,0 +1,96 @@
+import type { Hex } from '../../hex.js';
+import type { Block } from '../../read/account.js';
+import { Recent } from '../../recent.js';
+import type { Json } from '../blocks/rlp-shape.js';
+import { within } from '../clock.js';
+import type { PendingTransactions } from './pending-transactions.js';
+import type { Relay } from './relay.js';
+import type { SentStore } from './sent-store.js';
+import { ageOf, MAX_PENDING_BLOCKS, type SentTransaction } from './sent-transaction.js';
+
+/** A transaction counts for this number of blocks without a question. Private relays hide it for that long. */
+const GRACE_BLOCKS = 25;
+/** Long enough for two new circuits of Tor. A later answer counts for the next request. */
+const MAX_WAIT_MILLIS = 20_000;
+const MAX_ANSWERS = 256;
+
+/**
+ * Keeps the user's pending transactions in step with the relay's mempool. A question shows the relay that the sender is
+ * online, so it is asked only for a request whose answer depends on it, never in the background.
+ */
+export class Mempool {
+  /** By transaction and block, so that polling repeats no question. */
+  private readonly answers = new Recent<string, Promise<boolean>>(MAX_ANSWERS);
+
+  constructor(
+    private readonly sent: SentStore,
+    private readonly pending: PendingTransactions,
+    private readonly relay: Relay | undefined,
+    private readonly latest: () => Block | undefined,
+  ) {}
+
+  /** Returns the pending nonce of a sender who has `nonce` at this block. */
+  async nextNonce(sender: Hex, nonce: number, block: Block): Promise<number> {
+    await this.complete(this.sent.all());
+    await awaitRelay(this.checkFrom(sender, nonce, block));
+    return this.sent.nextNonce(sender, nonce, block);
+  }
+
+  /** Answers eth_getTransactionByHash with what `find` returns, unless that is a transaction which was dropped. */
+  async transaction(hash: Hex, find: () => Promise<Json | null>): Promise<Json | null> {
+    await this.complete(this.sent.all().filter((one) => one.hash === hash));
+    const found = await find();
+    const [one, block] = [this.sent.find(hash), this.latest()];
+    if (found?.blockHash !== null || one === undefined || block === undefined) {
+      return found;
+    }
+    await awaitRelay(this.check(one, block));
+    return this.sent.isPending(one, block) ? found : null;
+  }
+
+  /** Asks the signing wallet again for those of these transactions of which it has told only the hash. */
+  private async complete(all: readonly SentTransaction[]): Promise<void> {
+    const block = this.latest();
+    const lacking = all.filter((one) => !one.pending && !one.outcome && (!block || ageOf(one, block) <= GRACE_BLOCKS));
+    await awaitRelay(Promise.all(lacking.map(async (one) => this.relay?.complete(one))));
+  }
+
+  private async checkFrom(sender: Hex, nonce: number, block: Block): Promise<void> {
+    const one = this.sent.withNonce(sender, nonce);
+    if (one && (await this.check(one, block))) {
+      await this.checkFrom(sender, nonce + 1, block);
+    }
+  }
+
+  /** Drops a transaction if that is due. Returns whether to go on with the sender's next one. */
+  private async check(one: SentTransaction, block: Block): Promise<boolean> {
+    const age = ageOf(one, block);
+    if (one.isDropped || one.isSettled) {
+      return false;
+    }
+    if (age > MAX_PENDING_BLOCKS) {
+      this.pending.drop(one, `was not mined in ${MAX_PENDING_BLOCKS} blocks`);
+      return false;
+    }
+    if (age <= GRACE_BLOCKS || !this.relay?.hasGot(one)) {
+      return true;
+    }
+    const key = one.hash + block.hash;
+    const answer = this.answers.get(key) ?? this.ask(this.relay, one);
+    this.answers.set(key, answer);
+    return answer;
+  }
+
+  private async ask(relay: Relay, one: SentTransaction): Promise<boolean> {
+    const answer = await relay.lookUp(one);
+    if (answer === null) {
+      this.pending.drop(one, 'is unknown to the relay, which has dropped or replaced it');
+    }
+    return Boolean(answer);
+  }
+}
+
+/** A relay that is late changes nothing, as one that fails. */
+async function awaitRelay(answers: Promise<unknown>): Promise<void> {
+  await within(MAX_WAIT_MILLIS, answers, () => new Error('The relay is late.')).catch(() => {});
+}

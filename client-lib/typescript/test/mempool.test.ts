@@ -1,0 +1,56 @@
+// What no story can tell: a wallet that signs, and one that never answers.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as settled } from 'node:timers/promises';
+import { ChainId } from '../src/wallet/head/chain-id.js';
+import { Mempool } from '../src/wallet/history/mempool.js';
+import { PendingTransactions } from '../src/wallet/history/pending-transactions.js';
+import { Relay } from '../src/wallet/history/relay.js';
+import { SentStore } from '../src/wallet/history/sent-store.js';
+import { word } from '../src/wallet/rpc/parameters.js';
+import { vectors } from './vectors.js';
+
+const SENDER = '0x9d8a62f656a8d1615c1294fd71e9cfb3e4855a4f';
+const blockAt = (number: number) => ({ number, hash: word(BigInt(number)), stateRoot: word(0n) });
+
+/** Sends nonce 9 at block 0, and returns the wallet's answers for the test to change. */
+async function sentThroughWallet() {
+  const answers: Record<string, unknown> = {
+    eth_chainId: '0x1',
+    eth_accounts: [SENDER],
+    eth_sendTransaction: '0x33469b22e9f636356c4160a87eb19df52b7412e8eac32a4a55ffe88ea8350788',
+    eth_getTransactionByHash: vectors('wallet/story-body.json').transactions[0],
+  };
+  let text = '';
+  const sent = new SentStore({ getItem: () => text, setItem: (_, value) => void (text = value) }, 'sent');
+  const head = { last: blockAt(0), isFresh: true };
+  const chainId = new ChainId(1, { chainIds: () => [1, 1] } as any);
+  const relay = new Relay({ request: async ({ method }) => answers[method] }, '', chainId, sent, head);
+  const mempool = new Mempool(sent, new PendingTransactions(sent, () => head.last), relay, () => head.last);
+  await relay.send('eth_sendTransaction', []);
+  await settled();
+  return { answers, nonceAt: (number: number) => mempool.nextNonce(SENDER, 9, blockAt(number)) };
+}
+
+test('only the wallet that has signed a transaction can drop it', async () => {
+  const { answers, nonceAt } = await sentThroughWallet();
+
+  Object.assign(answers, { eth_getTransactionByHash: null, eth_accounts: [`0x${'a1'.repeat(20)}`] });
+  assert.equal(await nonceAt(26), 10);
+  answers.eth_accounts = [SENDER];
+  assert.equal(await nonceAt(27), 9);
+});
+
+test('a late answer counts for the next request', async (t) => {
+  const { answers, nonceAt } = await sentThroughWallet();
+  let answer: ((result: null) => void) | undefined;
+  answers.eth_getTransactionByHash = new Promise((resolve) => (answer = resolve));
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+
+  const nonce = nonceAt(26);
+  await settled();
+  t.mock.timers.tick(20_000);
+  assert.equal(await nonce, 10);
+  answer?.(null);
+  assert.equal(await nonceAt(26), 9);
+});
