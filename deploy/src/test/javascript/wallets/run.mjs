@@ -27,7 +27,8 @@ const SHORT = {
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
-    cover-ticks-on-the-system-clock two-names-tell-the-chain`.split(/\s+/),
+    cover-ticks-on-the-system-clock two-names-tell-the-chain sending-at-random
+    provider-sending-through-a-wallet`.split(/\s+/),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;

@@ -32,6 +32,7 @@ function listFile(folder, list) {
 /**
  * Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. With `isStepped`, either
  * endpoint has a `cover` as in stepped-cover.mjs. With `areNamesSwapped`, it gets two names, party 1's first.
+ * `wallet` is the provider's `fallback`, in place of the relay.
  */
 async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   const { upstream, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
@@ -101,12 +102,12 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   };
 }
 
-/** Returns a wallet that only sends, and tells its chain. */
+/** Returns a wallet that only sends, and tells its chain and what it has sent. */
 function onlySending(relay) {
   return {
     async request({ method, params }) {
       const refusal = { error: { code: 4200, message: 'The wallet does not support this method.' } };
-      const { result, error } = /^eth_(sendRawTransaction|chainId)$/.test(method)
+      const { result, error } = /^eth_(sendRawTransaction|chainId|getTransactionByHash)$/.test(method)
         ? await ask(relay, method, ...params)
         : refusal;
       if (error) throw Object.assign(new Error(error.message), error);
@@ -141,7 +142,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     webSocket: Recorded,
     notes: { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value) },
     headers: options.headers && { request },
-    fallback: relay ? onlySending(relay) : undefined,
+    fallback: options.wallet ?? (relay ? onlySending(relay) : undefined),
     upstream: upstream ?? undefined,
     maxAgeSeconds,
     searchBlocks,
@@ -156,7 +157,8 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   });
   const cover = options.isStepped && stepProvider(ethereum);
   const problems = [];
-  for (const event of ['problem', 'suspectContract']) ethereum.on(event, ({ message }) => problems.push(message));
+  for (const event of ['problem', 'suspectContract', 'droppedTransaction'])
+    ethereum.on(event, ({ message }) => problems.push(message));
   let waves = 0;
   const wave = ethereum.client.wave.bind(ethereum.client);
   ethereum.client.wave = (...args) => (waves++, wave(...args));

@@ -73,6 +73,8 @@ final class WalletCases implements AutoCloseable {
                 Optional.empty(),
                 "--dev.period=1000000",
                 "--networkid=1",
+                // Else geth puts a transaction that a case has dropped back into its pool, once a minute.
+                "--txpool.nolocals",
                 "--http.api=eth,debug,web3,net,txpool,testing");
         stack = folder.resolve("stack.json");
         control = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
