@@ -78,8 +78,18 @@ test('a warm-up that loops or reads without end is cut off, and keeps what it ha
 
   const { asked, leaves } = await rounds(newEvm(), chain, [loop, walker, visitor, ...many]);
 
-  assert.equal(asked.length, 10);
-  assert.deepEqual([leaves[loop].length, leaves[walker].length, leaves[visitor].length], [2, 2 + 2 * 9, 32]);
+  assert.equal(asked.length, 17);
+  assert.deepEqual([leaves[loop].length, leaves[walker].length, leaves[visitor].length], [2, 32, 32]);
+});
+
+test('a warm-up takes as many rounds as its leaves need', async () => {
+  const chain = new TokenChain();
+  const sloads = Array.from({ length: 40 }, (_, slot) => `60${slot.toString(16).padStart(2, '0')}5450`);
+  const deep = chain.put(addressOf('deep'), sloads.join(''));
+
+  const { asked, leaves } = await rounds(newEvm(), chain, [deep]);
+
+  assert.deepEqual([asked.length, leaves[deep].length], [31, 32]);
 });
 
 test('what calls have read changes nothing that a warm-up asks for', async () => {

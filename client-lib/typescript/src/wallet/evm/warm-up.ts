@@ -11,8 +11,8 @@ import { type ChainState, RunState } from './state.js';
 import type { Turns } from './time-slices.js';
 
 const MAX_GAS = 200_000n;
+/** This also bounds the rounds, since each round adds a leaf to every unfinished warm-up. */
 const MAX_LEAVES = 32;
-const MAX_ROUNDS = 10;
 /** Prefetching stops once the fetched bytecode exceeds this total size. */
 const MAX_CODE_BYTES = 96 << 20;
 
@@ -65,7 +65,7 @@ export class WarmUps {
     const all = [...new Set(contracts)].map((contract) => ({ contract, leaves: new Set<Leaf>([contract]) }));
     let open: Call[] = all.flatMap((one) => CALLS.map((data) => ({ ...one, data })));
     all.forEach(({ contract }) => this.addMissingAccount(contract));
-    for (let round = 1; this.missing.size > 0; round++) {
+    while (this.missing.size > 0 && this.codeBytes <= MAX_CODE_BYTES) {
       const found = await read([...this.missing]);
       await this.turns.spend(async () => {
         await this.add(found);
@@ -77,9 +77,6 @@ export class WarmUps {
         }
         open = unfinished;
       });
-      if (round === MAX_ROUNDS || this.codeBytes > MAX_CODE_BYTES) {
-        break;
-      }
     }
     return Object.fromEntries(all.map(({ contract, leaves }) => [contract, [...leaves]]));
   }
