@@ -10,7 +10,7 @@ import { addressOf, blockOf, HOLDER, RETURN_WORD, TokenChain, Wallet, wordOf } f
 interface Simulated {
   readonly hash: Hex;
   readonly stateRoot: Hex;
-  readonly calls: { returnData: Hex; logs: { topics: Hex[]; data: Hex; blockHash: Hex }[] }[];
+  readonly calls: { gasUsed: Hex; returnData: Hex; logs: { topics: Hex[]; data: Hex; blockHash: Hex }[] }[];
 }
 
 const blockOverrides = { gasLimit: '0x3000000' };
@@ -68,4 +68,39 @@ test('results and transient storage are bounded', async () => {
 
   await assert.rejects(of('621000005ff3', 9), { code: -38026, message: /8 MiB/ });
   await assert.rejects(of('5b5f5f5d5f56', 1), { code: -32000, message: /65536 transient/ });
+});
+
+const lowAddress = (number: number): Hex => `0x${number.toString(16).padStart(40, '0')}`;
+
+test("an overridden precompile's address stays warm, and the target of a move is cold", async () => {
+  const chain = new TokenChain();
+  const calls = ['60013f', '60773f'].map((code) => ({ to: chain.put(addressOf(code), code) }));
+  const stateOverrides = { [lowAddress(1)]: { movePrecompileToAddress: lowAddress(0x77) } };
+
+  const { blocks } = await simulate(chain, { blockStateCalls: [{ stateOverrides, calls }] });
+
+  assert.deepEqual(
+    blocks[0].calls.map(({ gasUsed }) => Number(gasUsed)),
+    [21_103, 23_603],
+  );
+});
+
+test('of two precompiles that move to one address, the higher stays there', async () => {
+  const move = { movePrecompileToAddress: lowAddress(0x77) };
+  const stateOverrides = { [lowAddress(4)]: move, [lowAddress(2)]: move };
+  const calls = [{ to: lowAddress(0x77), data: '0x1234' }];
+
+  const { blocks } = await simulate(new TokenChain(), { blockStateCalls: [{ stateOverrides, calls }] });
+
+  assert.equal(blocks[0].calls[0].returnData, '0x1234');
+});
+
+test('a wrong move is refused before any call', async () => {
+  const stateOverrides = { [HOLDER]: { movePrecompileToAddress: lowAddress(0x77) } };
+  for (const calls of [[], [{ from: HOLDER, value: '0x1' }]]) {
+    await assert.rejects(simulate(new TokenChain(), { blockStateCalls: [{ stateOverrides, calls }] }), {
+      code: -32000,
+      message: /not a precompile/,
+    });
+  }
 });

@@ -43,6 +43,7 @@ export interface EvmOptions {
  * gets a shallow copy of a template.
  */
 export class Engine {
+  readonly precompiles: readonly Hex[];
   private readonly opcodes: Opcode[];
 
   private constructor(
@@ -51,6 +52,7 @@ export class Engine {
     /** The chain rules for creating transactions, with and without the per-transaction gas cap (EIP-7825). */
     readonly rules: Readonly<Record<'limited' | 'unlimited', Common>>,
   ) {
+    this.precompiles = [...evm.precompiles.keys()].map((digits): Hex => `0x${digits}`);
     this.opcodes = evm['_opcodeMap'];
     optimizeMemoryOpcodes(this.opcodes);
     if (isAtLeast(fork, 'amsterdam')) {

@@ -8,7 +8,7 @@ import type { Environment } from './environment.js';
 import { haltOf } from './failures.js';
 import type { StepHook } from './frame.js';
 import type { Meter } from './meter.js';
-import { movePrecompiles } from './precompiles.js';
+import { movePrecompiles, type PrecompileAddresses, routePrecompiles } from './precompiles.js';
 import type { Reads } from './reads.js';
 import type { AccountOverride, Message } from './request.js';
 import { RunState } from './state.js';
@@ -59,7 +59,9 @@ export interface Attempt {
 /** Executes messages as transactions: each on a fresh copy of a block's state, or in sequence on one shared state. */
 export class Machine {
   readonly reads: Reads;
+  private readonly precompiles: PrecompileAddresses;
 
+  /** Throws if the overrides move a precompile wrongly. */
   constructor(
     private readonly attempt: Attempt,
     readonly environment: Environment,
@@ -67,6 +69,7 @@ export class Machine {
     private readonly shared?: RunState,
   ) {
     this.reads = attempt.reads;
+    this.precompiles = movePrecompiles(attempt.engine.precompiles, overrides);
   }
 
   /** Returns the state on which the next message executes, with state overrides applied. */
@@ -110,7 +113,7 @@ export class Machine {
         return result;
       },
     });
-    movePrecompiles(evm.precompiles, this.overrides);
+    routePrecompiles(evm, this.precompiles);
     observe?.(evm);
     state.beginTransaction();
     const { execResult, totalGasSpent, blockGasSpent, txRegularGas, txStateGas } = await runTx(engine.newVm(evm), {

@@ -6,6 +6,7 @@ import { failed } from '../rpc/rpc-error.js';
 import type { Meter } from './meter.js';
 import { bounded } from './precompile-bound.js';
 import type { AccountOverride } from './request.js';
+import { hexOf } from './state.js';
 
 /** The G2 point [tau]G2 from Ethereum's KZG ceremony. A verifier needs nothing else from the trusted setup. */
 const TAU_G2 =
@@ -39,17 +40,39 @@ export function boundedPrecompiles(precompiles: Precompiles, meter: Meter): Prec
   return new Map([...precompiles].map(([address, run]) => [address, bounded(parseInt(address, 16), run, meter)]));
 }
 
-/** Applies state overrides to precompiles: an overridden one is removed, or moved to `movePrecompileToAddress`. */
-export function movePrecompiles(precompiles: Precompiles, overrides: ReadonlyMap<Hex, AccountOverride>): void {
-  for (const [address, { movePrecompileTo }] of overrides) {
-    const precompile = precompiles.get(address.slice(2));
-    precompiles.delete(address.slice(2));
+/** Maps each address at which a precompile runs to that precompile's address in the fork. */
+export type PrecompileAddresses = ReadonlyMap<Hex, Hex>;
+
+/**
+ * Applies state overrides to a fork's precompiles: an overridden one is removed, or moved to `movePrecompileToAddress`.
+ * Like geth, goes through the overrides in the order of their addresses.
+ */
+export function movePrecompiles(
+  ofFork: readonly Hex[],
+  overrides: ReadonlyMap<Hex, AccountOverride>,
+): PrecompileAddresses {
+  const addresses = new Map(ofFork.map((address) => [address, address]));
+  for (const address of [...overrides.keys()].sort()) {
+    const { movePrecompileTo } = overrides.get(address)!;
+    const isPrecompile = addresses.delete(address);
     if (movePrecompileTo === undefined) {
       continue;
     }
-    if (precompile === undefined || overrides.has(movePrecompileTo)) {
-      throw failed(precompile ? 'account is already overridden' : 'account is not a precompile');
+    if (!isPrecompile || overrides.has(movePrecompileTo)) {
+      throw failed(isPrecompile ? 'account is already overridden' : 'account is not a precompile');
     }
-    precompiles.set(movePrecompileTo.slice(2), precompile);
+    addresses.set(movePrecompileTo, address);
   }
+  return addresses;
+}
+
+/**
+ * Makes an EVM run its precompiles at these addresses. Leaves `evm.precompiles` alone, whose keys are the warm
+ * addresses (EIP-2929): in geth, no override changes those.
+ */
+export function routePrecompiles(evm: EVM, addresses: PrecompileAddresses): void {
+  evm.getPrecompile = (address) => {
+    const inFork = addresses.get(typeof address === 'string' ? address : hexOf(address));
+    return inFork && evm.precompiles.get(inFork.slice(2));
+  };
 }

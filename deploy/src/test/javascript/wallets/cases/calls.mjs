@@ -93,6 +93,15 @@ export const reads = {
     });
     await c.same('eth_call', { to: precompile(1) }, 'latest', { [precompile(1)]: { code: returning('602a') } });
   },
+  async 'call-override-keeps-warmth'(c) {
+    // Each call returns the gas that is left after an EXTCODEHASH.
+    for (const address of ['01', '77']) {
+      await c.same('eth_call', { to: ABSENT, gas: hex(1e6) }, 'latest', {
+        [ABSENT]: { code: returning(`60${address}3f5a`) },
+        [precompile(1)]: { movePrecompileToAddress: precompile(0x77) },
+      });
+    }
+  },
   async 'call-block-context'(c) {
     const overrides = {
       number: '0xffff',
