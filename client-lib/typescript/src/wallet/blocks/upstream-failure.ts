@@ -8,6 +8,7 @@ import { failed, type ProviderError } from '../rpc/rpc-error.js';
  */
 const ADVICE = {
   rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
+  quota: 'Its quota is spent. Wait until that is renewed, raise it, or name another upstream.',
   pruned: 'It has pruned that part of the history. Name one that keeps it.',
   unknownMethod: 'It does not offer that method. Name one that does.',
   unauthorized: 'It refuses the authorization. Check the key or the password in its URL.',
@@ -21,6 +22,7 @@ const ADVICE = {
 
 export type UpstreamFailure = keyof typeof ADVICE;
 
+const QUOTA_WORDS = /(daily|monthly) (\w+ )?(limit|quota)/i;
 const RATE_WORDS = /rate.?limit|too many requests|request (rate|count|limit)|per second|throughput|quota/i;
 const PRUNED_WORDS = /prun(ed|ing)|(history|block|receipts).{0,40}expired|(history|receipts).{0,40}(un|not )available/i;
 const BEHIND_WORDS = /beyond.{0,20}head|invalid block range|unknown block|(header|block) not found/i;
@@ -82,6 +84,7 @@ export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
   const has = (...some: number[]): boolean => some.some((one) => numbers.includes(one));
   const isSearch = method === 'eth_getLogs';
   const rules: [boolean, UpstreamFailure][] = [
+    [has(402) || QUOTA_WORDS.test(words), 'quota'],
     [has(429) || (has(503) && refusal.retryAfter !== undefined), 'rateLimit'],
     [has(4444) || PRUNED_WORDS.test(words), 'pruned'],
     [BEHIND_WORDS.test(words), 'behind'],

@@ -11,6 +11,7 @@ import org.morphogen.gateway.rpc.RpcError;
  */
 public enum UpstreamFailure {
     RATE_LIMIT("Its rate limit holds the request up. Ask again: what has been fetched is kept."),
+    QUOTA("Its quota is spent. Wait until that is renewed, raise it, or name another upstream."),
     PRUNED("It has pruned that part of the history. Name one that keeps it."),
     UNKNOWN_METHOD("It does not offer that method. Name one that does."),
     UNAUTHORIZED("It refuses the authorization. Check the key or the password in its URL."),
@@ -37,6 +38,7 @@ public enum UpstreamFailure {
     /** Key in {@link MorphogenException#facts}: present if the request has certainly not left this machine. */
     public static final String UNSENT = "unsent";
 
+    private static final Pattern QUOTA_WORDS = words("(daily|monthly) (\\w+ )?(limit|quota)");
     private static final Pattern RATE_WORDS =
             words("rate.?limit|too many requests|request (rate|count|limit)|per second|throughput|quota");
     private static final Pattern PRUNED_WORDS =
@@ -69,7 +71,11 @@ public enum UpstreamFailure {
         String code = facts.getOrDefault(CODE, "");
         String words = facts.getOrDefault(MESSAGE, "");
         boolean isSearch = method.equals("eth_getLogs");
-        if (status.equals("429") || code.equals("429") || (status.equals("503") && facts.containsKey(RETRY_AFTER))) {
+        if (status.equals("402") || code.equals("402") || QUOTA_WORDS.matcher(words).find()) {
+            return QUOTA;
+        } else if (status.equals("429")
+                || code.equals("429")
+                || (status.equals("503") && facts.containsKey(RETRY_AFTER))) {
             return RATE_LIMIT;
         } else if (code.equals("4444") || PRUNED_WORDS.matcher(words).find()) {
             return PRUNED;
