@@ -79,9 +79,9 @@ test('what is no list is refused with the settings', () => {
 });
 
 test('contracts and characters are bounded', () => {
-  const full = numbered(5000);
-  assert.equal(contractListOf(full, 1).length, 5000);
-  assertRefused([full, ONE], '5001 contracts together');
-  assertRefused(numbered(5001).join('\n'), 'line 5001: is beyond');
+  const full = numbered(10_000);
+  assert.equal(contractListOf([full, 'default'], 1).length, 10_000 + MAINNET_CONTRACTS.length);
+  assertRefused([full, ONE], '10001 contracts together');
+  assertRefused(numbered(10_001).join('\n'), 'line 10001: is beyond');
   assertRefused(ONE.padEnd((8 << 20) + 1), 'larger than 8 MiB');
 });

@@ -17,7 +17,7 @@ export type ContractSource =
   | ListedToken
   | readonly (string | ListedToken)[]
   | { readonly tokens: readonly ListedToken[] }
-  | { readonly [address: string]: object };
+  | { readonly [addressOrChainId: string]: object };
 
 /** The well-known contracts to read without PIR: `'none'`, one source of addresses, or the union of several. */
 export type PublicContracts = ContractSource | readonly ContractSource[];
@@ -47,23 +47,26 @@ export function contractListOf(setting: PublicContracts | undefined, chainId: nu
   // token would fail for any token of another chain.
   const loose = new ListEntries(SETTING, chainId);
   const listed = sources.flatMap((source, i) => {
+    if (source === 'default') {
+      return [];
+    }
     if (!isToken(source)) {
       return inSource(source, isArray ? `${SETTING}[${i}]` : SETTING, chainId);
     }
-    addToken(source, i, loose);
+    addToken(source, `entry ${i + 1}`, loose);
     return [];
   });
   const all = new Set(sources.some(isToken) ? [...listed, ...loose.addresses()] : listed);
   if (all.size > MAX_CONTRACTS) {
     refuse(`the lists have ${all.size} contracts together, and at most ${MAX_CONTRACTS} are read. Leave a list out.`);
   }
+  if (sources.includes('default') && chainId === MAINNET) {
+    MAINNET_CONTRACTS.forEach((address) => all.add(address.toLowerCase() as Hex));
+  }
   return [...all].sort();
 }
 
 function inSource(source: unknown, name: string, chainId: number): Hex[] {
-  if (source === 'default') {
-    return chainId === MAINNET ? MAINNET_CONTRACTS.map((address) => address.toLowerCase() as Hex) : [];
-  }
   const entries = new ListEntries(name, chainId);
   if (typeof source === 'string') {
     readString(source, entries);

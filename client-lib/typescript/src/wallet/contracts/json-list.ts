@@ -1,6 +1,6 @@
-// Parses contract addresses from JSON: a Token List (tokenlists.org), an array of tokens or addresses, or an object
-// keyed by address.
-import { ADDRESS_FIELDS, CHAIN_FIELDS, findField, isAddress, type ListEntries } from './list-entries.js';
+// Parses contract addresses from JSON: a Token List (tokenlists.org), an array of tokens or addresses, an object keyed
+// by address, or any of those under each chain id.
+import { ADDRESS_FIELDS, CHAIN_FIELDS, findField, isAddress, isChainId, type ListEntries } from './list-entries.js';
 
 export function beginsJson(text: string): boolean {
   return /^\s*[[{]/.test(text);
@@ -20,7 +20,17 @@ export function parseJson(text: string, entries: ListEntries): object {
 }
 
 export function readJson(list: object, entries: ListEntries): void {
-  tokensOf(list, entries).forEach((token, i) => addToken(token, i, entries));
+  const chains = membersOf(contentOf(list)).filter(([key, value]) => isChainId(key) && value === Object(value));
+  if (chains.length === 0) {
+    tokensOf(list, entries).forEach((token, i) => addToken(token, `entry ${i + 1}`, entries));
+  }
+  for (const [chain, ofChain] of chains) {
+    if (entries.enterChain(chain)) {
+      tokensOf(ofChain as object, entries).forEach((token, i) =>
+        addToken(token, `entry ${i + 1} of chain ${chain}`, entries),
+      );
+    }
+  }
 }
 
 /** Whether a value is a single token (an address, or an object with one) rather than a token list. */
@@ -28,12 +38,16 @@ export function isToken(value: unknown): boolean {
   return typeof value === 'string' ? isAddress(value) : field(value, ADDRESS_FIELDS) !== undefined;
 }
 
-export function addToken(token: unknown, index: number, entries: ListEntries): void {
-  entries.add(`entry ${index + 1}`, field(token, ADDRESS_FIELDS) ?? textOf(token), field(token, CHAIN_FIELDS));
+export function addToken(token: unknown, place: string, entries: ListEntries): void {
+  entries.add(place, field(token, ADDRESS_FIELDS) ?? textOf(token), field(token, CHAIN_FIELDS));
+}
+
+function contentOf(list: object): unknown {
+  return 'tokens' in list ? list.tokens : list;
 }
 
 function tokensOf(list: object, entries: ListEntries): readonly unknown[] {
-  const tokens = 'tokens' in list ? list.tokens : list;
+  const tokens = contentOf(list);
   if (Array.isArray(tokens)) {
     return tokens;
   }

@@ -2,7 +2,8 @@ import { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
 import { parseAddress } from '../../read/address.js';
 
-export const MAX_CONTRACTS = 5000;
+/** The limit of the Token List schema. The default contracts come on top. */
+export const MAX_CONTRACTS = 10_000;
 /**
  * Field names under which a token list may give the contract's address, in order of preference. "address" is last,
  * because a list that also has a "contract" field uses "address" for the token holder.
@@ -19,6 +20,10 @@ export const UNKNOWN_CHAIN = -1;
 
 export function isAddress(text: string): boolean {
   return /^(?:0x)?[0-9a-f]{40}$/i.test(text);
+}
+
+export function isChainId(text: string): boolean {
+  return CHAIN.test(text);
 }
 
 /**
@@ -49,8 +54,12 @@ export class ListEntries {
    * messages.
    */
   add(place: string, address: string, chain?: string): void {
-    if (chain !== undefined && !this.isThisChain(place, address, chain)) {
-      this.hasOtherChains = true;
+    // If the chain is not a number, an Ethereum address might be meant for this chain. Any other address belongs to a
+    // non-EVM chain, and is skipped.
+    if (chain !== undefined && !isChainId(chain) && isAddress(address)) {
+      throw this.refusal('its chain is not a number. Give the chain id, such as 1 for mainnet.', place);
+    }
+    if (chain !== undefined && !this.enterChain(chain)) {
       return;
     }
     const contract = this.parse(place, address);
@@ -58,18 +67,19 @@ export class ListEntries {
       this.contracts.add(contract);
     }
     if (this.contracts.size > MAX_CONTRACTS) {
-      throw this.refusal(`is beyond the ${MAX_CONTRACTS} contracts that are read. Shorten the list.`, place);
+      throw this.refusal(
+        `is beyond the ${MAX_CONTRACTS} contracts that are read. Take a shorter list that many others use.`,
+        place,
+      );
     }
   }
 
-  private isThisChain(place: string, address: string, chain: string): boolean {
+  /** Notes that the list has entries of a chain, and returns whether they are to be added. */
+  enterChain(chain: string): boolean {
     const id = CHAIN.exec(chain);
-    // The entry's chain id is not a number. An Ethereum address might be meant for this chain, so report an error. Any
-    // other address belongs to a non-EVM chain, so skip the entry.
-    if (id === null && isAddress(address)) {
-      throw this.refusal('its chain is not a number. Give the chain id, such as 1 for mainnet.', place);
-    }
-    return id !== null && Number(id[1] ?? id[2]) === this.chainId;
+    const isThisChain = id !== null && Number(id[1] ?? id[2]) === this.chainId;
+    this.hasOtherChains ||= !isThisChain;
+    return isThisChain;
   }
 
   private parse(place: string, address: string): Hex {

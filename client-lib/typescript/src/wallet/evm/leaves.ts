@@ -42,7 +42,8 @@ export interface CachedValue {
 
 const REMEMBERED_LEAVES = 32_768;
 const REMEMBERED_CODE_BYTES = 16 << 20;
-const PUBLIC_CODE_BYTES = 48 << 20;
+/** Holds the longest list of public contracts at 13 KB each. A token on mainnet has 8.2 KB on average. */
+export const PUBLIC_CODE_BYTES = 128 << 20;
 
 /**
  * Caches the accounts, slots and code that earlier calls read. A cached account or slot is valid only at the block

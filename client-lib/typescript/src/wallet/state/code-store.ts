@@ -2,10 +2,11 @@ import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
 import { NO_CODE } from '../../trie/account.js';
 import { keccak } from '../../trie/keccak.js';
+import { PUBLIC_CODE_BYTES } from '../evm/leaves.js';
 import type { PersistedJson } from './persisted-json.js';
 
-/** Memory limit for bytecode, in hex digits. It must fit the code of up to 5,000 preloaded contracts. */
-const MAX_DIGITS = 128 << 20;
+/** Memory limit for bytecode, in hex digits. It must fit the longest list of public contracts. */
+const MAX_DIGITS = 2 * PUBLIC_CODE_BYTES;
 /** Maximum amount of bytecode to persist, in hex digits. A browser's localStorage holds about 5 million characters. */
 const MAX_PERSISTED_DIGITS = 1 << 20;
 

@@ -1,10 +1,14 @@
 import type { Hex } from '../../hex.js';
+import { dividedBy } from '../../read/batch.js';
 import type { PlainReader } from '../../read/plain-reader.js';
 import type { AccountLeaf, Leaf } from '../evm/leaves.js';
 import type { CodeStore } from './code-store.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
 import { leavesOf } from './state-cache.js';
 import type { Value } from './value.js';
+
+/** A list of public contracts can have more accounts than a plain reader takes at once. */
+const MAX_ACCOUNTS_PER_READ = 4096;
 
 /**
  * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. This
@@ -38,11 +42,13 @@ export class PlainReading {
         wanted.set(accountOf(leaf), [...(wanted.get(accountOf(leaf)) ?? []), ...(slot ? [slot] : [])]);
       }
     }
-    const asked = [...wanted].map(([address, slots]) => ({ address, slots }));
-    const proven = asked.length > 0 ? await this.reader.accounts(asked) : [];
-    proven.forEach((account, i) =>
-      leavesOf(asked[i].address, account).forEach(({ leaf, value }) => this.values.set(leaf, value)),
-    );
+    const all = [...wanted].map(([address, slots]) => ({ address, slots }));
+    for (const asked of dividedBy(MAX_ACCOUNTS_PER_READ, all)) {
+      const proven = await this.reader.accounts(asked);
+      proven.forEach((account, i) =>
+        leavesOf(asked[i].address, account).forEach(({ leaf, value }) => this.values.set(leaf, value)),
+      );
+    }
   }
 
   private async codes(hashes: readonly Hex[]): Promise<Map<Hex, Hex | undefined>> {

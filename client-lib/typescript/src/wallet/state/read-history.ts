@@ -4,7 +4,8 @@ import type { CallProfile } from './call-profile.js';
 import type { PersistedJson } from './persisted-json.js';
 import { isCode, isLeaf } from './leaf.js';
 
-const MAX_TARGETS = 8192;
+/** Holds one call of each contract on the longest list of public contracts, and some 2,000 others. */
+const MAX_TARGETS = 12_288;
 const MAX_REQUESTS = 256;
 const MAX_LEAVES = 16_384;
 /** An entry has up to some 110 bytes, so this wait between saves keeps the writes near 1 GB a day at worst. */

@@ -2,7 +2,9 @@ package org.morphogen.gateway.contracts;
 
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
@@ -14,22 +16,20 @@ import org.morphogen.gateway.rpc.Hex;
  * @param addresses distinct and sorted, so that the PIR servers cannot tell which token lists the user combined
  */
 public record ContractList(List<Address> addresses) {
-    public static final int MAX_CONTRACTS = 5000;
+    /** The limit of the Token List schema. The default contracts come on top. */
+    public static final int MAX_CONTRACTS = 10_000;
+
     public static final ContractList NONE = new ContractList(List.of());
 
     static final String FLAG = "--public-contracts";
     private static final long MAINNET = 1;
 
-    /** Sorts and deduplicates the addresses; fails with SETTINGS_INVALID if more than MAX_CONTRACTS remain. */
+    /** Sorts and deduplicates the addresses. */
     public ContractList {
         addresses = addresses.stream()
                 .distinct()
                 .sorted(Comparator.comparing(Hex::of))
                 .toList();
-        if (addresses.size() > MAX_CONTRACTS) {
-            throw FailureReason.SETTINGS_INVALID.because(FLAG + ": the lists have " + addresses.size()
-                    + " contracts together, and at most " + MAX_CONTRACTS + " are read. Leave a list out.");
-        }
     }
 
     /**
@@ -44,16 +44,28 @@ public record ContractList(List<Address> addresses) {
             }
             return _ -> NONE;
         }
-        List<LongFunction<List<Address>>> lists = (values.isEmpty() ? List.of("default") : values)
-                .stream().map(ContractList::source).toList();
-        return chainId -> new ContractList(
-                lists.stream().flatMap(list -> list.apply(chainId).stream()).toList());
+        boolean hasDefault = values.isEmpty() || values.contains("default");
+        List<LongFunction<List<Address>>> files = values.stream()
+                .filter(value -> !value.equals("default"))
+                .map(ContractList::file)
+                .toList();
+        return chainId -> union(files, hasDefault, chainId);
     }
 
-    private static LongFunction<List<Address>> source(String value) {
-        if (value.equals("default")) {
-            return chainId -> chainId == MAINNET ? MainnetContracts.addresses() : List.of();
+    private static ContractList union(List<LongFunction<List<Address>>> files, boolean hasDefault, long chainId) {
+        Set<Address> all = new HashSet<>();
+        files.forEach(file -> all.addAll(file.apply(chainId)));
+        if (all.size() > MAX_CONTRACTS) {
+            throw FailureReason.SETTINGS_INVALID.because(FLAG + ": the lists have " + all.size()
+                    + " contracts together, and at most " + MAX_CONTRACTS + " are read. Leave a list out.");
         }
+        if (hasDefault && chainId == MAINNET) {
+            all.addAll(MainnetContracts.addresses());
+        }
+        return new ContractList(List.copyOf(all));
+    }
+
+    private static LongFunction<List<Address>> file(String value) {
         String name = FLAG + " " + value;
         ListEntries trial = new ListEntries(name, ListEntries.UNKNOWN_CHAIN);
         String text = ListFile.text(value, trial);

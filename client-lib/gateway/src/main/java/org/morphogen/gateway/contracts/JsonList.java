@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.morphogen.gateway.rpc.BoundedJson;
 
 /**
- * Parses contract addresses from JSON: a Token List (tokenlists.org), an array of tokens or addresses, or an object
- * keyed by address.
+ * Parses contract addresses from JSON: a Token List (tokenlists.org), an array of tokens or addresses, an object keyed
+ * by address, or any of those under each chain id.
  */
 final class JsonList {
     private static final int MAX_TOKENS = 1_000_000;
@@ -27,11 +27,27 @@ final class JsonList {
     }
 
     static void read(String text, ListEntries entries) {
-        List<JsonNode> tokens = tokensOf(parse(text, entries), entries);
+        JsonNode list = parse(text, entries);
+        List<Map.Entry<String, JsonNode>> chains = contentOf(list)
+                .propertyStream()
+                .filter(one -> ListEntries.isChainId(one.getKey()) && one.getValue().isContainerNode())
+                .toList();
+        if (chains.isEmpty()) {
+            addTokens(list, "", entries);
+        }
+        for (Map.Entry<String, JsonNode> chain : chains) {
+            if (entries.enterChain(chain.getKey())) {
+                addTokens(chain.getValue(), " of chain " + chain.getKey(), entries);
+            }
+        }
+    }
+
+    private static void addTokens(JsonNode list, String placeSuffix, ListEntries entries) {
+        List<JsonNode> tokens = tokensOf(list, entries);
         for (int i = 0; i < tokens.size(); i++) {
             JsonNode token = tokens.get(i);
             entries.add(
-                    "entry " + (i + 1),
+                    "entry " + (i + 1) + placeSuffix,
                     field(token, ListEntries.ADDRESS_FIELDS)
                             .orElseGet(() -> token.asText().strip()),
                     field(token, ListEntries.CHAIN_FIELDS));
@@ -52,8 +68,12 @@ final class JsonList {
         }
     }
 
+    private static JsonNode contentOf(JsonNode list) {
+        return list.has("tokens") ? list.path("tokens") : list;
+    }
+
     private static List<JsonNode> tokensOf(JsonNode list, ListEntries entries) {
-        JsonNode tokens = list.has("tokens") ? list.path("tokens") : list;
+        JsonNode tokens = contentOf(list);
         if (tokens.isArray()) {
             return tokens.valueStream().toList();
         }

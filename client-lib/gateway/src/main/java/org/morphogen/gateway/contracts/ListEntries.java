@@ -51,6 +51,10 @@ final class ListEntries {
         return ADDRESS.matcher(text).matches();
     }
 
+    static boolean isChainId(String text) {
+        return CHAIN.matcher(text).matches();
+    }
+
     /**
      * Finds a CSV column or JSON key. Searches {@code names} for each of {@code fields} in turn, ignoring case and
      * punctuation. Returns the first match's index in {@code names}.
@@ -67,8 +71,12 @@ final class ListEntries {
      * error messages.
      */
     void add(String place, String address, Optional<String> chain) {
-        if (chain.isPresent() && !isThisChain(place, address, chain.get())) {
-            hasOtherChains = true;
+        // If the chain is not a number, an Ethereum address might be meant for this chain. Any other address belongs to
+        // a non-EVM chain, and is skipped.
+        if (chain.isPresent() && !isChainId(chain.get()) && isAddress(address)) {
+            throw refusal(place, "its chain is not a number. Give the chain id, such as 1 for mainnet.");
+        }
+        if (chain.isPresent() && !enterChain(chain.get())) {
             return;
         }
         Matcher digits = ADDRESS.matcher(address);
@@ -85,22 +93,21 @@ final class ListEntries {
         if (addresses.size() > ContractList.MAX_CONTRACTS) {
             throw refusal(
                     place,
-                    "is beyond the " + ContractList.MAX_CONTRACTS + " contracts that are read. Shorten the list.");
+                    "is beyond the " + ContractList.MAX_CONTRACTS
+                            + " contracts that are read. Take a shorter list that many others use.");
         }
     }
 
-    private boolean isThisChain(String place, String address, String chain) {
+    /** Notes that the list has entries of a chain, and returns whether they are to be added. */
+    boolean enterChain(String chain) {
         Matcher id = CHAIN.matcher(chain);
-        if (id.matches()) {
-            BigInteger number = id.group(1) == null ? new BigInteger(id.group(2), 16) : new BigInteger(id.group(1));
-            return number.equals(BigInteger.valueOf(chainId));
-        }
-        // The entry's chain id is not a number. An Ethereum address might be meant for this chain, so report an error.
-        // Any other address belongs to a non-EVM chain, so skip the entry.
-        if (isAddress(address)) {
-            throw refusal(place, "its chain is not a number. Give the chain id, such as 1 for mainnet.");
-        }
-        return false;
+        boolean isThisChain = id.matches() && numberOf(id).equals(BigInteger.valueOf(chainId));
+        hasOtherChains |= !isThisChain;
+        return isThisChain;
+    }
+
+    private static BigInteger numberOf(Matcher id) {
+        return id.group(1) == null ? new BigInteger(id.group(2), 16) : new BigInteger(id.group(1));
     }
 
     /** Returns the collected addresses; throws if there are none. */

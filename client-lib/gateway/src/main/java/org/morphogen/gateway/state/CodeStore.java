@@ -13,12 +13,12 @@ import org.morphogen.trie.AccountLeaf;
  * Thread-safe.
  */
 final class CodeStore {
-    /** Holds the longest list of public contracts, each with an implementation of 24 KiB. */
+    /** Holds the longest list of public contracts at 24 KiB each. */
     private static final long MAX_BYTES_ON_DISK = 256 << 20;
 
     private static final int MAX_BYTES_IN_MEMORY = 16 << 20;
-    /** Memory limit if there is no disk cache. It must fit the bytecode of up to 5,000 preloaded contracts. */
-    private static final int MAX_BYTES_WITHOUT_FOLDER = 64 << 20;
+    /** Memory limit if there is no disk cache. It holds the longest list of public contracts at 13 KB each. */
+    private static final int MAX_BYTES_WITHOUT_FOLDER = 128 << 20;
 
     private final Optional<CodeFolder> folder;
     /**

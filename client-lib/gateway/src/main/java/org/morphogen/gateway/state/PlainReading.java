@@ -1,5 +1,6 @@
 package org.morphogen.gateway.state;
 
+import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +21,9 @@ import org.morphogen.snapshot.BlockInfo;
  * thread-safe.
  */
 final class PlainReading {
+    /** A list of public contracts can have more accounts than a plain reader takes at once. */
+    private static final int MAX_ACCOUNTS_PER_READ = 4096;
+
     private final PlainReader reader;
     private final BlockInfo block;
     private final CodeStore publicCodes;
@@ -73,9 +77,11 @@ final class PlainReading {
         List<AccountSlots> wanted = slots.entrySet().stream()
                 .map(one -> new AccountSlots(one.getKey(), one.getValue()))
                 .toList();
-        List<ProvenAccount> proven = wanted.isEmpty() ? List.of() : reader.accounts(wanted);
-        for (int i = 0; i < wanted.size(); i++) {
-            put(wanted.get(i).account(), proven.get(i));
+        for (List<AccountSlots> part : Lists.partition(wanted, MAX_ACCOUNTS_PER_READ)) {
+            List<ProvenAccount> proven = reader.accounts(part);
+            for (int i = 0; i < part.size(); i++) {
+                put(part.get(i).account(), proven.get(i));
+            }
         }
     }
 

@@ -17,7 +17,9 @@ import org.morphogen.hash.Bytes32;
  * private data. Thread-safe.
  */
 final class ReadHistory {
-    private static final int MAX_TARGETS = 8192;
+    /** Holds one call of each contract on the longest list of public contracts, and some 2,000 others. */
+    private static final int MAX_TARGETS = 12_288;
+
     private static final int MAX_REQUESTS = 256;
     private static final int MAX_LEAVES = 16_384;
     /** An entry has up to some 110 bytes, so this wait between saves keeps the writes near 1 GB a day at worst. */
