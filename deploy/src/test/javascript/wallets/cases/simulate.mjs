@@ -1,6 +1,6 @@
 // eth_simulateV1, compared with geth in all but the fields that need a whole state.
 import { maxUint256, pad, parseEther } from 'viem';
-import { comparable, essence, expect } from '../lib/context.mjs';
+import { comparable, essence, expect, expectError } from '../lib/context.mjs';
 import { accountOf, ask, hex, rpc, show } from '../lib/util.mjs';
 import { ABSENT, built, PAYEE, TOKENS } from '../lib/world.mjs';
 import { contractCall, decorated, program, Random, SEED } from './random.mjs';
@@ -84,6 +84,10 @@ async function sequence(random, makeCall, stateOverrides) {
 }
 
 export const reads = {
+  async 'simulate-future-block'(c) {
+    const request = ['eth_simulateV1', { blockStateCalls: [{}] }, hex((await c.chain.head()) + 1000)];
+    for (const url of [c.node, c.url]) expectError('a future block', await ask(url, ...request), /header not found/);
+  },
   async 'simulate-approval-and-swap'(c) {
     const account = accountOf(1).address;
     const swap = [parseEther('10'), 1n, [TOKENS[0], c.weth], account, 2n ** 40n];

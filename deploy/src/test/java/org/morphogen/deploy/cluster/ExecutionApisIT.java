@@ -34,8 +34,9 @@ import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * Runs those cases of Ethereum's test set for JSON-RPC (ethereum/execution-apis) that need no execution client. The set is not
- * in this repository: {@code -DexecutionApis=FOLDER} names a folder with its {@code tests}, and with the state at its head as
- * {@code head-as-genesis.json}.
+ * in this repository: {@code -DexecutionApis=FOLDER} names a folder with its {@code tests}, with the state at its
+ * head as {@code head-as-genesis.json}, and with its {@code eth_simulateV1}, {@code chain.rlp}, {@code genesis.json}
+ * and {@code headstate.json}.
  */
 @Tag("long")
 @EnabledIfSystemProperty(named = "executionApis", matches = ".+", disabledReason = "needs -DexecutionApis=FOLDER")
@@ -87,6 +88,30 @@ class ExecutionApisIT {
             }
             System.out.println(cases.size() + " cases passed");
             assertThat(cases).hasSizeGreaterThanOrEqualTo(24);
+        }
+    }
+
+    @Test
+    void theEvmSimulatesAsTheSetSays(@TempDir Path folder) throws Exception {
+        NpmPrograms.require();
+        Path report = folder.resolve("report");
+        Process node = new ProcessBuilder(
+                        "node",
+                        "--test-reporter=tap",
+                        "src/test/javascript/wallets/public-simulations.mjs",
+                        System.getProperty("executionApis"),
+                        folder.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(report.toFile())
+                .start();
+        try {
+            int code = node.waitFor();
+            assertThat(code).as("%s", Files.readString(report)).isZero();
+            assertThat(Files.readAllLines(report))
+                    .filteredOn(line -> line.startsWith("ok "))
+                    .hasSizeGreaterThanOrEqualTo(89);
+        } finally {
+            node.destroy();
         }
     }
 

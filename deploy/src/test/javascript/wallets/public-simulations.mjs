@@ -1,0 +1,105 @@
+// Runs the cases for eth_simulateV1 of ethereum/execution-apis in the EVM that gateway and provider share.
+//
+//   node public-simulations.mjs SET SCRATCH_FOLDER
+//
+// ExecutionApisIT starts this, and describes the folder SET.
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pad, toHex } from 'viem';
+import { bundle } from './lib/bundle.mjs';
+import { hex } from './lib/util.mjs';
+
+const [set, folder] = process.argv.slice(2);
+const { Evm, readHeader, RLP, accountOf, isCode, slotOf } = await bundle(
+  { folder },
+  'evm',
+  `export { RLP } from '@ethereumjs/rlp';
+  export * from './view/block-header.js';
+  export * from './wallet/evm/evm.js';
+  export * from './wallet/state/leaf.js';`,
+);
+
+/** @type {(name: string) => any} */
+const jsonOf = (name) => JSON.parse(readFileSync(join(set, name), 'utf8'));
+const { chainId } = jsonOf('genesis.json').config;
+const accounts = new Map(Object.entries(jsonOf('headstate.json').accounts).map(([at, one]) => [at.toLowerCase(), one]));
+
+/** The chain's headers, newest first. */
+const headers = [];
+for (let rest = readFileSync(join(set, 'chain.rlp')); rest.length > 0;) {
+  const { data, remainder } = RLP.decode(rest, true);
+  headers.unshift(readHeader(toHex(RLP.encode(data[0]))));
+  rest = remainder;
+}
+
+/** @param {string} leaf */
+function valueAtHead(leaf) {
+  const account = accounts.get(accountOf(leaf));
+  if (isCode(leaf)) return account?.code ?? '0x';
+  if (slotOf(leaf)) return pad(`0x${account?.storage?.[slotOf(leaf)] ?? '00'}`);
+  if (!account) return null;
+  const { nonce, balance, root, codeHash } = account;
+  return { nonce: hex(nonce), balance: hex(balance), storageHash: root, codeHash };
+}
+
+/**
+ * @param {unknown[]} params
+ * @param {number} depth how far the named block is below the head
+ */
+function simulate(params, depth) {
+  const block = { header: headers[depth], ancestors: headers.slice(depth).map(({ parentHash }) => parentHash) };
+  const read = async (leaves) => {
+    assert.equal(depth, 0, 'the set has only the state at its head');
+    return Object.fromEntries(leaves.map((leaf) => [leaf, valueAtHead(leaf)]));
+  };
+  return new Evm({ chainId }).answer('eth_simulateV1', params, block, { first: {}, read, done() {} });
+}
+
+/**
+ * Returns the set's blocks with the stand-ins of docs/json-rpc.md: a state root of zero, and our hash wherever a
+ * simulated block's hash occurs.
+ *
+ * @param {{ hash: string }[]} blocks
+ * @param {{ hash: string }[]} ours
+ */
+function withStandIns(blocks, ours) {
+  assert.equal(ours.length, blocks.length);
+  const text = JSON.stringify(blocks.map((block) => ({ ...block, stateRoot: pad('0x00') })));
+  return JSON.parse(blocks.reduce((all, { hash }, i) => all.replaceAll(hash.slice(2), ours[i].hash.slice(2)), text));
+}
+
+/** The cases in which we differ on purpose, with our error. */
+const REFUSED = {
+  'empty-with-block-num-set-firstblock': /no fork from London/,
+  // geth 1.17.11 refuses this too (EIP-2681); the one that recorded the set did not.
+  'overflow-nonce': /nonce has max value/,
+};
+
+/** In this case the set counts reverted logs, which geth 1.17.11 no longer does. */
+const WITH_REVERTED_LOGS = 'use-as-many-features-as-possible';
+
+/** @param {{ calls: { logs: { logIndex: string }[] }[] }} block */
+function renumberLogs({ calls }) {
+  calls.flatMap(({ logs }) => logs).forEach((log, i) => (log.logIndex = hex(i)));
+}
+
+for (const file of readdirSync(join(set, 'eth_simulateV1'))) {
+  const name = file.replace(/^ethSimulate-|\.io$/g, '');
+  const lines = readFileSync(join(set, 'eth_simulateV1', file), 'utf8').match(/(?<=^(>>|<<) ).*/gm);
+  const [{ params }, { result, error }] = lines.map((line) => JSON.parse(line));
+  const depth = params[1] === 'latest' ? 0 : headers[0].number - Number(params[1]);
+  // A future block is refused before the EVM is asked. The wallet case simulate-future-block compares that with geth.
+  if (depth < 0) continue;
+  await test(name, async () => {
+    const simulation = simulate(params, depth);
+    if (error || name in REFUSED) {
+      await assert.rejects(simulation, REFUSED[name] ?? { code: error.code });
+    } else {
+      const ours = JSON.parse(JSON.stringify(await simulation));
+      if (name === WITH_REVERTED_LOGS) result.forEach(renumberLogs);
+      assert.deepEqual(ours, withStandIns(result, ours));
+    }
+  });
+}
