@@ -1,5 +1,6 @@
-// Prints the accounts of the test chain's first block, as the `alloc` of a genesis file. With --short, for those cases alone.
+// Prints the accounts of the test chain's first block, as the `alloc` of a genesis file. Takes run.mjs's --short and --long-list.
 import { portfolioAllocation } from './lib/portfolio-world.mjs';
 import { allocation } from './lib/world.mjs';
 
-console.log(JSON.stringify({ ...allocation(), ...portfolioAllocation(process.argv.includes('--short')) }));
+const form = { isShort: process.argv.includes('--short'), hasLongList: process.argv.includes('--long-list') };
+console.log(JSON.stringify({ ...allocation(), ...portfolioAllocation(form) }));

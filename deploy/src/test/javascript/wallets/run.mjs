@@ -1,8 +1,8 @@
 // Runs wallets' libraries against the gateway and the provider, and compares with geth. WalletsIT starts this.
 //
-//   node --test-reporter=./lib/reporter.mjs run.mjs STACK.json [--short] [--only=gateway|provider] [NAME...]
+//   node --test-reporter=./lib/reporter.mjs run.mjs STACK.json [--short|--long-list] [--only=gateway|provider] [NAME...]
 //
-// A NAME selects the cases whose names begin with it.
+// A NAME selects the cases whose names begin with it. Those that begin with "long-list" need a chain of their own, and that flag.
 //
 // A file of cases exports up to three groups. `reads` run side by side on a chain that stands still; `journeys` run side
 // by side while blocks come; `alone` have the chain to themselves. Names that begin with "gateway" or "provider" are for that alone.
@@ -36,14 +36,14 @@ const CASE_TIMEOUT_MILLIS = 900_000;
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
-  options: { short: { type: 'boolean' }, only: { type: 'string' } },
+  options: { short: { type: 'boolean' }, 'long-list': { type: 'boolean' }, only: { type: 'string' } },
 });
 const [file, ...names] = positionals;
 const stack = JSON.parse(readFileSync(file, 'utf8'));
 const chain = new Chain(stack.node, stack.fork);
 stack.world ??= await fill(chain);
 writeFileSync(file, JSON.stringify(stack));
-Object.assign(stack, { chain, isShort: options.short });
+Object.assign(stack, { chain, isShort: options.short, hasLongList: options['long-list'] });
 
 const files = await Promise.all(
   readdirSync(new URL('cases', import.meta.url)).map((name) => import(`./cases/${name}`)),
@@ -59,6 +59,7 @@ function casesOf(group, kind) {
   return files
     .flatMap((one) => Object.entries(one[group] ?? {}))
     .filter(([name]) => !name.startsWith(kind === 'gateway' ? 'provider' : 'gateway'))
+    .filter(([name]) => stack.hasLongList || !name.startsWith('long-list'))
     .filter(([name]) => !options.short || SHORT[kind].includes(name))
     .filter(([name]) => names.length === 0 || names.some((wanted) => name.startsWith(wanted)));
 }

@@ -11,6 +11,8 @@ import { callOf, GUESSED, HOLDER, portfolioWorld, sent } from '../lib/portfolio-
 import { accountOf, listen, require, rpc } from '../lib/util.mjs';
 
 const BROWSER = process.env.BROWSER_PATH ?? '/usr/bin/chromium';
+/** MetaMask adds its own stablecoin whatever the balance is. */
+const MUSD = '0xaca92e438df0b2401ff60da7e4337b687a2435da';
 
 /** Starts an endpoint with the list, whose plain reads are recorded. */
 async function recorded(c, publicContracts, lies = {}) {
@@ -28,8 +30,11 @@ async function wavesOf(c, endpoint, ...request) {
   return (await endpoint.waves()) - before;
 }
 
-/** Runs MetaMask's token detection on a list, and returns the tokens that it adds. */
-async function detected(c, url, { checker, tokens }) {
+/**
+ * Runs MetaMask's token detection on a list, without its outside services, and returns the tokens that it adds. MetaMask
+ * sets `forceRpc` when its own service has failed to give balances.
+ */
+async function detected(c, url, { checker, tokens }, forceRpc) {
   const assets = join(dirname(require.resolve('@metamask/assets-controllers/package.json')), 'dist');
   const contracts = require(join(assets, 'AssetsContractController.cjs'));
   const { TokenDetectionController } = require(join(assets, 'TokenDetectionController.cjs'));
@@ -45,7 +50,6 @@ async function detected(c, url, { checker, tokens }) {
     'NetworkController:getNetworkConfigurationByNetworkClientId': () => network,
     'NetworkController:getState': () => ({ networkConfigurationsByChainId: { '0x1': network } }),
     'PreferencesController:getState': () => ({ useTokenDetection: true }),
-    'TokenListController:getState': () => ({ tokensChainsCache: { '0x1': { data } } }),
     'TokensController:getState': () => ({ allTokens: {}, allDetectedTokens: {}, allIgnoredTokens: {} }),
     'TokensController:addTokens': (found) => added.push(...found.map(({ address }) => address)),
   };
@@ -53,17 +57,18 @@ async function detected(c, url, { checker, tokens }) {
     call: (action, ...args) => answers[action](...args),
     subscribe() {},
     registerActionHandler() {},
+    registerMethodActionHandlers() {},
     registerInitialEventPayload() {},
   };
   const reader = new contracts.AssetsContractController({ messenger, chainId: '0x1' });
   await new TokenDetectionController({
     messenger,
     disabled: false,
-    useAccountsAPI: false,
+    tokenListService: { fetchTokensByChainId: async () => data },
     useExternalServices: () => false,
     trackMetaMetricsEvent() {},
     getBalancesInSingleCall: (...args) => reader.getBalancesInSingleCall(...args),
-  }).detectTokens({ chainIds: ['0x1'], selectedAddress: HOLDER });
+  }).detectTokens({ chainIds: ['0x1'], selectedAddress: HOLDER, forceRpc });
   return added;
 }
 
@@ -135,7 +140,25 @@ export const alone = {
     const held = decodeFunctionResult({ abi: world.Checker.abi, functionName: 'balances', data });
     const right = world.tokens.filter((_, i) => held[i] > 0n);
     expect('held tokens', right.length, Math.ceil(world.tokens.length / 3));
-    expect('tokens', await detected(c, url, world), right);
+    expect('tokens by itself', await detected(c, url, world, false), []);
+    expect('tokens', await detected(c, url, world, true), [...right, MUSD]);
+  },
+
+  async 'long-list-loads-and-spares-all-code'(c) {
+    const world = portfolioWorld(c);
+    const publicContracts = [world.checker, ...world.tokens];
+    const endpoint = await recorded(c, publicContracts);
+    // The list is read in this order, so a cache that is too small has lost the first ones.
+    const sorted = world.tokens.toSorted();
+    const calls = [sorted.slice(0, 200), sorted.slice(-200)].map((some) => ['eth_call', world.balances(HOLDER, some)]);
+    const short = await recorded(c, [world.checker, ...sorted.slice(0, 200), ...sorted.slice(-200)]);
+    for (const call of calls)
+      expect('first waves', await wavesOf(c, endpoint, ...call), await wavesOf(c, short, ...call));
+    const before = endpoint.inTheClear().length;
+    await sent(c, await c.user(), callOf(sorted[0], world.Token, 'give', HOLDER, 1));
+    await c.settled(endpoint.url);
+    for (const call of calls) expect('waves at the next block', await wavesOf(c, endpoint, ...call), 0);
+    expect('plain reads at the next block', endpoint.inTheClear().length, before);
   },
 
   async 'provider-portfolio-in-chromium'(c) {

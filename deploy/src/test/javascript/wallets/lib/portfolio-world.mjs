@@ -8,6 +8,8 @@ export const HOLDER = accountOf(0).address;
 export const GUESSED = accountOf(2).address;
 const [CHECKER, SPY] = ['portfolio checker', 'portfolio spy'].map(addressOf);
 const FEES = { chainId: 1, gas: 16_000_000n, maxFeePerGas: 10n ** 11n, maxPriorityFeePerGas: 10n ** 8n };
+/** The size of a token's code on mainnet. */
+const AVERAGE_CODE_BYTES = 8200;
 
 let compiled;
 
@@ -26,18 +28,19 @@ export const callOf = (to, { abi }, functionName, ...args) => ({
 });
 
 const contracts = () => (compiled ??= compile(new URL('Portfolio.sol', import.meta.url)));
-const tokensOf = (isShort) => Array.from({ length: isShort ? 70 : 1000 }, (_, i) => addressOf(`portfolio token ${i}`));
+const tokensOf = ({ isShort, hasLongList }) =>
+  Array.from({ length: hasLongList ? 9999 : isShort ? 70 : 1000 }, (_, i) => addressOf(`portfolio token ${i}`));
 
 /** solc leaves a PUSH32 of zeros for an immutable. */
 const withImmutable = ({ runtime }, value) => runtime.replace(`7f${'00'.repeat(32)}`, `7f${value.slice(2)}`);
 
 /** Every fourth token stands behind a proxy, and the holder has every third. */
-export function portfolioAllocation(isShort) {
+export function portfolioAllocation(form) {
   const { Checker, Proxy: proxy, Spy, Token } = contracts();
   const contract = (code, storage = {}) => ({ balance: '0x0', nonce: '0x1', code, storage });
   const alloc = { [CHECKER]: contract(Checker.runtime), [SPY]: contract(withImmutable(Spy, pad(GUESSED))) };
-  tokensOf(isShort).forEach((token, i) => {
-    const code = withImmutable(Token, word(i + 1));
+  tokensOf(form).forEach((token, i) => {
+    const code = withImmutable(Token, word(i + 1)).padEnd(form.hasLongList ? 2 + 2 * AVERAGE_CODE_BYTES : 0, '0');
     const storage = i % 3 === 0 ? { [balanceSlot(HOLDER)]: word(1000) } : {};
     alloc[token] = contract(code, storage);
     if (i % 4 === 0) {
@@ -49,9 +52,9 @@ export function portfolioAllocation(isShort) {
   return alloc;
 }
 
-/** Returns the contracts: 1,000 tokens, or 70 in the short form. */
+/** Returns the contracts: 1,000 tokens, 70 in the short form, or as many as fill a list beside the checker. */
 export function portfolioWorld(c) {
-  const tokens = tokensOf(c.stack.isShort);
+  const tokens = tokensOf(c.stack);
   return {
     ...contracts(),
     checker: CHECKER,

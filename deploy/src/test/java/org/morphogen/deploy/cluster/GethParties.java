@@ -81,9 +81,10 @@ final class GethParties implements AutoCloseable {
                 Stream.concat(Stream.of("--gcmode=archive"), Stream.of(options)).toList();
         gethFolder = folder.resolve("geth");
         Path state = Geth.init(program(), gethFolder, genesis);
+        ByteSize memory = new ByteSize(Math.max(64 << 20, 4 * Files.size(state)));
         cluster = RunningCluster.startInJvmBut(
                 launcher.isPresent() ? Set.of("coordinator-1", "node-1a") : Set.of(),
-                new ClusterPlan(launcher.orElseGet(TestLauncher::path), folder, 1, 1, new ByteSize(64 << 20)),
+                new ClusterPlan(launcher.orElseGet(TestLauncher::path), folder, 1, 1, memory),
                 settings,
                 "");
         try {

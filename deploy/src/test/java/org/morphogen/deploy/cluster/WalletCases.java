@@ -36,10 +36,16 @@ final class WalletCases implements AutoCloseable {
     /** One case of each kind on a small chain, or all. */
     enum Form {
         SHORT,
-        LONG;
+        LONG,
+        /** A chain with as many tokens of a real size as a list of public contracts may have. */
+        LONG_LIST;
 
         Stream<String> flags() {
-            return this == SHORT ? Stream.of("--short") : Stream.empty();
+            return switch (this) {
+                case SHORT -> Stream.of("--short");
+                case LONG -> Stream.empty();
+                case LONG_LIST -> Stream.of("--long-list");
+            };
         }
     }
 

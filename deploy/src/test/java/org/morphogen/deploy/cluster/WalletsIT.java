@@ -46,6 +46,15 @@ class WalletsIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void theLongestList(@TempDir Path folder) throws Exception {
+        try (WalletCases cases = new WalletCases(folder, "osaka", Form.LONG_LIST)) {
+            cases.run("long-list", "long-list");
+        }
+    }
+
     @Tag("long")
     @ParameterizedTest(name = "released wallets: {0}, a released party: {1}")
     @CsvSource({"true,false", "true,true", "false,true"})
