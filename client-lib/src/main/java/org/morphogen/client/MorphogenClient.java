@@ -119,11 +119,15 @@ public final class MorphogenClient implements AutoCloseable {
         this.views = views;
         this.executor = executor;
         this.blockParts = new BlockPartFetcher(views.parties());
-        this.streams = List.of(
-                new NodeStreams(
-                        0, views.parties().get(0).dialer(), executor, observer, new Hedging(choices.hedgeDeadline())),
-                new NodeStreams(
-                        1, views.parties().get(1).dialer(), executor, observer, new Hedging(choices.hedgeDeadline())));
+        this.streams = views.parties().stream()
+                .map(party -> new NodeStreams(
+                        party.party(),
+                        party.dialer(),
+                        party.reachability(),
+                        executor,
+                        observer,
+                        new Hedging(choices.hedgeDeadline())))
+                .toList();
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
         this.lookups = new Lookups(
                 views, streams, generator, choices.order(), choices.lanes(), settings.lookupLimits(), executor);

@@ -2,17 +2,21 @@ package org.morphogen.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.client.party.FakeCoordinator;
 import org.morphogen.client.party.FakeParty;
 import org.morphogen.client.party.FakeState;
 import org.morphogen.client.party.Layout;
@@ -71,6 +75,26 @@ final class ProxiedClientTest {
             SocksProxy wrong = new SocksProxy(parties.party0().endpoints().getFirst());
             assertThatThrownBy(() -> MorphogenClient.connect(parties.settings().withProxy(wrong)))
                     .hasMessageContaining("does not speak SOCKS5");
+        }
+    }
+
+    /** Each shard has one replica, so the lookup fails unless its query is sent again over a new connection. */
+    @Test
+    @Tag("long")
+    void aLookupSurvivesASilentChangeOfNetwork() throws IOException {
+        try (TwoParties parties = TwoParties.start(STATE.snapshot(), new Layout(1, 1, 1));
+                FakeSocksProxy socks = new FakeSocksProxy();
+                MorphogenClient client =
+                        MorphogenClient.connect(parties.settings().withProxy(socks.proxy()))) {
+            BigInteger balance = client.account(STATE.smallContract()).balance();
+            for (FakeParty party : parties.both()) {
+                FakeCoordinator coordinator = party.coordinators().getFirst();
+                await().until(() -> coordinator.watches() > 0);
+            }
+
+            socks.silence();
+
+            assertThat(client.account(STATE.smallContract()).balance()).isEqualTo(balance);
         }
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MorphogenException extends RuntimeException {
     private static final String RETRY_AFTER = "retryAfterMillis";
+    private static final String STALE = "staleConnection";
 
     private final FailureReason reason;
     private @Nullable String advice;
@@ -47,8 +48,16 @@ public final class MorphogenException extends RuntimeException {
         return with(RETRY_AFTER, Long.toString(time.toMillis()));
     }
 
-    /** Returns when to ask again, if this is a BUSY that says so. */
+    /** Adds the fact that the client has dropped a dead connection, so that a new one may work at once. */
+    public MorphogenException ofStaleConnection() {
+        return with(STALE, "true");
+    }
+
+    /** Returns when to ask again, if this is a BUSY that says so, or the failure of a stale connection. */
     public Optional<Duration> retryAfter() {
+        if (facts.containsKey(STALE)) {
+            return Optional.of(Duration.ZERO);
+        }
         return Optional.ofNullable(facts.get(RETRY_AFTER))
                 .filter(millis -> reason == FailureReason.BUSY && millis.matches("\\d{1,9}"))
                 .map(millis -> Duration.ofMillis(Long.parseLong(millis)));

@@ -42,7 +42,7 @@ import org.morphogen.transport.PartyHeader;
  * wait here; a query that is cancelled while it waits is never sent. The stream holds at most {@link #MAX_IN_FLIGHT}
  * queries, sent or not. Answers complete their futures on gRPC's executor.
  */
-final class NodeStream {
+final class NodeStream implements Reachability.Connection {
     /** Maximum number of queries on one stream that wait to be sent or answered. */
     static final int MAX_IN_FLIGHT = 1024;
 
@@ -57,6 +57,11 @@ final class NodeStream {
     private final String name;
     private final ManagedChannel channel;
     private final QueryServiceStub node;
+    private final Reachability reachability;
+
+    /** Done when calls may be made: the stream may connect, or has ended. */
+    private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+
     private final Answers answers = new Answers();
     private final ReentrantLock lock = new ReentrantLock();
     // Hold the lock to read or change the fields below.
@@ -73,7 +78,8 @@ final class NodeStream {
     private boolean retired;
     private Optional<MorphogenException> end = Optional.empty();
 
-    private NodeStream(int party, String name, ManagedChannel channel) {
+    private NodeStream(int party, String name, ManagedChannel channel, Reachability reachability) {
+        this.reachability = reachability;
         this.name = name;
         this.channel = channel;
         this.node = QueryServiceGrpc.newStub(channel).withInterceptors(PartyHeader.expecting(party));
@@ -85,10 +91,16 @@ final class NodeStream {
      * @param party party that the node must state before it gets a query
      * @param name node's name for messages, e.g. {@code "Party 0, node 127.0.0.1:7101"}
      */
-    static NodeStream open(int party, String name, ManagedChannel channel) {
-        NodeStream stream = new NodeStream(party, name, channel);
-        stream.node.query(stream.answers);
+    static NodeStream open(int party, String name, ManagedChannel channel, Reachability reachability) {
+        NodeStream stream = new NodeStream(party, name, channel, reachability);
+        reachability.add(stream);
         return stream;
+    }
+
+    @Override
+    public void start() {
+        node.query(answers);
+        admitted.complete(true);
     }
 
     /**
@@ -122,17 +134,31 @@ final class NodeStream {
      * Requests an epoch's list of keys without a row over the same connection. The future completes by the deadline.
      */
     CompletableFuture<OverflowResponse> overflow(OverflowRequest request, Deadline deadline) {
-        return oneAnswer(answer -> node.withDeadline(deadline).overflow(request, answer));
+        return oneAnswer(deadline, answer -> node.withDeadline(deadline).overflow(request, answer));
     }
 
     /** Sends a plain read over the same connection. The future completes by the deadline. */
     CompletableFuture<PlainResponse> readPlain(PlainRequest request, Deadline deadline) {
-        return oneAnswer(answer -> node.withDeadline(deadline).readPlain(request, answer));
+        return oneAnswer(deadline, answer -> node.withDeadline(deadline).readPlain(request, answer));
     }
 
-    private <A> CompletableFuture<A> oneAnswer(Consumer<StreamObserver<A>> call) {
+    private <A> CompletableFuture<A> oneAnswer(Deadline deadline, Consumer<StreamObserver<A>> call) {
         CompletableFuture<A> answer = new CompletableFuture<>();
-        call.accept(new StreamObserver<>() {
+        var unused = admitted.copy()
+                .completeOnTimeout(false, deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS)
+                .thenAccept(isInTime -> {
+                    if (isInTime) {
+                        call.accept(completing(answer));
+                    } else {
+                        answer.completeExceptionally(
+                                FailureReason.DEADLINE_PASSED.because(name + ": no connection in time."));
+                    }
+                });
+        return answer;
+    }
+
+    private <A> StreamObserver<A> completing(CompletableFuture<A> answer) {
+        return new StreamObserver<>() {
             @Override
             public void onNext(A response) {
                 answer.complete(response);
@@ -140,7 +166,7 @@ final class NodeStream {
 
             @Override
             public void onError(Throwable failed) {
-                answer.completeExceptionally(FailureCodec.fromStatus(name, failed));
+                answer.completeExceptionally(endCause().orElseGet(() -> FailureCodec.fromStatus(name, failed)));
             }
 
             @Override
@@ -148,8 +174,16 @@ final class NodeStream {
                 answer.completeExceptionally(
                         FailureReason.PARTY_MISBEHAVES.because(name + " ended a call without an answer."));
             }
-        });
-        return answer;
+        };
+    }
+
+    private Optional<MorphogenException> endCause() {
+        lock.lock();
+        try {
+            return end;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Returns whether the stream takes new queries. */
@@ -174,7 +208,8 @@ final class NodeStream {
     }
 
     /** Ends the stream and fails all queries in flight with {@code why}. Later calls have no effect. */
-    void end(MorphogenException why) {
+    @Override
+    public void end(MorphogenException why) {
         List<CompletableFuture<AnswerRows>> failed;
         lock.lock();
         try {
@@ -190,6 +225,8 @@ final class NodeStream {
             lock.unlock();
         }
         channel.shutdownNow();
+        admitted.complete(true);
+        reachability.remove(this);
         failed.forEach(answer -> answer.completeExceptionally(why));
     }
 
@@ -292,12 +329,19 @@ final class NodeStream {
 
         @Override
         public void beforeStart(ClientCallStreamObserver<QueryRequest> requestStream) {
-            requests = requestStream;
-            requestStream.setOnReadyHandler(NodeStream.this::sendWhileReady);
+            requestStream.setOnReadyHandler(() -> {
+                // The first time, the node has stated its party. Later, only the local buffer may have drained.
+                if (requests == null && requestStream.isReady()) {
+                    requests = requestStream;
+                    reachability.heard(NodeStream.this);
+                }
+                sendWhileReady();
+            });
         }
 
         @Override
         public void onNext(QueryAnswer answer) {
+            reachability.heard(NodeStream.this);
             Optional<CompletableFuture<AnswerRows>> waiting = take(answer.getQueryId());
             sendWhileReady();
             waiting.ifPresent(asked -> {

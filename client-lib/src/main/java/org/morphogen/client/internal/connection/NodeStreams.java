@@ -25,6 +25,7 @@ import org.morphogen.transport.PartyDialer;
 public final class NodeStreams implements AutoCloseable {
     private final int party;
     private final PartyDialer dialer;
+    private final Reachability reachability;
     private final Executor executor;
     private final QueryObserver observer;
     private final Map<Endpoint, NodeStream> streams = new ConcurrentHashMap<>();
@@ -38,7 +39,14 @@ public final class NodeStreams implements AutoCloseable {
      * @param executor runs gRPC's callbacks
      * @param observer sees every query before it is sent
      */
-    public NodeStreams(int party, PartyDialer dialer, Executor executor, QueryObserver observer, Hedging hedging) {
+    public NodeStreams(
+            int party,
+            PartyDialer dialer,
+            Reachability reachability,
+            Executor executor,
+            QueryObserver observer,
+            Hedging hedging) {
+        this.reachability = reachability;
         this.hedging = hedging;
         this.party = party;
         this.dialer = dialer;
@@ -131,7 +139,8 @@ public final class NodeStreams implements AutoCloseable {
         if (closed) {
             throw clientClosed();
         }
-        return NodeStream.open(party, "Party " + party + ", node " + node, dialer.channel(node, executor));
+        return NodeStream.open(
+                party, "Party " + party + ", node " + node, dialer.channel(node, executor), reachability);
     }
 
     private static MorphogenException clientClosed() {

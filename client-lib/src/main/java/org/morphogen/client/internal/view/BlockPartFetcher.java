@@ -274,6 +274,10 @@ public final class BlockPartFetcher {
 
     /** Makes calls over a connection of their own. */
     private static <T> Optional<T> ask(Source source, Function<ManagedChannel, T> calls) {
+        if (source.party().isCutOff()) {
+            // The watch finds out when the party is back.
+            return Optional.empty();
+        }
         try {
             return Optional.of(source.party().ask(source.coordinator(), calls));
         } catch (MorphogenException e) {

@@ -108,7 +108,7 @@ public final class CommonViewFollower implements AutoCloseable {
         List<String> outages = new ArrayList<>();
         for (int party = 0; party < followers.size(); party++) {
             if (followers.get(party).isCutOff()) {
-                outages.add("No coordinator of party " + party + " answers."
+                outages.add(followers.get(party).outage()
                         + parties.get(party)
                                 .route()
                                 .proxy()

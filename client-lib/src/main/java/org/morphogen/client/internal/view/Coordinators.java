@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.morphogen.client.internal.connection.Reachability;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -27,6 +28,10 @@ public final class Coordinators {
     public static final int UNNUMBERED = -1;
 
     static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+
+    /** For a party of which no coordinator can be reached: a dozen connections in the first minute. */
+    static final Backoff OFFLINE_BACKOFF = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(6));
+
     private static final long SHORTEST_TRY_MILLIS = 100;
     /** Without an answer for so long, the next coordinator is asked too. */
     private static final Duration HEDGE = Duration.ofSeconds(1);
@@ -35,6 +40,7 @@ public final class Coordinators {
     private final List<Endpoint> endpoints;
     private final PartyDialer dialer;
     private final Executor executor;
+    private final Reachability reachability = new Reachability(System::nanoTime);
     /** The coordinator that answered first when they were last asked side by side. Turns begin with it. */
     private volatile int quickest;
 
@@ -74,6 +80,15 @@ public final class Coordinators {
 
     public PartyDialer dialer() {
         return dialer;
+    }
+
+    public Reachability reachability() {
+        return reachability;
+    }
+
+    /** Returns whether the watch of every coordinator has failed since one last sent a view. */
+    boolean isCutOff() {
+        return reachability.failedWatches() >= endpoints.size();
     }
 
     Route route() {
@@ -146,7 +161,12 @@ public final class Coordinators {
                 if (!e.reason().isRetryableAtAnotherCoordinator()) {
                     throw e;
                 }
-                pause(failures, deadline);
+                // A round takes a connection to each coordinator, so more of them mean longer pauses.
+                pause(
+                        e.reason() == FailureReason.UNAVAILABLE
+                                ? OFFLINE_BACKOFF.after(failures + 2 * (endpoints.size() - 1))
+                                : BACKOFF.jitteredAfter(failures),
+                        deadline);
                 if (deadline.timeRemaining(TimeUnit.MILLISECONDS) <= 0) {
                     throw e;
                 }
@@ -185,9 +205,12 @@ public final class Coordinators {
 
     /** Waits before all coordinators are asked again; fails with UNAVAILABLE if interrupted. */
     void pause(int failures, Deadline deadline) {
+        pause(BACKOFF.jitteredAfter(failures), deadline);
+    }
+
+    private void pause(Duration time, Deadline deadline) {
         try {
-            long millis = BACKOFF.jitteredAfter(failures).toMillis();
-            Thread.sleep(Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 0, millis));
+            Thread.sleep(Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 0, time.toMillis()));
         } catch (InterruptedException e) {
             throw interrupted();
         }

@@ -4,20 +4,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
-import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 import org.slf4j.Logger;
@@ -74,7 +70,6 @@ final class ViewFollower implements AutoCloseable {
     /** The party's last view, if that serves nothing and an older one was kept in its place. */
     private volatile Optional<PartyView> empty = Optional.empty();
 
-    private final AtomicInteger failedWatches = new AtomicInteger();
 
     private volatile boolean closed;
     // Only the follower's own thread uses the next two fields.
@@ -118,7 +113,17 @@ final class ViewFollower implements AutoCloseable {
 
     /** Returns whether every coordinator has failed since one last sent a view. */
     boolean isCutOff() {
-        return failedWatches.get() >= coordinators.endpoints().size();
+        return coordinators.isCutOff();
+    }
+
+    /** Returns what to tell the user of a party that is cut off, with the first cause. */
+    String outage() {
+        return "No coordinator of party " + coordinators.party() + " answers."
+                + coordinators
+                        .reachability()
+                        .firstCause()
+                        .map(why -> " " + why + (why.endsWith(".") ? "" : "."))
+                        .orElse("");
     }
 
     /** Returns the newest cluster view, and the last one of another cluster if some coordinator has sent one. */
@@ -138,7 +143,7 @@ final class ViewFollower implements AutoCloseable {
     /** Returns the view that a new client would get, to explain a failure with; fails as that client would. */
     PartyView asStated() {
         if (isCutOff()) {
-            throw FailureReason.UNAVAILABLE.because("No coordinator of party " + coordinators.party() + " answers.");
+            throw FailureReason.UNAVAILABLE.because(outage());
         }
         return empty.orElseGet(this::current);
     }
@@ -167,38 +172,61 @@ final class ViewFollower implements AutoCloseable {
             for (; !closed; attempt++) {
                 long beganNanos = System.nanoTime();
                 watch(coordinators.inTurn(attempt));
-                if (System.nanoTime() - beganNanos > LONG_WATCH_NANOS) {
+                Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
+                if (took.toNanos() > LONG_WATCH_NANOS) {
                     failures = 0;
                 }
-                Thread.sleep(Coordinators.BACKOFF.jitteredAfter(++failures));
+                Thread.sleep(pause(coordinators, ++failures, took));
             }
         } catch (InterruptedException e) {
             LOG.debug("Party {}: no longer following its view.", coordinators.party());
         }
     }
 
+    /**
+     * Returns the pause after a watch. Attempts at a party that is cut off are spaced from their starts, so that one
+     * that has hung adds no pause.
+     */
+    static Duration pause(Coordinators party, int shortWatches, Duration took) {
+        int retries = party.reachability().failedWatches() - party.endpoints().size();
+        if (retries <= 0) {
+            return Coordinators.BACKOFF.jitteredAfter(shortWatches);
+        }
+        long millis = Coordinators.OFFLINE_BACKOFF.after(retries).toMillis();
+        long jitter = ThreadLocalRandom.current().nextLong(millis / 8);
+        return Duration.ofMillis(Math.max(0, millis + jitter - took.toMillis()));
+    }
+
     private void watch(Endpoint coordinator) {
         try {
-            coordinators.ask(coordinator, this::read);
+            coordinators.ask(coordinator, channel -> read(coordinator, channel));
             LOG.debug("{}: its view is no longer watched.", coordinators.name(coordinator));
+        } catch (ViewWatch.DeadConnectionException e) {
+            lost(coordinators.name(coordinator) + ": " + e.getMessage());
+            coordinators.reachability().dropSilent(e.silence);
         } catch (MorphogenException e) {
             if (e.reason() == FailureReason.PARTY_MISBEHAVES) {
                 latest = new LatestView(latest.newest(), Optional.of(e));
             }
             if (!closed && e.reason() != FailureReason.DEADLINE_PASSED) {
-                failedWatches.incrementAndGet();
-                LOG.warn("Lost the view of party {}: {}", coordinators.party(), e.getMessage());
+                lost(String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    private void lost(String why) {
+        coordinators.reachability().watchFailed(why);
+        LOG.warn("Lost the view of party {}: {}", coordinators.party(), why);
     }
 
     /**
      * Watches the coordinator's cluster view. If the coordinator has too many watchers already, requests its view once
      * instead.
      */
-    private boolean read(ManagedChannel channel) {
+    private boolean read(Endpoint coordinator, ManagedChannel channel) {
         try {
-            return readAll(channel);
+            return new ViewWatch(coordinators, coordinator, channel)
+                    .read(timeouts, view -> accept(ViewDecoder.decode(coordinators.party(), view)));
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
                 throw e;
@@ -211,39 +239,9 @@ final class ViewFollower implements AutoCloseable {
         }
     }
 
-    /** Reads the views that a coordinator sends, until the watch ends or another coordinator may have a newer view. */
-    private boolean readAll(ManagedChannel channel) {
-        CompletableFuture<Boolean> isHung = new CompletableFuture<Boolean>()
-                .completeOnTimeout(
-                        true,
-                        coordinators.route().stretched(timeouts.firstView()).toNanos(),
-                        TimeUnit.NANOSECONDS);
-        var unused = isHung.thenAccept(hung -> {
-            if (hung) {
-                channel.shutdownNow();
-            }
-        });
-        Iterator<ClusterView> views = ClusterViewServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(timeouts.watch().toNanos(), TimeUnit.NANOSECONDS)
-                .watch(WatchViewRequest.getDefaultInstance());
-        boolean trusted = true;
-        try {
-            while (trusted && views.hasNext()) {
-                isHung.complete(false);
-                trusted = accept(ViewDecoder.decode(coordinators.party(), views.next()));
-            }
-        } catch (StatusRuntimeException e) {
-            isHung.complete(false);
-            throw isHung.join()
-                    ? Status.UNAVAILABLE.withDescription("it sends no view").asRuntimeException()
-                    : e;
-        }
-        return trusted;
-    }
-
     /** Accepts the view if it is the newest; returns false if the other coordinators should be asked first. */
     private boolean accept(PartyView view) {
-        failedWatches.set(0);
+        coordinators.reachability().viewArrived();
         PartyView newest = latest.newest();
         boolean lower = Long.compareUnsigned(view.version(), newest.version()) < 0
                 || !view.cluster().equals(newest.cluster());

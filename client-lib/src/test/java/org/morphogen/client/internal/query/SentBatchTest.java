@@ -17,6 +17,7 @@ import org.morphogen.client.ClientViews;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.internal.connection.Hedging;
 import org.morphogen.client.internal.connection.NodeStreams;
+import org.morphogen.client.internal.connection.Reachability;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.QueryObserver;
@@ -38,7 +39,8 @@ final class SentBatchTest {
                 AutoCloseable _ = busy::countDown;
                 ExecutorService callbacks = Executors.newVirtualThreadPerTaskExecutor();
                 NodeStreams nodes = new NodeStreams(
-                        0, PartyDialer.LOOPBACK, callbacks, QueryObserver.NONE, new Hedging(Duration.ofHours(1)))) {
+                        0, PartyDialer.LOOPBACK, new Reachability(() -> 0),
+                        callbacks, QueryObserver.NONE, new Hedging(Duration.ofHours(1)))) {
             List<FakeNode> asked = parties.party0().nodes();
             asked.forEach(node -> node.react(Reaction.HANG));
             occupied.execute(() -> {
