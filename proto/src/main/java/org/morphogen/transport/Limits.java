@@ -49,6 +49,9 @@ public final class Limits {
     /** Maximum number of concurrent calls on one connection. */
     public static final int MAX_CALLS_PER_CONNECTION = 32;
 
+    /** Maximum length in bytes of a request, and of a piece of an answer, on a WebSocket that calls share. */
+    public static final int MAX_SHARED_BYTES = 16 << 10;
+
     /** Maximum number of calls that a client may reset on one connection within {@link #RESET_WINDOW}. */
     public static final int MAX_RESETS = 200;
 

@@ -1,7 +1,5 @@
 package org.morphogen.server.web;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -14,7 +12,6 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,12 +35,11 @@ import org.slf4j.LoggerFactory;
  */
 final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(WebCall.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final MethodDescriptor<Q, A> method;
     private final Attributes caller;
     private final Context.CancellableContext context;
-    private final WebConnection connection;
+    private final CallTransport transport;
     private final Executor executor;
     /** Answers that the network has not taken yet. */
     private final AtomicInteger unsent = new AtomicInteger();
@@ -58,37 +54,40 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
     /** For the connection's thread alone. */
     private boolean hasRequest;
 
-    private record FailureMessage(String reason, String message, Map<String, String> facts) {}
-
-    private WebCall(Channel channel, MethodDescriptor<Q, A> method, OpenCall counted, Executor executor) {
+    private WebCall(
+            Channel channel,
+            MethodDescriptor<Q, A> method,
+            OpenCall counted,
+            CallTransport transport,
+            Executor executor) {
         this.method = method;
         this.caller = Connection.ofStranger(channel.localAddress(), channel.remoteAddress());
         this.context = counted.filterContext(Context.ROOT).withCancellation();
-        this.connection = new WebConnection(channel, counted, this);
+        this.transport = transport;
         this.executor = executor;
     }
 
-    /** Begins a call; returns the connection, which then has to be read from. */
-    static <Q, A> WebConnection begin(
-            Channel channel, ServerMethodDefinition<Q, A> called, Metadata headers, WebCalls all) {
-        MethodDescriptor<Q, A> method = called.getMethodDescriptor();
-        WebCall<Q, A> call = new WebCall<>(
-                channel,
-                method,
-                all.openCalls().newServerStreamTracer(method.getFullMethodName(), headers),
-                all.executor());
+    /** Begins a call, on the connection's thread. The transport has to pass on to it what the client does. */
+    static <Q, A> WebCall<Q, A> begin(
+            Channel channel,
+            ServerMethodDefinition<Q, A> called,
+            Metadata headers,
+            OpenCall counted,
+            CallTransport transport,
+            Executor executor) {
+        WebCall<Q, A> call = new WebCall<>(channel, called.getMethodDescriptor(), counted, transport, executor);
         call.context.addListener(call::endIfTooSlow, Runnable::run);
         call.run(() -> {
             call.service = called.getServerCallHandler().startCall(call, headers);
             call.service.onReady();
         });
-        return call.connection;
+        return call;
     }
 
     /** Ends the call if its context was cancelled because the client does not read, or does not complete its message. */
     private void endIfTooSlow(Context ended) {
         if (ended.cancellationCause() instanceof TimeoutException) {
-            connection.abort();
+            transport.abort();
         }
     }
 
@@ -99,7 +98,7 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
                         context.run(step);
                     } catch (RuntimeException | Error e) {
                         LOG.error("{} failed", method.getFullMethodName(), e);
-                        connection.abort();
+                        transport.abort();
                     }
                 },
                 executor);
@@ -128,7 +127,7 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
     public void refuse(MorphogenException failure) {
         if (closed.compareAndSet(false, true)) {
             RefusalCounters.count(Refusal.MESSAGE);
-            var ignored = connection.end(Optional.of(text(FailureCodec.toMessage(failure))));
+            var ignored = transport.end(Optional.of(FailureCodec.toMessage(failure)));
             finish(Status.CANCELLED);
         }
     }
@@ -156,7 +155,7 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
 
     @Override
     public void request(int messages) {
-        connection.request(messages);
+        transport.request(messages);
     }
 
     /** Sends nothing: the connection has stated the party when it began. */
@@ -169,7 +168,7 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
             return;
         }
         unsent.incrementAndGet();
-        var ignored = connection.send(bytes(answer)).addListener(sent -> {
+        var ignored = transport.send(bytes(answer)).addListener(sent -> {
             if (unsent.decrementAndGet() == 0 && !closed.get()) {
                 run(() -> service.onReady());
             }
@@ -193,21 +192,12 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
     @Override
     public void close(Status status, Metadata trailers) {
         if (closed.compareAndSet(false, true)) {
-            Optional<String> failure = status.isOk()
+            Optional<Failure> failure = status.isOk()
                     ? Optional.empty()
-                    : Optional.of(text(FailureCodec.toMessage(status.asRuntimeException(trailers))));
-            var ignored = connection
+                    : Optional.of(FailureCodec.toMessage(status.asRuntimeException(trailers)));
+            var ignored = transport
                     .end(failure)
                     .addListener(sent -> finish(sent.isSuccess() ? Status.OK : Status.CANCELLED));
-        }
-    }
-
-    private static String text(Failure failure) {
-        try {
-            return JSON.writeValueAsString(
-                    new FailureMessage(failure.getReason(), failure.getMessage(), failure.getFactsMap()));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("texts are always JSON", e);
         }
     }
 

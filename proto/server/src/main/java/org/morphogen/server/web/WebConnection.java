@@ -1,5 +1,7 @@
 package org.morphogen.server.web;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -22,32 +24,45 @@ import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.Failure;
 import org.morphogen.server.grpc.OpenCall;
 import org.morphogen.transport.Limits;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /**
- * The WebSocket of one call. It reads from the network only while the call wants messages, so that a client that sends faster
+ * The WebSocket of one call, or of {@link SharedCalls}.
+ * It reads from the network only while the call wants messages, so that a client that sends faster
  * has to wait. Any thread may send, request and end; the rest runs in the connection's own.
  */
 // What fails on a connection ends it, and channelInactive or a timeout takes note of that.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class WebConnection extends ChannelInboundHandlerAdapter {
+final class WebConnection extends ChannelInboundHandlerAdapter implements CallTransport {
+    /** The event that says that the server takes no more calls. */
+    static final Object SHUTDOWN = new Object();
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     private final Channel channel;
     private final OpenCall counted;
     private final Receiver call;
+    private final int maxMessageBytes;
     private final Queue<ByteString> arrived = new ArrayDeque<>();
     /** What has come of the next message. */
     private ByteString message = ByteString.EMPTY;
 
     private int wanted;
     private boolean ended;
+
+    private record FailureMessage(String reason, String message, Map<String, String> facts) {}
 
     /** The call that the connection is for. */
     interface Receiver {
@@ -58,13 +73,21 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
 
         /** The client has closed the connection, or is gone. */
         void onGone();
+
+        /** The server takes no more calls; those that run go on. */
+        default void onShutdown() {}
     }
 
-    /** @param counted limits the bytes that wait because of the call */
-    WebConnection(Channel channel, OpenCall counted, Receiver call) {
+    /**
+     * Creates the connection and its receiver, on the connection's thread.
+     *
+     * @param counted limits the bytes that wait because of the call
+     */
+    WebConnection(Channel channel, OpenCall counted, int maxMessageBytes, Function<WebConnection, Receiver> receiver) {
         this.channel = channel;
         this.counted = counted;
-        this.call = call;
+        this.maxMessageBytes = maxMessageBytes;
+        this.call = receiver.apply(this);
     }
 
     /** Begins to take what comes out of the pipeline. */
@@ -73,16 +96,16 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
         pipeline.addLast(new IdleStateHandler((int) Limits.KEEPALIVE_AFTER.toSeconds(), 0, 0), this);
     }
 
-    /** Lets the client send this many messages more. */
-    void request(int messages) {
+    @Override
+    public void request(int messages) {
         channel.eventLoop().execute(() -> {
             wanted += messages;
             deliver();
         });
     }
 
-    /** Sends a message; the future is done when the network has taken it. */
-    ChannelFuture send(byte[] bytes) {
+    @Override
+    public ChannelFuture send(byte[] bytes) {
         return channel.writeAndFlush(new BinaryWebSocketFrame(Unpooled.wrappedBuffer(bytes)));
     }
 
@@ -90,9 +113,10 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
      * Ends the conversation, and tells the failure if there is one. The client has a minute to read what it was sent and to
      * close: if the server closed first, what is under way could be lost. Until the network has taken all, it counts.
      */
-    ChannelFuture end(Optional<String> failure) {
+    @Override
+    public ChannelFuture end(Optional<Failure> failure) {
         ChannelPromise sent = channel.newPromise();
-        channel.eventLoop().execute(() -> endOnce(failure, sent));
+        channel.eventLoop().execute(() -> endOnce(failure.map(WebConnection::text), sent));
         return sent;
     }
 
@@ -127,8 +151,17 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
         connection.closeFuture().addListener(closed -> timeout.cancel(false));
     }
 
-    /** Closes the connection at once. */
-    void abort() {
+    private static String text(Failure failure) {
+        try {
+            return JSON.writeValueAsString(
+                    new FailureMessage(failure.getReason(), failure.getMessage(), failure.getFactsMap()));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("texts are always JSON", e);
+        }
+    }
+
+    @Override
+    public void abort() {
         channel.close();
     }
 
@@ -187,7 +220,7 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void add(WebSocketFrameDecoder.Piece piece) {
-        if (message.size() + piece.bytes().size() > Limits.MAX_REQUEST_BYTES) {
+        if (message.size() + piece.bytes().size() > maxMessageBytes) {
             call.refuse(tooLong());
             return;
         }
@@ -199,15 +232,17 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static MorphogenException tooLong() {
+    private MorphogenException tooLong() {
         return FailureReason.REQUEST_TOO_LARGE
-                .because("The message is too long; the limit is " + Limits.MAX_REQUEST_BYTES + " bytes.")
-                .with("limit", Integer.toString(Limits.MAX_REQUEST_BYTES));
+                .because("The message is too long; the limit is " + maxMessageBytes + " bytes.")
+                .with("limit", Integer.toString(maxMessageBytes));
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof IdleStateEvent silence) {
+        if (SHUTDOWN.equals(event)) {
+            call.onShutdown();
+        } else if (event instanceof IdleStateEvent silence) {
             if (silence.isFirst()) {
                 context.writeAndFlush(new PingWebSocketFrame());
             } else if (wanted > 0 || ended) {

@@ -30,6 +30,7 @@ import org.morphogen.transport.Limits;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class WebHandshake extends ChannelInboundHandlerAdapter {
     private static final String SUBPROTOCOL = "morphogen";
+    private static final String SHARED = "morphogen.shared";
     private static final String TOKEN = "token.";
     private static final String VERSION = "13";
 
@@ -144,23 +145,26 @@ final class WebHandshake extends ChannelInboundHandlerAdapter {
     private void accept(ChannelHandlerContext context, FullHttpRequest request) {
         String method = method(request);
         Optional<String> token = token(request);
+        boolean isShared = offered(request).contains(SHARED) && calls.mayShare(method);
         // Extensions are off, compression too: the length of a compressed message tells something of its content.
         new WebSocketServerHandshaker13("", SUBPROTOCOL, false, Limits.MAX_REQUEST_BYTES)
                 .handshake(context.channel(), request)
                 .addListener(sent -> {
                     done = true;
                     if (sent.isSuccess()) {
-                        begin(context, method, token);
+                        begin(context, method, token, isShared);
                     } else {
                         context.close();
                     }
                 });
     }
 
-    private void begin(ChannelHandlerContext context, String method, Optional<String> token) {
+    private void begin(ChannelHandlerContext context, String method, Optional<String> token, boolean isShared) {
         Channel channel = context.channel();
-        channel.writeAndFlush(new TextWebSocketFrame("{\"party\":" + calls.party() + "}"));
-        calls.begin(channel, method, token).readFrom(channel.pipeline());
+        channel.writeAndFlush(
+                new TextWebSocketFrame("{\"party\":" + calls.party() + (isShared ? ",\"shared\":true}" : "}")));
+        WebConnection connection = isShared ? calls.shared(channel, token) : calls.single(channel, method, token);
+        connection.readFrom(channel.pipeline());
         channel.pipeline().remove(this);
     }
 }

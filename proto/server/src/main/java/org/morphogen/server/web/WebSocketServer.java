@@ -44,7 +44,7 @@ import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsContexts;
 
 /**
- * A server for web pages, which cannot speak gRPC. Each WebSocket is one call to the services that every client may call, with
+ * A server for web pages, which cannot speak gRPC. WebSockets carry calls to the services that every client may call, with
  * the same limits and failures. Whoever calls is a stranger, even from this machine: a page that an operator opens there gets
  * nothing that others do not get. Thread-safe.
  */
@@ -171,6 +171,7 @@ public final class WebSocketServer {
     /** Accepts no more connections; calls that run go on. */
     public void shutdown() {
         var ignored = listening.close().awaitUninterruptibly();
+        open.forEach(connection -> connection.pipeline().fireUserEventTriggered(WebConnection.SHUTDOWN));
     }
 
     /** Closes the port; calls that run have this time to end. */

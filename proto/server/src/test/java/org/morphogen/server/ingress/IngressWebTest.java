@@ -3,6 +3,7 @@ package org.morphogen.server.ingress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,8 +19,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
+import org.morphogen.protocol.v1.SharedReply;
+import org.morphogen.protocol.v1.SharedRequest;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc;
 import org.morphogen.server.web.WebPage;
 import org.morphogen.transport.Endpoint;
@@ -52,6 +57,32 @@ class IngressWebTest {
     @Test
     void theRealAddressArrives() throws IOException {
         assertThat(callerSeen("127.0.0.2", "")).endsWith("127.0.0.2 []");
+    }
+
+    @Test
+    void callsShareAWebSocket() throws Exception {
+        String get = ClusterViewServiceGrpc.getGetMethod().getFullMethodName();
+        WebPage page = WebPage.open(
+                party.browser(HttpClient.newBuilder()).newWebSocketBuilder(),
+                URI.create("ws://" + port + "/" + get),
+                false,
+                "morphogen",
+                "morphogen.shared");
+        assertThat(page.next()).isEqualTo("{\"party\":1,\"shared\":true}");
+
+        for (int id = 1; id <= 2 * Limits.MAX_CALLS_PER_CONNECTION; id++) {
+            page.send(SharedRequest.newBuilder().setCallId(id).setMethod(get).build())
+                    .join();
+            SharedReply reply = SharedReply.parseFrom((ByteString) page.next());
+            assertThat(reply.getCallId()).isEqualTo(id);
+            assertThat(ClusterView.parseFrom(reply.getPiece()).getParty()).isEqualTo(1);
+            assertThat(SharedReply.parseFrom((ByteString) page.next()).getEndsCall())
+                    .isTrue();
+        }
+        page.send(SharedRequest.getDefaultInstance()).join();
+        assertThat(page.next()).isEqualTo(ByteString.EMPTY);
+        party.coordinator.listeners.stopAccepting();
+        assertThat(page.next()).isEqualTo(WebSocket.NORMAL_CLOSURE);
     }
 
     @Test
