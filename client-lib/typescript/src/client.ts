@@ -131,7 +131,9 @@ export class Client implements Reader {
       tor,
     }));
     this.parties = [new Party(doors[0], coordinators[0]), new Party(doors[1], coordinators[1])];
-    this.nodes = [new Nodes(doors[0], schemeOf(coordinators[0])), new Nodes(doors[1], schemeOf(coordinators[1]))];
+    const nodesOf = (party: number): Nodes =>
+      new Nodes(doors[party], schemeOf(coordinators[party]), this.parties[party].reachability);
+    this.nodes = [nodesOf(0), nodesOf(1)];
     this.blockParts = new BlockPartFetcher(this.parties);
     this.views = new CommonViews(this.parties, coordinators);
     this.lookups = new Lookups(this.views, this.nodes, new Overflows(this.nodes), undefined, roundPause);

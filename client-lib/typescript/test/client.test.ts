@@ -220,8 +220,8 @@ test('a coordinator that is behind the others does not take a client back', asyn
   parties[0].behaviour.version = 6;
   await both.breakConnections();
   // By then the client no longer answers by what it heard last.
-  const later = Date.now() + 60_000;
-  context.mock.method(Date, 'now', () => later);
+  const later = performance.now() + 60_000;
+  context.mock.method(performance, 'now', () => later);
 
   assert.equal((await client.newest()).number, 20_000_003);
 });

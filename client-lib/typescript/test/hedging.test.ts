@@ -103,6 +103,7 @@ test('without an allowance the next process is asked only after a failure', asyn
 
 test('a client comes back when a busy node says, unless that is too late', async ({ mock }) => {
   mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  mock.method(performance, 'now', () => Date.now());
   const busy = (facts: Record<string, string>) => new MorphogenError('BUSY', 'Busy.', facts);
   let isBack = false;
   const retry = awaitRetry(busy({ retryAfterMillis: '2000' }), 0, 30_000).then(() => (isBack = true));

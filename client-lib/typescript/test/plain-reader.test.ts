@@ -93,6 +93,7 @@ test("a group's top node that is presented as a branch does not keep the other p
 });
 
 test('a party of an earlier release is passed over, and two fail the call', async () => {
+  both.parties.forEach(({ behaviour }) => (behaviour.withoutSharing = true));
   const client = await both.connect();
   parties[0].behaviour.withoutPlainReads = true;
   await assertReadsAll(await readerOf(client));

@@ -8,7 +8,7 @@ export class AvoidedNodes {
   private readonly avoided = new Map<string, { readonly millis: number; readonly queries: number; failedAt: number }>();
   private queries = 0;
 
-  constructor(private readonly now: () => number = () => Date.now()) {}
+  constructor(private readonly now: () => number = () => performance.now()) {}
 
   /** Notes that a node has refused a call, or is not there. */
   failed(node: string): void {

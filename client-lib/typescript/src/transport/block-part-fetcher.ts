@@ -14,7 +14,6 @@ import {
 import type { Hex } from '../hex.js';
 import type { Block } from '../read/account.js';
 import { type BlockHeader, readHeader } from '../view/block-header.js';
-import { ask } from './call.js';
 import type { Party } from './party.js';
 
 const SERVICE = 'morphogen.v1.ClusterViewService';
@@ -31,6 +30,8 @@ const EMPTY_BLOCK_BYTES = 1 << 20;
 const MIN_GAS_PER_BYTE = 3;
 
 type Source = ReturnType<Party['doors']>[number];
+/** Asks one source, and returns whether all is there. */
+type Task = (source: Source) => Promise<boolean>;
 
 /** Fetches headers, lists and blocks from either party, and takes only those with the right hash. */
 export class BlockPartFetcher {
@@ -56,24 +57,30 @@ export class BlockPartFetcher {
     return found;
   }
 
-  /** Returns up to `count` headers before this one, newest first, as far as coordinators have them without a gap. */
+  /**
+   * Returns up to `count` headers before this one, newest first, as far as coordinators have them without a gap. They may
+   * be for the search of an old transaction, so they come over connections of their own.
+   */
   async ancestors(child: BlockHeader, count: number): Promise<BlockHeader[]> {
     const found: BlockHeader[] = [];
     const first = Math.max(0, child.number - count);
     let oldest = child;
-    await this.inTurn('parts', async (source) => {
-      // A source that gives them one by one would otherwise be asked thousands of times.
-      for (let from = oldest.number; oldest.number === from && from > first;) {
-        from = Math.max(first, from - MAX_HEADERS);
-        const numbers = Array.from({ length: oldest.number - from }, (_, i) => from + i);
-        const sent = new Map((await askForHeaders(source, numbers)).map((header) => [header.hash, header]));
-        while (oldest.number > from && sent.has(oldest.parentHash)) {
-          oldest = sent.get(oldest.parentHash)!;
-          found.push(oldest);
+    await this.inTurn(
+      'parts',
+      apart(async (source) => {
+        // A source that gives them one by one would otherwise be asked thousands of times.
+        for (let from = oldest.number; oldest.number === from && from > first;) {
+          from = Math.max(first, from - MAX_HEADERS);
+          const numbers = Array.from({ length: oldest.number - from }, (_, i) => from + i);
+          const sent = new Map((await askForHeaders(source, numbers)).map((header) => [header.hash, header]));
+          while (oldest.number > from && sent.has(oldest.parentHash)) {
+            oldest = sent.get(oldest.parentHash)!;
+            found.push(oldest);
+          }
         }
-      }
-      return oldest.number <= first;
-    });
+        return oldest.number <= first;
+      }),
+    );
     return found;
   }
 
@@ -82,8 +89,8 @@ export class BlockPartFetcher {
     const blockHash = hexToBytes(block.slice(2));
     const request = toBinary(GetAccessListRequestSchema, create(GetAccessListRequestSchema, { blockHash }));
     const read = (message: Uint8Array): Uint8Array => fromBinary(PackedAccessListSchema, message).gzip;
-    return this.list(digest, ({ door, url }) =>
-      ask(door, url, `${SERVICE}/GetAccessList`, request, DEADLINE_MILLIS, read),
+    return this.list(digest, ({ pool, url }) =>
+      pool.ask(url, `${SERVICE}/GetAccessList`, request, DEADLINE_MILLIS, read),
     );
   }
 
@@ -94,13 +101,18 @@ export class BlockPartFetcher {
     return this.list(digest, (source) => joined(source, 'GetChangeList', request, DEADLINE_MILLIS, MAX_LIST_BYTES));
   }
 
-  /** Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them. */
+  /**
+   * Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them.
+   *
+   * @param isApart whether to use connections of their own, which no watch of a view ties to this client
+   */
   async blocks(
     headers: readonly BlockHeader[],
     accepts: (header: BlockHeader, rlp: Uint8Array) => boolean,
+    isApart = false,
   ): Promise<void> {
     const lacking = new Set(headers);
-    await this.inTurn('blocks', async (source) => {
+    const fetch: Task = async (source) => {
       const unasked = [...lacking];
       const work = async (): Promise<void> => {
         for (let header = unasked.shift(); header !== undefined; header = unasked.shift()) {
@@ -112,7 +124,8 @@ export class BlockPartFetcher {
       };
       await Promise.allSettled(Array.from({ length: BLOCKS_AT_ONCE }, work));
       return lacking.size === 0;
-    });
+    };
+    await this.inTurn('blocks', isApart ? apart(fetch) : fetch);
   }
 
   private async list(digest: Hex, fetch: (source: Source) => Promise<Uint8Array>): Promise<Uint8Array | undefined> {
@@ -129,7 +142,8 @@ export class BlockPartFetcher {
   }
 
   /** Asks one source after another, until all is there. */
-  private async inTurn(kind: 'parts' | 'blocks', isComplete: (source: Source) => Promise<boolean>): Promise<void> {
+  private async inTurn(kind: 'parts' | 'blocks', isComplete: Task): Promise<void> {
+    this.parties.filter(({ isCutOff }) => isCutOff).forEach((party) => party.refresh());
     const doors = (): Source[] => this.parties.flatMap((party) => party.doors());
     // A party names the coordinator first that has just sent its view.
     const url = this.preferred[kind] ?? this.parties[Math.floor(Math.random() * this.parties.length)].doors()[0]?.url;
@@ -138,9 +152,9 @@ export class BlockPartFetcher {
       0,
       sources.findIndex((source) => source.url === url),
     );
-    for (let i = 0; i < doors().length; i++) {
+    for (let i = 0; i < sources.length; i++) {
       const source = sources[(first + i) % sources.length];
-      if (await isComplete(source)) {
+      if (doors().some((one) => one.url === source.url) && (await isComplete(source))) {
         this.preferred[kind] = source.url;
         return;
       }
@@ -148,12 +162,16 @@ export class BlockPartFetcher {
   }
 }
 
-async function askForHeaders({ door, url }: Source, numbers: readonly number[]): Promise<BlockHeader[]> {
+function apart(task: Task): Task {
+  return ({ pool, url }) => pool.apart((own) => task({ pool: own, url }));
+}
+
+async function askForHeaders({ pool, url }: Source, numbers: readonly number[]): Promise<BlockHeader[]> {
   const blockNumbers = numbers.map(BigInt);
   const request = toBinary(GetHeadersRequestSchema, create(GetHeadersRequestSchema, { blockNumbers }));
   const read = (message: Uint8Array): Uint8Array[] =>
     fromBinary(BlockHeadersSchema, message).headers.slice(0, 2 * MAX_HEADERS);
-  const sent = await ask(door, url, `${SERVICE}/GetHeaders`, request, DEADLINE_MILLIS, read).catch(() => []);
+  const sent = await pool.ask(url, `${SERVICE}/GetHeaders`, request, DEADLINE_MILLIS, read).catch(() => []);
   return sent.flatMap((rlp) => readHeader(`0x${bytesToHex(rlp)}`) ?? []);
 }
 
@@ -167,7 +185,7 @@ async function askForBlock(source: Source, { number, hash, fields }: BlockHeader
 
 /** Returns the data of a stream's parts. */
 function joined(
-  { door, url }: Source,
+  { pool, url }: Source,
   method: string,
   request: Uint8Array,
   millis: number,
@@ -180,10 +198,10 @@ function joined(
     // Each part counts as a kilobyte at least, so that their number is bounded too.
     length += Math.max(message.length, 1024);
     if (length > maxBytes) {
-      throw misbehaves(door.party, 'it sends more than a block can have');
+      throw misbehaves(pool.door.party, 'it sends more than a block can have');
     }
   };
-  return ask(door, url, `${SERVICE}/${method}`, request, millis, take, () => concatBytes(...parts));
+  return pool.ask(url, `${SERVICE}/${method}`, request, millis, take, () => concatBytes(...parts));
 }
 
 /** Returns nothing if the bytes are no gzip, or hold too much. */

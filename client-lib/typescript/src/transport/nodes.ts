@@ -1,6 +1,8 @@
 import { AvoidedNodes } from './avoided-nodes.js';
 import { awaitRetry, retryAfter } from './busy-retries.js';
-import { ask, Call, type Door, type Listener } from './call.js';
+import type { Door, Listener } from './call.js';
+import { Connection } from './connection.js';
+import { clientClosed, ConnectionPool } from './connection-pool.js';
 import { asFailure, misbehaves, MorphogenError } from '../failure.js';
 import { Hedging, MARGIN_MILLIS, type Shape } from './hedging.js';
 import {
@@ -12,6 +14,7 @@ import {
   type WayRows,
   withId,
 } from './messages.js';
+import { Reachability } from './reachability.js';
 import { isExposed } from './separation.js';
 import { firstAnswer } from './side-by-side.js';
 import { stretched } from './tor.js';
@@ -19,7 +22,7 @@ import type { Replica } from '../view/view.js';
 import { shuffled } from '../read/batch.js';
 
 const IDLE_MILLIS = 60_000;
-const MOST_ATTEMPTS = 3;
+const MAX_ATTEMPTS = 3;
 
 /** A query without its id, and what is public of it. */
 export interface Query {
@@ -33,13 +36,16 @@ export class Nodes {
   private readonly streams = new Map<string, NodeStream>();
   private readonly avoided = new AvoidedNodes();
   private readonly hedging: Hedging;
+  private readonly pool: ConnectionPool;
   private isClosed = false;
 
   /** @param scheme `wss` or `ws`, as the party's coordinators have it */
   constructor(
     private readonly door: Door,
     private readonly scheme: string,
+    private readonly reachability = new Reachability(),
   ) {
+    this.pool = new ConnectionPool(door, reachability);
     this.hedging = new Hedging(stretched(MARGIN_MILLIS, door));
   }
 
@@ -58,7 +64,7 @@ export class Nodes {
     const all = [...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))].sort();
     return (first === undefined ? shuffled(all) : all.map((_, i) => all[(first + i) % all.length]))
       .sort((one, other) => rank(one) - rank(other))
-      .slice(0, MOST_ATTEMPTS);
+      .slice(0, MAX_ATTEMPTS);
   }
 
   /** Connects to one of these replicas, since a browser takes some milliseconds for that. */
@@ -74,7 +80,7 @@ export class Nodes {
    * that they have named.
    */
   async ask(nodes: readonly string[], query: Query, millis: number): Promise<readonly WayRows[]> {
-    const end = Date.now() + stretched(millis, this.door);
+    const end = performance.now() + stretched(millis, this.door);
     const hedgeMillis = this.hedging.begin(query.shape);
     const refusals = new Map<string, MorphogenError>();
     for (let asked = nodes, retries = 0; ; retries++) {
@@ -102,7 +108,7 @@ export class Nodes {
   ): Promise<readonly WayRows[]> {
     const { process, answer, millis, overtaken } = await firstAnswer(nodes, {
       ask: async (node, isOver, left) => {
-        const rows = await this.stream(node).ask(query.message, Math.max(0, end - Date.now()) / left, isOver);
+        const rows = await this.stream(node).ask(query.message, Math.max(0, end - performance.now()) / left, isOver);
         // A node of an earlier release scans as if there were no lanes.
         if (rows.some((way) => way.lanes !== query.lanes)) {
           throw new MorphogenError('UNAVAILABLE', `${node}: answers with other lanes than it was asked for.`);
@@ -119,7 +125,7 @@ export class Nodes {
         } else if (failure.isForAnotherReplica) {
           this.avoided.failed(node);
         }
-        return failure.isForAnotherReplica && Date.now() < end;
+        return failure.isForAnotherReplica && performance.now() < end;
       },
     });
     this.hedging.answered(query.shape, millis);
@@ -134,7 +140,7 @@ export class Nodes {
   }
 
   /**
-   * Calls a method with one answer, over a connection of its own, and again when a busy node says. Its failure leaves the choice
+   * Calls a method with one answer, apart from the queries, and again when a busy node says. Its failure leaves the choice
    * of replicas as it is.
    */
   async callOnce<T>(
@@ -144,10 +150,10 @@ export class Nodes {
     millis: number,
     read: (answer: Uint8Array) => T,
   ): Promise<T> {
-    const end = Date.now() + millis;
-    for (let left = millis, retries = 0; !this.isClosed; left = end - Date.now(), retries++) {
+    const end = performance.now() + millis;
+    for (let left = millis, retries = 0; !this.isClosed; left = end - performance.now(), retries++) {
       try {
-        return await ask(this.door, this.urlOf(node), `morphogen.v1.QueryService/${method}`, request, left, read);
+        return await this.pool.ask(this.urlOf(node), `morphogen.v1.QueryService/${method}`, request, left, read);
       } catch (error) {
         await awaitRetry(asFailure(error), retries, end);
       }
@@ -157,6 +163,7 @@ export class Nodes {
 
   close(): void {
     this.isClosed = true;
+    this.pool.close();
     this.streams.forEach((stream) => stream.end(clientClosed()));
   }
 
@@ -174,14 +181,10 @@ export class Nodes {
     if (known !== undefined) {
       return known;
     }
-    const opened = new NodeStream(this.door, this.urlOf(node), () => this.streams.delete(node));
+    const opened = new NodeStream(this.door, this.urlOf(node), this.reachability, () => this.streams.delete(node));
     this.streams.set(node, opened);
     return opened;
   }
-}
-
-function clientClosed(): MorphogenError {
-  return new MorphogenError('UNAVAILABLE', 'The client is closed.');
 }
 
 /**
@@ -189,7 +192,7 @@ function clientClosed(): MorphogenError {
  * time: a browser does not tell that a connection is dead, as it is after the computer has slept.
  */
 class NodeStream implements Listener {
-  private readonly call: Call;
+  private readonly connection: Connection;
   private readonly waiting = new Map<number, (outcome: readonly WayRows[] | MorphogenError) => void>();
   private lastId = 0;
   private idle: ReturnType<typeof setTimeout> | undefined;
@@ -197,31 +200,33 @@ class NodeStream implements Listener {
   constructor(
     private readonly door: Door,
     private readonly url: string,
+    reachability: Reachability,
     private readonly onEnd: () => void,
   ) {
-    this.call = new Call(door, url, 'morphogen.v1.QueryService/Query', this);
+    this.connection = new Connection(door, url, 'morphogen.v1.QueryService/Query', this, { reachability });
     this.waitForQueries();
   }
 
   /** A query that is over is cancelled. The node still answers it, or else counts as dead. */
   ask(query: Uint8Array, millis: number, isOver: AbortSignal): Promise<readonly WayRows[]> {
     const id = ++this.lastId;
+    this.connection.isAwaited = true;
     clearTimeout(this.idle);
-    const late = () => new MorphogenError('DEADLINE_PASSED', `${this.call.name}: no answer in time.`);
+    const late = () => new MorphogenError('DEADLINE_PASSED', `${this.connection.name}: no answer in time.`);
     const timer = setTimeout(() => this.end(late()), millis);
     const answer = new Promise<readonly WayRows[]>((resolve, reject) => {
       this.waiting.set(id, (outcome) => {
         clearTimeout(timer);
-        outcome instanceof MorphogenError ? reject(outcome) : resolve(outcome);
+        return outcome instanceof MorphogenError ? reject(outcome) : resolve(outcome);
       });
     });
-    this.call.send(withId(id, query));
-    isOver.addEventListener('abort', () => this.call.send(cancelRequest(id)));
+    this.connection.send(withId(id, query));
+    isOver.addEventListener('abort', () => this.connection.send(cancelRequest(id)));
     return answer;
   }
 
   received(message: Uint8Array): void {
-    const { id, outcome } = readAnswer(this.call.name, message);
+    const { id, outcome } = readAnswer(this.connection.name, message);
     if (id < 1 || id > this.lastId) {
       throw misbehaves(this.door.party, `${this.url} has answered what was never asked`);
     }
@@ -230,13 +235,13 @@ class NodeStream implements Listener {
 
   ended(failure?: MorphogenError): void {
     this.onEnd();
-    const why = failure ?? new MorphogenError('UNAVAILABLE', `${this.call.name}: has ended the connection.`);
+    const why = failure ?? new MorphogenError('UNAVAILABLE', `${this.connection.name}: has ended the connection.`);
     [...this.waiting.keys()].forEach((id) => this.settle(id, why));
     clearTimeout(this.idle);
   }
 
   end(why: MorphogenError): void {
-    this.call.close();
+    this.connection.close();
     this.ended(why);
   }
 
@@ -250,6 +255,7 @@ class NodeStream implements Listener {
   }
 
   private waitForQueries(): void {
+    this.connection.isAwaited = false;
     clearTimeout(this.idle);
     this.idle = setTimeout(() => this.end(new MorphogenError('UNAVAILABLE', 'idle')), IDLE_MILLIS);
   }

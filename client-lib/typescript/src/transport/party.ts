@@ -2,8 +2,11 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, concatBytes } from '@noble/hashes/utils.js';
 import { asFailure, misbehaves, MorphogenError } from '../failure.js';
 import { type PartyView, readView } from '../view/view.js';
-import { ask, Call, type Door } from './call.js';
+import { type Call, type Door, nameOf } from './call.js';
+import { clientClosed, ConnectionPool } from './connection-pool.js';
+import { Heartbeat } from './heartbeat.js';
 import { fetchRequest, readPiece } from './messages.js';
+import { Reachability } from './reachability.js';
 import { firstAnswer } from './side-by-side.js';
 import { stretched } from './tor.js';
 
@@ -11,26 +14,45 @@ const GET = 'morphogen.v1.ClusterViewService/Get';
 const WATCH = 'morphogen.v1.ClusterViewService/Watch';
 const FETCH = 'morphogen.v1.SnapshotService/Fetch';
 const EMPTY_REQUEST = new Uint8Array(0);
-const PATIENCE_MILLIS = 10_000;
+const VIEW_TIMEOUT_MILLIS = 10_000;
 /** Without a view for so long, the next coordinator is asked too. */
 const HEDGE_MILLIS = 1_000;
 const MANIFEST_MILLIS = 30_000;
-const MOST_MANIFEST_BYTES = 64 << 20;
+const MAX_MANIFEST_BYTES = 64 << 20;
 /** A party sends a view with each block. After this time without one, another coordinator may know more. */
 const SILENCE_MILLIS = 60_000;
 /** How long a view counts as new if no coordinator sends further ones. */
 const ALONE_MILLIS = 6_000;
 /** The time in which a new view reaches all coordinators. */
 const LAG_MILLIS = 10_000;
+/** The pauses for a party that is cut off allow a dozen connections in the first minute. */
+const FIRST_RETRY_MILLIS = 500;
+const MAX_RETRY_MILLIS = 6_000;
+
+interface Watch {
+  readonly url: string;
+  readonly call: Call;
+  readonly heartbeat: Heartbeat;
+  readonly since: number;
+}
 
 /**
  * Follows the cluster view of one party at one of its coordinators. It asks another one only when a lookup needs the
- * view and the last one is old, so nothing goes on in the background but the watch itself.
+ * view and the last one is old, so nothing goes on in the background but the watch and its heartbeat.
  */
 export class Party {
   private newest: PartyView | undefined;
-  private heardAt = 0;
-  private watch: Call | undefined;
+  readonly reachability = new Reachability();
+  private readonly pool: ConnectionPool;
+  /** From when on a coordinator is asked if the view is needed. */
+  private dueAt = 0;
+  /** When the watch last showed life, by the wall clock: only that goes on while the machine sleeps. */
+  private aliveAt = 0;
+  private watch: Watch | undefined;
+  private asking: Promise<void> | undefined;
+  /** Set while no coordinator answers. */
+  private outage: { readonly firstCause: MorphogenError; retries: number } | undefined;
+  private viewsReceived = 0;
   private isClosed = false;
   /** Since when all coordinators have sent older views than the newest, and how many have. */
   private older = { since: 0, count: 0 };
@@ -39,7 +61,9 @@ export class Party {
   constructor(
     private readonly door: Door,
     private coordinators: readonly string[],
-  ) {}
+  ) {
+    this.pool = new ConnectionPool(door);
+  }
 
   /**
    * Returns the party's newest view. If no coordinator can be reached, that is the last one, since nodes answer its
@@ -47,26 +71,28 @@ export class Party {
    */
   async view(): Promise<PartyView> {
     if (this.isClosed) {
-      throw new MorphogenError('UNAVAILABLE', 'The client is closed.');
+      throw clientClosed();
     }
-    const age = Date.now() - this.heardAt;
-    if (this.newest !== undefined && age < (this.watch === undefined ? ALONE_MILLIS : SILENCE_MILLIS)) {
-      return this.newest;
+    if (this.watch !== undefined && Date.now() - this.aliveAt > SILENCE_MILLIS) {
+      this.dropConnections(this.watch.url, Infinity);
     }
-    try {
-      const { process } = await firstAnswer(this.coordinators, {
-        ask: (url, isOver) => this.follow(url, isOver),
-        hedgeMillis: stretched(HEDGE_MILLIS, this.door),
-        mayHedge: () => true,
-        goesOn: (_, failure) => failure.isForAnotherCoordinator && !this.isClosed,
-      });
-      this.coordinators = [process, ...this.coordinators.filter((url) => url !== process)];
-    } catch (error) {
-      if (this.newest === undefined || !asFailure(error).isForAnotherCoordinator) {
-        throw error;
-      }
+    if (performance.now() >= this.dueAt) {
+      await (this.asking ??= this.askCoordinators().finally(() => (this.asking = undefined)));
     }
-    return this.newest!;
+    if (this.newest === undefined) {
+      throw this.outage!.firstCause;
+    }
+    return this.newest;
+  }
+
+  /** Whether every coordinator has failed since one last sent a view. */
+  get isCutOff(): boolean {
+    return this.outage !== undefined;
+  }
+
+  /** Asks a coordinator in the background, if that is due. The next call of `view` reports a failure that lasts. */
+  refresh(): void {
+    this.view().catch(() => {});
   }
 
   /** Returns the number that the party states. Only one that states the expected number is followed. */
@@ -89,7 +115,7 @@ export class Party {
 
   /** Returns the views of all coordinators that answer. */
   async allViews(): Promise<PartyView[]> {
-    const asked = await Promise.allSettled(this.coordinators.map((url) => this.get(url)));
+    const asked = await Promise.allSettled(this.doors().map(({ url }) => this.get(url)));
     return asked.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
   }
 
@@ -100,8 +126,8 @@ export class Party {
 
   /** Returns the text of a snapshot's manifest, whose SHA-256 names the snapshot. */
   async manifest(snapshot: string): Promise<string> {
-    let last: MorphogenError | undefined;
-    for (const url of this.coordinators) {
+    let last = this.outage?.firstCause ?? clientClosed();
+    for (const { url } of this.doors()) {
       try {
         const bytes = await this.fetch(url, snapshot);
         if (bytesToHex(sha256(bytes)) !== snapshot) {
@@ -115,26 +141,55 @@ export class Party {
     throw last;
   }
 
-  /** Returns where the party's coordinators are; nowhere once it is closed. */
-  doors(): { readonly door: Door; readonly url: string }[] {
-    return this.isClosed ? [] : this.coordinators.map((url) => ({ door: this.door, url }));
+  /** Returns where the party's coordinators are; nowhere while it is cut off, or once it is closed. */
+  doors(): { readonly pool: ConnectionPool; readonly url: string }[] {
+    return this.isClosed || this.isCutOff ? [] : this.coordinators.map((url) => ({ pool: this.pool, url }));
   }
 
   close(): void {
     this.isClosed = true;
-    this.watch?.close();
+    this.stopWatching();
+    this.pool.close();
   }
 
-  private get(url: string): Promise<PartyView> {
-    return ask(this.door, url, GET, EMPTY_REQUEST, PATIENCE_MILLIS, (view) => readView(this.door.party, view));
+  /** Asks all coordinators; or, if all have failed, the one whose turn it is. */
+  private async askCoordinators(): Promise<void> {
+    const { coordinators, outage, viewsReceived } = this;
+    const began = performance.now();
+    const asked = outage === undefined ? coordinators : [coordinators[outage.retries++ % coordinators.length]];
+    try {
+      const { process } = await firstAnswer(asked, {
+        ask: (url, isOver) => this.follow(url, isOver),
+        hedgeMillis: stretched(HEDGE_MILLIS, this.door),
+        mayHedge: () => true,
+        goesOn: (_, failure) => failure.isForAnotherCoordinator && !this.isClosed,
+      });
+      this.coordinators = [process, ...coordinators.filter((url) => url !== process)];
+    } catch (error) {
+      const failure = asFailure(error);
+      if (!failure.isForAnotherCoordinator) {
+        this.outage = undefined;
+        throw error;
+      }
+      if (this.viewsReceived === viewsReceived) {
+        this.outage ??= { firstCause: failure, retries: 0 };
+        this.reachability.watchFailed(failure);
+        const pause = Math.min(FIRST_RETRY_MILLIS * 2 ** this.outage.retries, MAX_RETRY_MILLIS);
+        this.dueAt = began + pause * (1 + Math.random() / 8);
+      }
+    }
+  }
+
+  private get(url: string, pool = this.pool): Promise<PartyView> {
+    return pool.ask(url, GET, EMPTY_REQUEST, VIEW_TIMEOUT_MILLIS, (view) => readView(this.door.party, view));
   }
 
   private fetch(url: string, snapshot: string): Promise<Uint8Array> {
     const pieces: Uint8Array[] = [];
     let length = 0;
-    return ask(this.door, url, FETCH, fetchRequest(snapshot, 'manifest.json', 0), MANIFEST_MILLIS, (message) => {
+    return this.pool.ask(url, FETCH, fetchRequest(snapshot, 'manifest.json', 0), MANIFEST_MILLIS, (message) => {
       const { offset, data, totalBytes } = readPiece(message);
-      if (offset !== length || totalBytes > MOST_MANIFEST_BYTES) {
+      if (offset !== length || totalBytes > MAX_MANIFEST_BYTES) {
         throw misbehaves(this.door.party, 'it sends its manifest out of order, or too long a one');
       }
       pieces.push(data);
@@ -160,34 +215,75 @@ export class Party {
 
   private watchIfNewest(url: string, isOver: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
+      const name = nameOf(this.door, url);
       const end = (failure?: MorphogenError): void => {
         clearTimeout(timer);
         call.close();
-        if (this.watch === call) {
-          this.watch = undefined;
+        const why = failure ?? new MorphogenError('UNAVAILABLE', `${name}: sends no views.`);
+        if (this.watch?.call === call) {
+          // A coordinator that ends each watch at once is not asked in a loop.
+          this.dueAt = this.watch.since + ALONE_MILLIS;
+          this.stopWatching();
+          this.reachability.watchFailed(why);
         }
-        reject(failure ?? new MorphogenError('UNAVAILABLE', `${call.name}: sends no views.`));
+        reject(why);
       };
       const received = (message: Uint8Array): void => {
         const isNewest = this.accept(readView(this.door.party, message));
-        if (this.watch === call) {
-          return;
+        if (this.watch?.call === call) {
+          return this.watch.heartbeat.viewArrived();
         }
         if (!isNewest || this.isClosed) {
           return end(this.isBehind(url));
         }
         clearTimeout(timer);
-        this.watch?.close();
-        this.watch = call;
+        this.startWatching(url, call);
         resolve();
       };
-      const call = new Call(this.door, url, WATCH, { received, ended: end });
-      const limit = stretched(PATIENCE_MILLIS, this.door);
-      const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no view within ${limit} ms.`);
+      const call = this.pool.start(url, WATCH, EMPTY_REQUEST, { received, ended: end });
+      const limit = stretched(VIEW_TIMEOUT_MILLIS, this.door);
+      const late = () => new MorphogenError('DEADLINE_PASSED', `${name}: no view within ${limit} ms.`);
       const timer = setTimeout(() => end(late()), limit);
-      isOver.addEventListener('abort', () => this.watch === call || end());
-      call.send(EMPTY_REQUEST);
+      isOver.addEventListener('abort', () => this.watch?.call === call || end());
     });
+  }
+
+  private startWatching(url: string, call: Call): void {
+    this.stopWatching();
+    const heartbeat = new Heartbeat(this.door, call, this.reachability, {
+      tryNewConnection: () => this.pool.apart((own) => this.get(url, own)),
+      alive: () => {
+        this.aliveAt = Date.now();
+        if (!call.isShared()) {
+          this.stopWatching();
+          this.dueAt = 0;
+          this.refresh();
+        }
+      },
+      dead: (since) => {
+        this.dropConnections(url, since);
+        this.refresh();
+      },
+    });
+    this.watch = { url, call, heartbeat, since: performance.now() };
+    this.dueAt = this.watch.since + SILENCE_MILLIS;
+  }
+
+  private stopWatching(): void {
+    this.watch?.heartbeat.stop();
+    this.watch?.call.close();
+    this.watch = undefined;
+  }
+
+  /** Gives up the watch, and the party's other connections that have been silent since this time. */
+  private dropConnections(url: string, since: number): void {
+    const message = `${nameOf(this.door, url)}: the connection fell silent: the network has changed or is down.`;
+    const why = new MorphogenError('UNAVAILABLE', message);
+    this.stopWatching();
+    this.dueAt = 0;
+    this.pool.drop(why);
+    this.reachability.watchFailed(why);
+    this.reachability.dropSilent(since);
   }
 
   private isBehind(url: string): MorphogenError {
@@ -196,6 +292,10 @@ export class Party {
 
   /** Takes a view on if it is the newest; returns false if other coordinators should be asked first. */
   private accept(view: PartyView): boolean {
+    this.viewsReceived++;
+    this.aliveAt = Date.now();
+    this.outage = undefined;
+    this.reachability.viewArrived();
     const isOlder =
       this.newest !== undefined && (view.cluster !== this.newest.cluster || view.version < this.newest.version);
     // A party that serves nothing after a restart: its nodes still answer for what it served before.
@@ -203,7 +303,7 @@ export class Party {
     if (isOlder && !isEmpty && !this.hasRestarted()) {
       return false;
     }
-    this.heardAt = Date.now();
+    this.dueAt = performance.now() + (this.watch === undefined ? ALONE_MILLIS : SILENCE_MILLIS);
     if (!isEmpty) {
       this.newest = view;
       this.older = { since: 0, count: 0 };
@@ -216,7 +316,7 @@ export class Party {
    * none did.
    */
   private hasRestarted(): boolean {
-    this.older = { since: this.older.since || Date.now(), count: this.older.count + 1 };
-    return this.older.count > this.coordinators.length && Date.now() - this.older.since >= LAG_MILLIS;
+    this.older = { since: this.older.since || performance.now(), count: this.older.count + 1 };
+    return this.older.count > this.coordinators.length && performance.now() - this.older.since >= LAG_MILLIS;
   }
 }

@@ -1,6 +1,8 @@
 import { once } from 'node:events';
 import { after, afterEach, before } from 'node:test';
+import { fromBinary } from '@bufbuild/protobuf';
 import { WebSocket } from 'ws';
+import { SharedRequestSchema } from '../../src/generated/morphogen/v1/shared_calls_pb.js';
 import { type Client, connect, type PartyNames, type Settings } from '../../src/index.js';
 import { connectProvider, type WalletProvider, type WalletSettings } from '../../src/wallet/index.js';
 import { FakeParty } from './party.js';
@@ -41,11 +43,23 @@ export class TwoParties {
     const [zero, one] = this.parties;
     const { sockets, calls } = this;
     class Counted extends WebSocket {
+      private isShared = false;
+
       constructor(url: string, protocols: string[]) {
         super(url, protocols);
         sockets.add(this);
         calls.push(url.slice(url.lastIndexOf('/') + 1));
         this.on('close', () => sockets.delete(this));
+        this.once('message', (first: Buffer) => (this.isShared = JSON.parse(first.toString()).shared === true));
+      }
+
+      override send(message: Uint8Array): void {
+        const { callId = 0n, method = '' } = this.isShared ? fromBinary(SharedRequestSchema, message) : {};
+        // The first call was noted with its connection.
+        if (callId > 1n && method !== '') {
+          calls.push(method.slice(method.lastIndexOf('/') + 1));
+        }
+        super.send(message);
       }
     }
     return { parties: [[zero.url], [one.url]], webSocket: Counted };

@@ -26,6 +26,7 @@ import { keysOf } from '../../src/pir/lanes.js';
 import { contentsIn } from '../../src/pir/rows.js';
 import { keccak } from '../../src/trie/keccak.js';
 import { expand } from './expansion.js';
+import { type Replies, serveShared, type Service } from './shared-calls.js';
 import type { FakeState } from './state.js';
 import { CHUNK_ROWS } from './table.js';
 
@@ -60,6 +61,8 @@ export interface Behaviour {
   lieInTheClear?: (table: string, answer: Uint8Array[][]) => Uint8Array[][];
   /** Whether nodes answer 404 for plain reads, as those of an earlier release do. */
   withoutPlainReads?: boolean;
+  /** Whether each connection is one call, as up to release 0.5.0. */
+  withoutSharing?: boolean;
 }
 
 /** A party: a coordinator, and two shards of two nodes each, all in this process. */
@@ -97,6 +100,19 @@ export class FakeParty {
     this.sockets.forEach((socket) => socket.terminate());
   }
 
+  /** Greets a new connection to a process, and returns what takes its messages. */
+  accept(process: string, path: string, offers: string[], socket: Replies): (message: Uint8Array) => void {
+    const { stated = this.party, withoutSharing } = this.behaviour;
+    const shared = (offers.includes('morphogen.shared') && !withoutSharing) || undefined;
+    const service: Service = (method, request, replies) => {
+      this.behaviour.received?.(process, method, request);
+      this.answer(process, method, request, replies);
+    };
+    socket.send(JSON.stringify({ party: stated, shared }));
+    return (message) =>
+      shared ? serveShared(message, (reply) => socket.send(reply), service) : service(path, message, socket);
+  }
+
   private async listen(name: string): Promise<string> {
     const http = createServer();
     const server = new WebSocketServer({
@@ -109,19 +125,16 @@ export class FakeParty {
     server.on('connection', (socket, request) => {
       this.sockets.add(socket);
       socket.on('close', () => this.sockets.delete(socket));
-      socket.send(JSON.stringify({ party: this.behaviour.stated ?? this.party }));
-      const method = request.url!.slice(1);
-      socket.on('message', (data: Buffer) => {
-        this.behaviour.received?.(name, method, new Uint8Array(data));
-        this.answer(name, method, new Uint8Array(data), socket);
-      });
+      const offers = request.headers['sec-websocket-protocol']!.split(/, */);
+      const receive = this.accept(name, request.url!.slice(1), offers, socket);
+      socket.on('message', (data: Buffer) => receive(new Uint8Array(data)));
     });
     this.servers.push(http);
     await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve));
     return `127.0.0.1:${(http.address() as AddressInfo).port}`;
   }
 
-  private answer(process: string, method: string, request: Uint8Array, socket: WebSocket): void {
+  private answer(process: string, method: string, request: Uint8Array, socket: Replies): void {
     switch (method) {
       case 'morphogen.v1.ClusterViewService/Get':
       case 'morphogen.v1.ClusterViewService/Watch':
@@ -159,7 +172,7 @@ export class FakeParty {
     return encode(PlainResponseSchema, { keys: answer.map((items) => ({ items })) });
   }
 
-  private sendManifest(socket: WebSocket): void {
+  private sendManifest(socket: Replies): void {
     const { manifest } = this.state;
     const half = manifest.length >> 1;
     for (const [from, to] of [
@@ -172,7 +185,7 @@ export class FakeParty {
     socket.close(1000);
   }
 
-  private answerQuery(process: string, query: QueryRequest, socket: WebSocket): void {
+  private answerQuery(process: string, query: QueryRequest, socket: Replies): void {
     if (query.cancel || this.behaviour.ignores?.(process)) {
       return;
     }

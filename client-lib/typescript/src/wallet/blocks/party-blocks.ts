@@ -167,6 +167,7 @@ export class PartyBlocks {
         found.set(block.header.hash, block);
         this.searched.set(block.header.hash, block);
       },
+      true,
     );
     return headers
       .filter(({ number }) => contains(wanted, number))
@@ -257,17 +258,22 @@ export class PartyBlocks {
     batch.hasEnded = true;
   }
 
-  private async fetch(headers: readonly BlockHeader[], keep: (block: BlockReceipts) => void): Promise<void> {
+  private async fetch(
+    headers: readonly BlockHeader[],
+    keep: (block: BlockReceipts) => void,
+    isApart = false,
+  ): Promise<void> {
     const { upstream } = this;
     const missing = new Set(headers);
-    await this.parties.fetchBlocks(headers, (header, rlp) => {
+    const tryAccept = (header: BlockHeader, rlp: Uint8Array): boolean => {
       try {
         keep(BlockReceipts.ofRlp(header, rlp, this.blobPrices));
         return missing.delete(header);
       } catch {
         return false;
       }
-    });
+    };
+    await this.parties.fetchBlocks(headers, tryAccept, isApart);
     if (upstream !== undefined) {
       await Promise.allSettled([...missing].map(async (header) => keep(await upstream.singleWithReceipts(header))));
     }

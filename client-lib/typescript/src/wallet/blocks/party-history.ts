@@ -26,9 +26,12 @@ export interface PartyHistory {
   /**
    * Downloads each block with its receipts as RLP, and passes the RLP to `tryAccept`. If `tryAccept` returns false,
    * asks the other PIR server for that block.
+   *
+   * @param isApart whether to use connections of their own, as the search for an old transaction of the user does
    */
   fetchBlocks(
     headers: readonly BlockHeader[],
     tryAccept: (header: BlockHeader, rlp: Uint8Array) => boolean,
+    isApart: boolean,
   ): Promise<void>;
 }

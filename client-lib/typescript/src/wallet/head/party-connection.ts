@@ -20,7 +20,7 @@ export function partiesOf(client: Client): Parties {
     chainIds: () => client.statedChainIds(),
     headers: (blocks) => client.headers(blocks),
     ancestors: (child, count) => client.blockParts.ancestors(child, count),
-    fetchBlocks: (headers, tryAccept) => client.blockParts.blocks(headers, tryAccept),
+    fetchBlocks: (headers, tryAccept, isApart) => client.blockParts.blocks(headers, tryAccept, isApart),
     changeListDigests,
     async changeList(block) {
       const [zero, one] = changeListDigests(block);

@@ -46,6 +46,7 @@ function treatment(wire, party, method, request, { asked, served, lies, redirect
     };
     return { message, end: async () => [] };
   }
+  if (method === 'Ping') return { message: (bytes) => [bytes], end: async () => [] };
   if (method === 'ReadPlain') {
     asked.push({ party, method, request: bytesToHex(request) });
     const message = (bytes) => {
