@@ -168,6 +168,11 @@ export class Client implements Reader {
     return this.parties.map(({ chainId }) => chainId);
   }
 
+  /** Returns the parties of which no coordinator answered when they were last asked. */
+  unreachableParties(): number[] {
+    return [0, 1].filter((party) => this.parties[party].isCutOff);
+  }
+
   /** Finds out what both parties serve, and connects to the nodes that answer for it. `connect` does this. */
   async prepare(): Promise<void> {
     const view = await this.views.current();

@@ -191,8 +191,10 @@ async function webProxy(target, treat) {
  * sent in place of the right RLP, or nothing. Each may be set at any time. With `lies.ReadPlain(response, call)`, which may change
  * an answer and must be given at the start, the nodes get proxies too. So they do with `lies.Query(request, call)`, which may
  * return a function that is given the answer and returns another.
+ *
+ * `behind(proxy)` may put another server before each proxy.
  */
-export async function partyProxies(stack, lies = {}) {
+export async function partyProxies(stack, lies = {}, behind = async (proxy) => proxy) {
   const wire = await bundle(stack, 'wire', WIRE);
   const asked = [];
   const served = new WeakSet();
@@ -203,7 +205,10 @@ export async function partyProxies(stack, lies = {}) {
     const changes = new Map();
     const treat = (method, request) =>
       treatment(wire, party, method, request, { asked, served, lies, redirect, changes });
-    const pair = async (grpc, web) => ({ grpc: await grpcProxy(grpc, treat), web: await webProxy(web, treat) });
+    const pair = async (grpc, web) => ({
+      grpc: await behind(await grpcProxy(grpc, treat)),
+      web: await behind(await webProxy(web, treat)),
+    });
     const own = await Promise.all(
       Array.from({ length: lies.ReadPlain || lies.Query ? MAX_NODES : 0 }, (_, i) =>
         pair(

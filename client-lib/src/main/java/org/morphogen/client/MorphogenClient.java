@@ -254,6 +254,11 @@ public final class MorphogenClient implements AutoCloseable {
         return views.outages();
     }
 
+    /** Returns the parties of which no coordinator answers. Asks nobody. */
+    public List<Integer> unreachableParties() {
+        return Stream.of(0, 1).filter(views::isCutOff).toList();
+    }
+
     /** Returns a warning for the user if the proxy did not isolate peers when this client connected. Asks nobody. */
     public Optional<String> proxyWarning() {
         return proxyWarning;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -89,8 +90,10 @@ final class ProxiedClientTest {
             BigInteger balance = client.account(STATE.smallContract()).balance();
             for (FakeParty party : parties.both()) {
                 FakeCoordinator coordinator = party.coordinators().getFirst();
-                await().until(() -> coordinator.watches() > 0);
+                coordinator.publish(coordinator.view().toBuilder().setChainId(5).build());
             }
+            // Only a watch that has begun brings that view.
+            await().until(() -> client.statedChainIds().stream().allMatch(OptionalLong.of(5)::equals));
 
             socks.silence();
 

@@ -121,6 +121,11 @@ public final class CommonViewFollower implements AutoCloseable {
         return outages;
     }
 
+    /** Returns whether none of a party's coordinators answers. */
+    public boolean isCutOff(int party) {
+        return followers.get(party).isCutOff();
+    }
+
     /** Returns whether a party's view has a shard without a ready replica. */
     public boolean lacksNode(int party) {
         return last.served(party).lacksNode();
