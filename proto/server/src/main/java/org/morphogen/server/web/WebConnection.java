@@ -36,7 +36,6 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.Failure;
 import org.morphogen.server.grpc.OpenCall;
 import org.morphogen.transport.Limits;
-import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * The WebSocket of one call, or of {@link SharedCalls}.
