@@ -28,6 +28,7 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
         { dataBytes: caller.bytes ?? 0, targets: caller.targets ?? 1, listed: caller.listed ?? 0 },
         now,
       );
+      caller.call.isFirstRun = Boolean(caller.unremembered);
       caller.runsUntil = now + (caller.firstRun ?? 0);
       schedule.update(caller.call);
     }
@@ -41,6 +42,7 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
       schedule.close(caller.call);
       caller.endedAt = now;
     } else {
+      caller.call.beginRound(1);
       caller.call.setWaiting(true, caller.served + 1 === caller.codeIn, caller.listedNeeds?.[caller.served] ?? 0, now);
       schedule.update(caller.call);
     }

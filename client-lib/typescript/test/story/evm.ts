@@ -1,5 +1,6 @@
 // Stands in for the EVM; the README beside the vectors says what its contracts do.
 import type { Hex } from '../../src/hex.js';
+import type { Clock } from '../../src/wallet/clock.js';
 import type { CallState } from '../../src/wallet/evm/evm.js';
 import { CODE_OF, type Found, WARM_UP_OF } from '../../src/wallet/evm/leaves.js';
 import { addressOf, word } from '../../src/wallet/rpc/parameters.js';
@@ -10,7 +11,13 @@ const publicCodes = new Map<string, string>();
 const isProxy = (address: string) => /^0x(e\d){20}$/.test(address);
 const implementationIn = (slot: any) => `0x${slot.slice(-2).repeat(20)}`;
 
-async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], block: any, state: CallState) {
+async function answer(
+  clock: Clock,
+  _method: string,
+  [{ to, data = '0x' }]: readonly any[],
+  block: any,
+  state: CallState,
+) {
   const found: any = { ...state.first };
   const read: string[] = [];
   const get = async (...leaves: string[]) => {
@@ -30,6 +37,13 @@ async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], bl
     if ((Number(data) >> (number % 16)) & 1) {
       await get([to + word(BigInt(number)), `0x${number.toString(16).padStart(40, '0')}`, to + word(1n)][to[3] - 1]);
     }
+  } else if (to === `0x${'f4'.repeat(20)}`) {
+    for (const digit of data.slice(2)) {
+      for (let i = 0; i < Number(digit); i++) {
+        await get(to + word(BigInt(read.length)));
+      }
+      await new Promise<void>((resume) => clock.after(1000, resume));
+    }
   } else if (isProxy(to)) {
     await get(to);
     const inside = async (leaf: string) => found[WARM_UP_OF + to]?.[leaf] ?? (await get(leaf));
@@ -38,13 +52,16 @@ async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], bl
     result = found[WARM_UP_OF + to]?.[implementation] ? publicCodes.get(codeHash) : await get(CODE_OF + implementation);
     read.push(CODE_OF + implementation);
     await get(to + word(1n));
-  } else if (to === `0x${'cc'.repeat(20)}`) {
+  } else if (/^0x(c[cd]){20}$/.test(to)) {
     const tokens = data
       .slice(10)
       .match(/.{64}/g)
       .map((one: string) => `0x${one.slice(24)}`);
     await get(...tokens);
-    result = await get(...tokens.map((token: string) => token + word(BigInt(data.slice(0, 10)))));
+    const slots: string[] = tokens.map((token: string) => token + word(BigInt(data.slice(0, 10))));
+    result = await get(...slots);
+    const held = slots.filter((slot) => to.endsWith('cd') && BigInt(found[slot]) > 0n);
+    await get(...held.map((slot) => slot.slice(0, 42) + found[slot]));
   } else {
     await get(addressOf('to', to));
   }
@@ -65,4 +82,4 @@ async function warmUp(contracts: readonly Hex[], _block: unknown, read: (lacks: 
   return leaves;
 }
 
-export const STORY_EVM = { answer, warmUp };
+export const storyEvm = (clock: Clock) => ({ answer: answer.bind(undefined, clock), warmUp });

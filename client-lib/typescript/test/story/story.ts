@@ -5,7 +5,7 @@ import { ChainId } from '../../src/wallet/head/chain-id.js';
 import { quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
-import { STORY_EVM } from './evm.js';
+import { storyEvm } from './evm.js';
 import { StoryParties } from './parties.js';
 import { StorySending } from './sending.js';
 import { StoryUpstream } from './upstream.js';
@@ -21,11 +21,13 @@ function has(value: any, part: any): boolean {
 /** Plays a story to a wallet; the README beside the vectors has the language. */
 export class Story {
   private readonly chain: StoryChain;
-  private readonly parties: StoryParties;
+  readonly parties: StoryParties;
   private readonly upstream: StoryUpstream;
   private readonly timers = new Set<{ due: number; task: () => void }>();
   private readonly problems: string[] = [];
-  private readonly suspects: string[] = [];
+  readonly suspects: string[] = [];
+  /** The answers from which the wallet fills in its transactions. */
+  readonly transactionFields: string[] = [];
   private upstreamAsked: string[] = [];
   private settings: any = {};
   private source = 'honest';
@@ -103,7 +105,7 @@ export class Story {
       upstream: upstream && { request: askUpstream },
       fallback: { request: ({ method }: any) => this.askRelay(method) },
       dropped: ({ message }: { message: string }) => void (this.sending.notice = message),
-      evm: STORY_EVM,
+      evm: storyEvm(clock),
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
       tell: ({ failure }: { failure?: string }) => void this.problems.push(failure ?? ''),
@@ -203,7 +205,9 @@ export class Story {
     Object.assign(this.parties, { waves: [], times: [], events: step.waves ?? {} });
     this.upstreamAsked = [];
     const all = Array.from({ length: step.times ?? 1 }, () => step.calls ?? [step]).flat();
-    const calls = all.reduce((before, one) => before.then(() => this.call(one)), Promise.resolve());
+    const calls = step.together
+      ? Promise.all(all.map((one) => this.call(one)))
+      : all.reduce((before, one) => before.then(() => this.call(one)), Promise.resolve());
     await (this.settings.coverSeconds ? this.sendCover(step.ticks ?? 0, calls) : this.sendWaves(calls));
     await calls;
     await settled();
@@ -284,6 +288,14 @@ export class Story {
       (error: any) => ({ code: error.code, message: error.message }),
     );
     const what = `${JSON.stringify(step)} gave ${JSON.stringify({ result, code, message })}`;
+    if (step.mayFail && code !== undefined) {
+      return assert.doesNotMatch(`${code}`, /^-326/, what);
+    }
+    for (const [field, member] of Object.entries<string>(step.fills ?? {})) {
+      const value = member ? result?.[member] : result;
+      assert.ok(value, what);
+      this.transactionFields.push(`${field} ${JSON.stringify(value)}`);
+    }
     assert.equal(code, step.error?.[0], what);
     if (step.error) {
       assert.match(message, new RegExp(step.error[1], 'i'), what);

@@ -4,6 +4,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import { type Clock, sleep } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
+import { FinalityTags } from './finality-tags.js';
 import { Freshness, STATE_WINDOW_BLOCKS } from './freshness.js';
 import { HeadPoller, type PollResult } from './head-poller.js';
 import type { CoverHead } from './cover-head.js';
@@ -38,6 +39,7 @@ export interface HeadSettings {
 export class ChainHead {
   /** Called after every poll of the chain head, whether a timer or a JSON-RPC request triggered it. */
   onPolled = (): void => {};
+  readonly tags: FinalityTags;
   private readonly poller: HeadPoller;
   private readonly freshness: Freshness;
   private live: PollResult = { partiesNumber: 0 };
@@ -61,6 +63,7 @@ export class ChainHead {
     private readonly clock: Clock,
   ) {
     this.freshness = new Freshness(trust, settings.maxAgeSeconds);
+    this.tags = new FinalityTags(parties);
     this.poller = new HeadPoller(parties, trust, chain, clock);
   }
 

@@ -66,10 +66,11 @@ export class NamedBlocks {
     if (tag === 'latest') {
       return latest.number;
     }
-    const number = Number((await this.tagged(tag))?.number);
+    const number = this.head.tags.pinned(tag, latest) ?? Number((await this.tagged(tag))?.number);
     if (!Number.isSafeInteger(number) || number < 0) {
       throw failed(`${tag} block not found`);
     }
+    this.head.tags.record(tag, latest, number);
     return Math.min(number, latest.number);
   }
 
@@ -113,7 +114,7 @@ export class NamedBlocks {
     if (this.trust.hasNode) {
       return this.trust.tagged(tag);
     }
-    const number = this.parties.chain()[tag];
+    const number = this.head.tags.stated(tag);
     if (number !== undefined) {
       return { number };
     }

@@ -51,7 +51,7 @@ export class BurstStream extends WaveStream {
   private replica = Math.floor(Math.random() * 2 ** 30);
   /** The tracks (queues of RPC calls) that have a batch of PIR lookups in flight. */
   private readonly sending = new Set<TrackKind>();
-  private hasBurstEnded = false;
+  private mustPollAgain = false;
   private answeredAt = -Infinity;
   /** Why the last wave was not answered, which names the party; empty if it was. */
   private refusal = '';
@@ -69,7 +69,11 @@ export class BurstStream extends WaveStream {
     super(cache, clock);
     this.schedule = new Schedule(roundPause, {
       onBusy: () => this.hold(),
-      onIdle: () => head.release(),
+      onIdle: () => {
+        head.release();
+        head.tags.release();
+      },
+      onBurstGrown: () => (this.mustPollAgain = true),
       onBurstEnded: (burst) => this.onBurstEnded(burst),
     });
   }
@@ -79,7 +83,9 @@ export class BurstStream extends WaveStream {
   }
 
   async prepare(block: Block | undefined): Promise<void> {
-    await this.stateDiffs.follow(block);
+    // During a burst, downloading an old block's state diffs would show when the call before this one was answered.
+    const { last } = this.head;
+    await this.stateDiffs.follow(this.isRunning && block && last && block.number < last.number ? last : block);
     await this.contracts.update();
   }
 
@@ -117,6 +123,9 @@ export class BurstStream extends WaveStream {
   }
 
   protected update(read: PendingRead, now: number): void {
+    if (read.isWaiting && !read.call.isWaiting) {
+      read.call.beginRound(read.needs.length);
+    }
     read.call.setWaiting(read.isWaiting, read.isWaiting && read.needsCode(this.cache), this.listedNeeds(read), now);
     this.schedule.update(read.call);
   }
@@ -142,6 +151,7 @@ export class BurstStream extends WaveStream {
 
   private hold(): void {
     this.head.hold();
+    this.head.tags.hold();
     // Fetch state diffs now. If the next RPC call triggered the download, the servers would learn that call's arrival
     // time.
     void this.stateDiffs.follow(this.head.last);
@@ -149,7 +159,7 @@ export class BurstStream extends WaveStream {
   }
 
   private onBurstEnded(burst: Burst): void {
-    this.hasBurstEnded = true;
+    this.mustPollAgain = true;
     if (burst.hasWrongSeal) {
       // Switch server replicas only now that the whole series of PIR batches is over. Switching right after a checksum
       // failure would tell a malicious server which batch had read the corrupted database row.
@@ -166,11 +176,11 @@ export class BurstStream extends WaveStream {
       return;
     }
     let due: number;
-    // Poll again whenever a series of PIR batches ends: another queue of RPC calls may now be free to send.
+    // Poll again whenever a series of PIR batches ends or grows: another queue of RPC calls may now be free to send.
     do {
-      this.hasBurstEnded = false;
+      this.mustPollAgain = false;
       due = Math.min(...TRACKS.map((track) => this.advanceOn(track)));
-    } while (this.hasBurstEnded);
+    } while (this.mustPollAgain);
     if (due < Infinity) {
       this.cancelTimer = this.clock.after(due - this.clock.now(), () => this.advance());
     }
@@ -198,8 +208,8 @@ export class BurstStream extends WaveStream {
 
   private fill(burst: Burst): FilledWave {
     return this.waves.fill(
-      this.waves.filler(burst.shape.capacity, burst.block),
-      this.readsOf(burst).filter(({ block }) => isSame(block, burst.block)),
+      this.waves.filler(burst.nextShape.capacity, burst.block),
+      this.readsOf(burst.nextCalls).filter(({ block }) => isSame(block, burst.block)),
       // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a contract, and
       // prefetches would fill the room that this call leaves. From the lookups saved later, the servers could infer how
       // much state the call read.
@@ -208,8 +218,8 @@ export class BurstStream extends WaveStream {
     );
   }
 
-  private readsOf(burst: Burst): PendingRead[] {
-    return [...burst.calls].map((call) => this.reads.get(call)!);
+  private readsOf(calls: Iterable<ScheduledCall>): PendingRead[] {
+    return [...calls].map((call) => this.reads.get(call)!);
   }
 
   private async send(burst: Burst): Promise<void> {
@@ -277,6 +287,6 @@ export class BurstStream extends WaveStream {
 
   /** Records an error on every RPC call in a series of PIR batches. A call throws the error on a cache miss. */
   private fail(burst: Burst, why: Error): void {
-    this.readsOf(burst).forEach((read) => read.fail('wave', why));
+    this.readsOf(burst.calls).forEach((read) => read.fail('wave', why));
   }
 }

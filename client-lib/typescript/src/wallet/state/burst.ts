@@ -2,8 +2,9 @@ import type { Block } from '../../read/account.js';
 import type { ProvenWave } from '../../read/wave.js';
 import { isSame } from '../head/head.js';
 import { type Demand, needPortfolioWave, wavesIn } from './demand.js';
+import { FollowUp } from './follow-up.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { covers, hasCode, PORTFOLIO, type Shape } from './shape.js';
+import { covers, hasCode, isSmall, PORTFOLIO, type Shape, SMALL } from './shape.js';
 
 const MAX_REFUSALS = 3;
 const RETRY_DELAY_MILLIS = 250;
@@ -51,6 +52,11 @@ export class Burst {
    * batch. The batch's storage proofs are verified against these roots.
    */
   needsStorageRoots: boolean;
+  /**
+   * The time at which this series of PIR batches began, or last grew after sending all that were planned. An RPC call
+   * opened since then may be the wallet's reaction to an answer, whose time the padding is still hiding.
+   */
+  paddingSince: number;
   private readonly maxLength: number;
   private readonly gap: number;
   /**
@@ -58,6 +64,7 @@ export class Burst {
    * extra ones would tell a malicious server that an RPC call still lacks state.
    */
   private readonly faults = new Set<Outcome>();
+  private followUp: FollowUp | undefined;
   private length = 0;
   private reserved = 0;
   private headStartGaps = 0;
@@ -70,10 +77,23 @@ export class Burst {
     readonly shape: Shape,
     maxLength: number,
     roundPause: number,
+    now: number,
   ) {
+    this.paddingSince = now;
     this.maxLength = Math.min(maxLength, shape.lengths.at(-1)!);
     this.needsStorageRoots = shape === PORTFOLIO;
     this.gap = shape.gap * roundPause;
+  }
+
+  /** The size of the next batch of PIR lookups. */
+  get nextShape(): Shape {
+    return this.followUp?.isDue ? SMALL : this.shape;
+  }
+
+  /** The RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
+  get nextCalls(): ScheduledCall[] {
+    const postponed = this.followUp?.postponed ?? [];
+    return [...this.calls].filter((call) => !postponed.includes(call));
   }
 
   get hasWrongSeal(): boolean {
@@ -113,7 +133,14 @@ export class Burst {
   }
 
   hasRoom(demand: Demand): boolean {
-    const fitsLength = Math.max(this.sent + 1, this.reserved + wavesIn(this.shape, demand)) <= this.maxLength;
+    const { followUp } = this;
+    // A large request waits for the follow-up. In spare places it would get further the sooner it came, and so need
+    // fewer waves of its own.
+    if (followUp && (demand.hasFollowUp || !isSmall(demand.shape))) {
+      return false;
+    }
+    const reserved = followUp ? this.length + followUp.deferredWaves : this.reserved;
+    const fitsLength = Math.max(this.sent + 1, reserved + wavesIn(this.shape, demand)) <= this.maxLength;
     return this.faults.size === 0 && covers(this.shape, demand.shape) && fitsLength;
   }
 
@@ -123,7 +150,16 @@ export class Burst {
    */
   add(more: readonly ScheduledCall[], demand: Demand): void {
     more.forEach((call) => this.calls.add(call));
-    this.reserved += wavesIn(this.shape, demand);
+    if (this.followUp) {
+      this.followUp.deferredWaves += wavesIn(this.shape, demand);
+    } else {
+      this.reserve(wavesIn(this.shape, demand));
+      this.followUp = demand.hasFollowUp ? new FollowUp(more) : undefined;
+    }
+  }
+
+  private reserve(waves: number): void {
+    this.reserved = Math.min(this.reserved + waves, this.maxLength);
     const padded = this.shape.lengths.find((length) => length >= this.reserved)!;
     this.length = Math.max(this.length, padded);
   }
@@ -132,10 +168,19 @@ export class Burst {
    * Decides whether to send another batch of PIR lookups, wait for EVM execution, or end. If RPC calls still lack state
    * after the last planned batch, raises the planned batch count by one step of a fixed scale (1, 2, 4, ...).
    */
-  advance(): void {
+  advance(now: number): void {
+    const { followUp } = this;
+    if (this.sent === this.length && followUp && (followUp.isDue || followUp.suffices)) {
+      this.lingerOrFollowUp(followUp);
+      return;
+    }
     if (this.sent === this.length && this.canGrow && this.hasMatchingDemand) {
       this.length = this.shape.lengths.find((length) => length > this.length)!;
       this.reserved = this.length;
+      this.paddingSince = now;
+    } else if (this.sent === this.length && followUp) {
+      // The RPC calls go on in another burst, and get their follow-up there.
+      this.endFollowUp(followUp);
     }
     if (this.sent < this.length) {
       this.phase = 'sending';
@@ -185,6 +230,22 @@ export class Burst {
     this.phase = this.canGrow && this.hasExecutingCall && this.idleGaps <= MAX_IDLE_GAPS ? 'lingering' : 'ended';
   }
 
+  /** Makes the follow-up wave due once its RPC calls have run again in the EVM, or at a time limit. */
+  private lingerOrFollowUp(followUp: FollowUp): void {
+    followUp.isDue ||= !followUp.hasExecutingCall || this.idleGaps >= MAX_HEAD_START_GAPS;
+    this.phase = followUp.isDue ? 'sending' : 'lingering';
+    if (!followUp.isDue) {
+      this.due += this.gap;
+      this.idleGaps++;
+    }
+  }
+
+  private endFollowUp({ deferredWaves }: FollowUp): void {
+    this.followUp = undefined;
+    this.reserved = this.length;
+    this.reserve(deferredWaves);
+  }
+
   /**
    * Records the result of a batch of PIR lookups and schedules the next. A batch that a server refused is retried even
    * if it held only dummy lookups, so that a retry does not reveal which batches are real.
@@ -202,7 +263,11 @@ export class Burst {
       this.faults.add(outcome);
     }
     this.consecutiveRefusals = 0;
-    this.sent++;
+    if (this.followUp?.isDue) {
+      this.endFollowUp(this.followUp);
+    } else {
+      this.sent++;
+    }
     this.due = now + this.gap;
   }
 
@@ -219,6 +284,10 @@ export class Burst {
     this.block = other;
     this.needsStorageRoots = this.shape === PORTFOLIO;
     this.sent = 0;
+    this.calls.forEach((call) => (call.rounds = 0));
+    if (this.followUp) {
+      this.followUp.isDue = false;
+    }
     this.due = now + RETRY_DELAY_MILLIS;
     [...this.calls].filter(({ followsLatest }) => followsLatest).forEach((call) => (call.block = other));
   }

@@ -1,4 +1,5 @@
 import { MAX_ORDINARY } from './call-size.js';
+import { FollowUp } from './follow-up.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode, PORTFOLIO, type Shape, shapeOf } from './shape.js';
 
@@ -10,22 +11,29 @@ export interface Demand {
   readonly shape: Shape;
   /** The minimum number of waves (batches of PIR lookups) to send. */
   readonly waves: number;
+  /** Whether one small batch must follow them, as `FollowUp` explains. */
+  readonly hasFollowUp: boolean;
 }
 
 const sum = (calls: readonly ScheduledCall[], count: (call: ScheduledCall) => number): number =>
   calls.reduce((total, call) => total + count(call), 0);
 
 export function demandOf(calls: readonly ScheduledCall[]): Demand {
+  const demand = (shape: Shape, waves: number): Demand => ({
+    shape,
+    waves,
+    hasFollowUp: FollowUp.isRequired(calls, shape),
+  });
   const areNew = calls.some(({ requiredBurst }) => requiredBurst !== 'none');
   const haveCode = calls.some(({ requiredBurst }) => requiredBurst === 'with code');
   const listed = areNew ? sum(calls, (call) => (call.isInPortfolio ? call.size.listed : 0)) : 0;
   if (!haveCode && (listed > MAX_ORDINARY || needPortfolioWave(calls))) {
     const waves = Math.ceil(listed / PORTFOLIO.capacity.slots);
-    return { shape: PORTFOLIO, waves: Math.min(Math.max(1, waves), PORTFOLIO.lengths.at(-1)!) };
+    return demand(PORTFOLIO, Math.min(Math.max(1, waves), PORTFOLIO.lengths.at(-1)!));
   }
   const areMany = calls.length > MAX_SMALL_CALLS || sum(calls, ({ size }) => size.dataBytes) > MAX_SMALL_BYTES;
   const shape = shapeOf(areMany, haveCode);
-  return { shape, waves: areNew ? shape.minLength : 1 };
+  return demand(shape, areNew ? shape.minLength : 1);
 }
 
 /**

@@ -78,10 +78,13 @@ export class Reading {
       stream.restart(this.pending, block);
       return;
     }
-    const { isListed, size } = this.profile;
+    const { isListed, size, named } = this.profile;
     const burstIfNew = contracts.isLoaded && isListed ? 'without code' : 'with code';
     const requiredBurst = remembered.isNew(this.profile) ? burstIfNew : 'none';
-    this.pending = stream.open(block, followsLatest, requiredBurst, contracts.isLoaded ? size : { ...size, listed: 0 });
+    // Only a request that runs in the EVM has named accounts.
+    const isFirstRun = named.length > 0 && this.remembered.length === 0;
+    const usableSize = contracts.isLoaded ? size : { ...size, listed: 0 };
+    this.pending = stream.open(block, followsLatest, requiredBurst, usableSize, isFirstRun);
     this.signal?.addEventListener('abort', this.abandon);
   }
 
@@ -131,7 +134,10 @@ export class Reading {
     withProofs: boolean,
   ): Promise<PendingRead['found']> {
     const read = this.pending!;
-    const failure = await this.sources.stream.await(read, needs, guesses, withProofs);
+    const { stream, suspects } = this.sources;
+    const failure = await stream
+      .await(read, needs, guesses, withProofs)
+      .finally(() => suspects.noteBursts(this.profile, read.call.bursts, needs));
     if (failure === undefined) {
       return read.found;
     }

@@ -17,6 +17,8 @@ export interface ScheduleListener {
   onBusy?(): void;
   /** Called when a series of PIR batches ends and no other is in progress. */
   onIdle?(): void;
+  /** Called when a series of PIR batches grows, which frees the RPC calls that waited for its padding. */
+  onBurstGrown?(): void;
   onBurstEnded?(burst: Burst): void;
 }
 
@@ -95,7 +97,11 @@ export class Schedule {
   poll(kind: TrackKind, now: number): Step {
     const track = this[kind];
     if (track.burst !== undefined) {
-      const step = track.advance(now);
+      const { paddingSince } = track.burst;
+      const step = track.advance(now, (kind === 'ordinary' ? this.portfolios : this.ordinary).burst);
+      if (track.burst.paddingSince !== paddingSince) {
+        this.listener.onBurstGrown?.();
+      }
       if (step !== undefined) {
         return kind === 'ordinary' ? step : this.yieldToSmallBurst(step);
       }
@@ -131,7 +137,7 @@ export class Schedule {
     if ((kind === 'portfolios' && this.hasPortfolioEnded) || other?.hasWrongSeal) {
       return Infinity;
     }
-    const step = this[kind].tryStart(now, this.backOff.until);
+    const step = this[kind].tryStart(now, this.backOff.until, other);
     if (typeof step !== 'number' && other === undefined) {
       this.listener.onBusy?.();
     }

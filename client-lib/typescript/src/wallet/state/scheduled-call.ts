@@ -27,6 +27,16 @@ export class ScheduledCall {
    * without PIR).
    */
   listedNeeds = 0;
+  /** Whether the RPC call runs in the EVM, and the wallet does not remember which state the same request read. */
+  isFirstRun = false;
+  /** How many rounds the RPC call has begun. In a round, it waits for the state that one execution found missing. */
+  rounds = 0;
+  /** How many accounts, slots and bytecodes the RPC call lacked when it last began to wait. */
+  roundSize = 0;
+  /** How many bursts (series of PIR batches) the RPC call has asked for new state. */
+  bursts = 0;
+  readonly openedAt: number;
+  private countedRound = -1;
 
   /** @param since the time at which the RPC call began to need PIR lookups, in milliseconds */
   constructor(
@@ -37,6 +47,7 @@ export class ScheduledCall {
     public since: number,
   ) {
     this.isInPortfolio = size.targets > MAX_ORDINARY;
+    this.openedAt = since;
   }
 
   get wantsBurst(): boolean {
@@ -46,6 +57,18 @@ export class ScheduledCall {
   /** Whether the RPC call is executing in the EVM, and so may soon need more state. */
   get isExecuting(): boolean {
     return this.isOpen && !this.isWaiting;
+  }
+
+  beginRound(missing: number): void {
+    this.rounds++;
+    this.roundSize = missing;
+  }
+
+  /** Records that a burst serves the RPC call. The burst is not counted if the call only goes on waiting. */
+  joinBurst(): void {
+    this.requiredBurst = 'none';
+    this.bursts += this.countedRound === this.rounds ? 0 : 1;
+    this.countedRound = this.rounds;
   }
 
   /**

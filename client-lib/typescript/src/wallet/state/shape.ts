@@ -19,7 +19,7 @@ export interface Shape {
 
 const lengths = [1, 2, 4, 8, 12, 16, 24, 32, 48, 64];
 
-const SMALL: Shape = { capacity: { accounts: 8, slots: 8, codes: 0 }, minLength: 4, gap: 2, lengths };
+export const SMALL: Shape = { capacity: { accounts: 8, slots: 8, codes: 0 }, minLength: 4, gap: 2, lengths };
 const SMALL_WITH_CODE: Shape = { capacity: { accounts: 4, slots: 4, codes: 1 }, minLength: 8, gap: 2, lengths };
 const LARGE: Shape = { capacity: { accounts: 16, slots: 32, codes: 0 }, minLength: 1, gap: 6, lengths };
 const LARGE_WITH_CODE: Shape = { capacity: { accounts: 16, slots: 32, codes: 8 }, minLength: 4, gap: 12, lengths };

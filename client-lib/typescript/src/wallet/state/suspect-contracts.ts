@@ -2,6 +2,7 @@ import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
 import type { Leaf } from '../evm/leaves.js';
 import type { CallProfile } from './call-profile.js';
+import { MAX_ORDINARY } from './call-size.js';
 import { accountOf } from './leaf.js';
 
 /**
@@ -21,13 +22,18 @@ export interface SuspectContract {
  * in a multicall could spread the blame by reading the other tokens' state.
  */
 const MAX_POINTS = 6;
+/** An honest call needs one burst (series of PIR batches), and a second one if it turns out to lack bytecode. */
+const MAX_BURSTS = 2;
+/** A bulk read also changes between sizes of batches, and fills a further burst with each `TARGETS_PER_BURST`. */
+const MAX_PORTFOLIO_BURSTS = 4;
+const TARGETS_PER_BURST = 128;
 const MAX_CONTRACTS = 256;
 const MAX_LEAVES = 4096;
 
 /**
- * Detects contracts that keep reading new state when the same eth_call is repeated. Each cache miss causes visible PIR
- * traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never affects
- * traffic. Holds private data.
+ * Detects contracts that keep reading new state, within one eth_call or when it is repeated. Each cache miss causes
+ * visible PIR traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never
+ * affects traffic. Holds private data.
  */
 export class SuspectContracts {
   private readonly points = new Recent<Hex, number>(MAX_CONTRACTS);
@@ -66,13 +72,32 @@ export class SuspectContracts {
     unread.forEach((leaf) => this.dropped.set(leaf, true));
   }
 
-  private addPoints(contract: Hex, more: number): void {
+  /**
+   * Warns of a contract whose single call has caused too many bursts (series of PIR batches), whose lengths it chooses.
+   *
+   * @param needs the state that the call last waited for. If it belongs to one contract of a multicall, that contract
+   *   is named too
+   */
+  noteBursts({ called, size: { targets } }: CallProfile, bursts: number, needs: readonly Leaf[]): void {
+    if (bursts <= (targets > MAX_ORDINARY ? MAX_PORTFOLIO_BURSTS + targets / TARGETS_PER_BURST : MAX_BURSTS)) {
+      return;
+    }
+    const owners = [...new Set(needs.map(accountOf))];
+    // A deployless call has no `to` contract, so only the state that it reads can name a suspect.
+    const readers =
+      called.length === 0 ? owners.slice(0, 1) : owners.filter((one) => owners.length === 1 && called.includes(one));
+    for (const contract of [...called.slice(0, 1), ...readers]) {
+      this.addPoints(contract, MAX_POINTS, `One call of ${contract} kept`);
+    }
+  }
+
+  private addPoints(contract: Hex, more: number, subject = `Repeated calls of ${contract} keep`): void {
     const before = this.points.get(contract) ?? 0;
     this.points.set(contract, before + more);
     if (before < MAX_POINTS && before + more >= MAX_POINTS) {
       const message =
-        `Repeated calls of ${contract} keep reading new state, and the parties see when. It, or a contract that it calls, ` +
-        'could spell your address to them that way. Unless you trust it, stop your wallet from polling it.';
+        `${subject} reading new state, and the parties see when. It, or a contract that it calls, ` +
+        'could spell your address to them that way. Unless you trust it, stop your wallet from calling it.';
       this.report({ contract, message });
     }
   }

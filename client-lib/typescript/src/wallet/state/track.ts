@@ -4,6 +4,7 @@ import { Burst } from './burst.js';
 import { MAX_ORDINARY } from './call-size.js';
 import { type Demand, demandOf } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
+import { isSmall } from './shape.js';
 
 /** Delay before the first PIR lookups, in milliseconds, so that RPC calls which arrive close together are batched. */
 const BATCH_WINDOW_MILLIS = 20;
@@ -39,6 +40,11 @@ export type Step = Burst | number;
  */
 const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio }: ScheduledCall): boolean =>
   isExecuting && (requiredBurst === 'without code' || (isInPortfolio && requiredBurst === 'none'));
+
+const pendingOf = (calls: readonly ScheduledCall[]): ScheduledCall[] => calls.filter(({ wantsBurst }) => wantsBurst);
+
+const callsAt = (calls: readonly ScheduledCall[], block: Block): ScheduledCall[] =>
+  calls.filter((call) => isSame(call.block, block));
 
 /**
  * A queue of RPC calls, served by one burst (series of padded batches of PIR lookups) at a time. Times are in
@@ -109,15 +115,15 @@ export class Track {
    * Advances the current burst (series of PIR batches), and returns whether to send or wait; undefined if the burst has
    * ended.
    */
-  advance(now: number): Step | undefined {
+  advance(now: number, beside: Burst | undefined): Step | undefined {
     const burst = this.burst!;
     if (now < burst.due) {
       return burst.due;
     }
     burst.advanceHeadStart();
     if (burst.phase !== 'head start') {
-      this.admitQueued(burst);
-      burst.advance();
+      this.admitQueued(burst, this.eligible(beside));
+      burst.advance(now);
     }
     switch (burst.phase) {
       case 'head start':
@@ -133,8 +139,9 @@ export class Track {
   /**
    * Starts a burst of PIR lookups for the queued RPC calls. If it is too early for that, returns when to try again.
    */
-  tryStart(now: number, notBefore: number): Step {
-    const [first] = this.pending().sort((one, other) => one.since - other.since);
+  tryStart(now: number, notBefore: number, beside: Burst | undefined): Step {
+    const eligible = this.eligible(beside);
+    const [first] = pendingOf(eligible).sort((one, other) => one.since - other.since);
     if (first === undefined) {
       this.headStartGaps = 0;
       return Infinity;
@@ -144,7 +151,7 @@ export class Track {
       return start;
     }
     const { maxLength, headStartGap, maxHeadStartGaps } = KINDS[this.kind];
-    const calls = this.queuedAt(first.block);
+    const calls = callsAt(eligible, first.block);
     if (this.headStartGaps < maxHeadStartGaps && calls.some(needsHeadStart)) {
       this.headStartGaps++;
       this.headStartUntil = now + headStartGap * this.roundPause;
@@ -152,7 +159,7 @@ export class Track {
     }
     this.headStartGaps = 0;
     const demand = demandOf(calls);
-    this.burst = new Burst(first.block, demand.shape, maxLength, this.roundPause);
+    this.burst = new Burst(first.block, demand.shape, maxLength, this.roundPause, now);
     this.assign(this.burst, calls, demand);
     return this.burst;
   }
@@ -173,8 +180,8 @@ export class Track {
    * Moves the queued RPC calls into the current burst (series of PIR batches). If any call needs another block or does
    * not fit the burst, moves none, so that no call overtakes another.
    */
-  private admitQueued(burst: Burst): void {
-    const [calls, pending] = [this.queuedAt(burst.block), this.pending()];
+  private admitQueued(burst: Burst, eligible: readonly ScheduledCall[]): void {
+    const [calls, pending] = [callsAt(eligible, burst.block), pendingOf(eligible)];
     const areAllAtBlock = pending.length > 0 && pending.every(({ block }) => isSame(block, burst.block));
     const demand = demandOf(calls);
     if (areAllAtBlock && burst.hasRoom(demand)) {
@@ -188,16 +195,22 @@ export class Track {
       demand,
     );
     for (const call of calls) {
-      call.requiredBurst = 'none';
+      call.joinBurst();
       this.queue.delete(call);
     }
   }
 
-  private pending(): ScheduledCall[] {
-    return [...this.queue].filter(({ wantsBurst }) => wantsBurst);
-  }
-
-  private queuedAt(block: Block): ScheduledCall[] {
-    return [...this.queue].filter((call) => isSame(call.block, block));
+  /**
+   * Returns the queued RPC calls that may cause traffic while the other queue's burst `beside` runs. A call that came
+   * during that burst's padding must wait, or its first wave would show when the call before it was answered. Only
+   * small requests are exempt, so that a nonce never waits for a portfolio.
+   */
+  private eligible(beside: Burst | undefined): ScheduledCall[] {
+    const queued = [...this.queue];
+    const isLater = ({ openedAt }: ScheduledCall): boolean => beside !== undefined && openedAt >= beside.paddingSince;
+    const areExempt = (calls: ScheduledCall[]): boolean => this.kind === 'ordinary' && isSmall(demandOf(calls).shape);
+    const later = queued.filter(isLater);
+    const exempt = [later, later.filter(({ size }) => size.targets === 0)].find(areExempt) ?? [];
+    return queued.filter((call) => !isLater(call) || exempt.includes(call));
   }
 }

@@ -69,7 +69,13 @@ export abstract class WaveStream {
   /** Called when an RPC request is opened or starts waiting for state. */
   protected onChanged(): void {}
 
-  open(block: Block, followsLatest: boolean, requiredBurst: RequiredBurst, size: CallSize): PendingRead {
+  open(
+    block: Block,
+    followsLatest: boolean,
+    requiredBurst: RequiredBurst,
+    size: CallSize,
+    isFirstRun: boolean,
+  ): PendingRead {
     if (this.reads.size >= MAX_CALLS) {
       throw tooManyReads();
     }
@@ -77,6 +83,7 @@ export abstract class WaveStream {
       throw closed();
     }
     const read = new PendingRead(new ScheduledCall(block, followsLatest, requiredBurst, size, this.clock.now()));
+    read.call.isFirstRun = isFirstRun;
     this.onAdded(read.call);
     this.reads.set(read.call, read);
     this.onChanged();

@@ -13,6 +13,8 @@ import { accountOf, listen, require, rpc } from '../lib/util.mjs';
 const BROWSER = process.env.BROWSER_PATH ?? '/usr/bin/chromium';
 /** MetaMask adds its own stablecoin whatever the balance is. */
 const MUSD = '0xaca92e438df0b2401ff60da7e4337b687a2435da';
+/** Reads the holder's balance, and unless that is zero, the slot that it names. */
+const CHECKPOINTS_CODE = '0x6004355f5260405f20548015601057545b5f5260205ff3';
 
 /** Starts an endpoint with the list, whose plain reads are recorded. */
 async function recorded(c, publicContracts, lies = {}) {
@@ -82,7 +84,7 @@ export const alone = {
       keys.flatMap(({ items }) => items).forEach((item) => (item[item.length - 1] ^= 1 - party));
     const endpoint = await recorded(c, world.list, { ReadPlain });
     const call = ['eth_call', world.balances(HOLDER)];
-    expect('first waves', await wavesOf(c, endpoint, ...call), Math.ceil(tokens.length / 256));
+    expect('first waves', await wavesOf(c, endpoint, ...call), Math.ceil(tokens.length / 256) + 1);
     expect('parties that were asked', new Set(endpoint.inTheClear().map(({ party }) => party)), new Set([0, 1]));
     for (let block = 0; block < (c.stack.isShort ? 3 : 100); block++) {
       const isUpgrade = block % 10 === 1;
@@ -118,6 +120,19 @@ export const alone = {
     }
     expect('plain reads were seen', seen[0].length > 0, true);
     expect('plain reads', seen[1], seen[0]);
+  },
+
+  async 'portfolio-hides-checkpoints'(c) {
+    const world = portfolioWorld(c);
+    const tokens = world.tokens.slice(0, 70);
+    const overrides = { [tokens[3]]: { code: CHECKPOINTS_CODE } };
+    const { url, waves } = await c.another({ publicContracts: [world.checker, ...tokens] });
+    await c.settled(url);
+    for (const holder of [HOLDER, GUESSED]) {
+      const before = await waves();
+      await c.sameAt(url, 'eth_call', world.balances(holder, tokens), 'latest', overrides);
+      expect("the portfolio's wave and its follow-up", (await waves()) - before, 2);
+    }
   },
 
   async 'portfolio-not-listed'(c) {

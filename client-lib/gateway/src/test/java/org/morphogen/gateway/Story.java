@@ -62,6 +62,9 @@ final class Story implements AutoCloseable {
                     (String label) -> Integer.parseInt(label.replaceAll("\\D", "")))
             .thenComparing(label -> label);
 
+    /** The answers from which the wallet fills in its transactions. */
+    final List<String> transactionFields = new CopyOnWriteArrayList<>();
+
     private final Path folder;
     private final StoryChain chain;
     private final StoryParties parties;
@@ -70,6 +73,7 @@ final class Story implements AutoCloseable {
     private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get());
     private final StorySending sending = new StorySending();
     private final AtomicInteger relayed = new AtomicInteger();
+    private final AtomicInteger callers = new AtomicInteger();
     private final AtomicInteger addresses = new AtomicInteger();
     private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
     private final ObjectNode settings = JSON.createObjectNode();
@@ -134,7 +138,7 @@ final class Story implements AutoCloseable {
                 settings.has("headers") ? List.of(new TrustedNode(this::askSource)) : List.of(),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),
                 Optional.of(sending.relay(settings, (method, _) -> askRelay(method))),
-                Optional.of(new StoryEvm()));
+                Optional.of(new StoryEvm(this::outlastBurst)));
         WalletSettings of = new WalletSettings(
                 new ChainId(StoryParties.chainId(settings.path("chainId")), parties),
                 folder,
@@ -304,10 +308,7 @@ final class Story implements AutoCloseable {
         parties.times.clear();
         parties.events = step.path("waves");
         upstreamAsked.clear();
-        CompletableFuture<Void> calls = CompletableFuture.runAsync(
-                () -> IntStream.range(0, step.path("times").asInt(1))
-                        .forEach(_ -> (step.has("calls") ? step.path("calls") : List.of(step)).forEach(this::call)),
-                Thread::startVirtualThread);
+        CompletableFuture<Void> calls = startCalls(step);
         wallet.state()
                 .cover()
                 .ifPresentOrElse(cover -> sendCover(cover, step.path("ticks").asInt(), calls), () -> sendWaves(calls));
@@ -406,9 +407,39 @@ final class Story implements AutoCloseable {
         }
     }
 
+    private CompletableFuture<Void> startCalls(JsonNode step) {
+        List<JsonNode> all = IntStream.range(0, step.path("times").asInt(1))
+                .boxed()
+                .flatMap(_ -> step.has("calls") ? step.path("calls").valueStream() : Stream.of(step))
+                .toList();
+        if (!step.has("together")) {
+            return startCaller(all);
+        }
+        CompletableFuture<Void> calls = CompletableFuture.allOf();
+        for (JsonNode one : all) {
+            calls = CompletableFuture.allOf(calls, startCaller(List.of(one)));
+            awaitCalls(calls);
+        }
+        return calls;
+    }
+
+    private CompletableFuture<Void> startCaller(List<JsonNode> calls) {
+        callers.incrementAndGet();
+        return CompletableFuture.runAsync(() -> calls.forEach(this::call), Thread::startVirtualThread)
+                .whenComplete((_, _) -> callers.decrementAndGet());
+    }
+
+    /** Waits until each caller has ended or waits for a wave. */
     private void awaitCalls(CompletableFuture<Void> calls) {
-        while (!calls.isDone() && !wallet.state().hasWaitingCalls()) {
+        while (!calls.isDone() && Math.max(1, callers.get()) > wallet.state().waitingCalls()) {
             LockSupport.parkNanos(50_000);
+        }
+    }
+
+    /** Runs on a computing call's thread, while the story's own thread waits for that call. */
+    private void outlastBurst() {
+        while (wallet.state().cover().isEmpty() && wallet.state().isAsking()) {
+            sendDueWave().ifPresent(due -> millis.accumulateAndGet(startedAt + due, Math::max));
         }
     }
 
@@ -460,6 +491,16 @@ final class Story implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         String what = step + " gave " + reply;
+        if (step.has("mayFail") && reply.has("error")) {
+            assertThat(reply.at("/error/code").asText()).as(what).doesNotStartWith("-326");
+            return;
+        }
+        for (Map.Entry<String, JsonNode> field : step.path("fills").properties()) {
+            String member = field.getValue().asText();
+            JsonNode value = reply.at(member.isEmpty() ? "/result" : "/result/" + member);
+            assertThat(value.isMissingNode() || value.isNull()).as(what).isFalse();
+            transactionFields.add(field.getKey() + " " + value);
+        }
         assertThat(reply.at("/error/code")).as(what).isEqualTo(step.at("/error/0"));
         if (step.has("error")) {
             assertThat(reply.at("/error/message").asText())

@@ -18,6 +18,12 @@ final class StoryEvm implements Evm {
 
     /** The codes that warm-ups have read, by their hashes. */
     private final ObjectNode publicCodes = JSON.objectNode();
+    /** Lets time pass while a call computes. */
+    private final Runnable compute;
+
+    StoryEvm(Runnable compute) {
+        this.compute = compute;
+    }
 
     @Override
     public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
@@ -25,7 +31,7 @@ final class StoryEvm implements Evm {
         if (method.equals("warmUp")) {
             return warmUp(parameters.valueStream().map(JsonNode::asText).toList(), state);
         }
-        Run run = new Run(state, state.first(), JSON.arrayNode(), publicCodes);
+        Run run = new Run(state, state.first(), JSON.arrayNode(), publicCodes, compute);
         JsonNode result = run.call(
                 parameters.at("/0/to").asText(),
                 parameters.at("/0/data").asText(),
@@ -34,7 +40,7 @@ final class StoryEvm implements Evm {
         return result;
     }
 
-    private record Run(State state, ObjectNode found, ArrayNode read, ObjectNode publicCodes) {
+    private record Run(State state, ObjectNode found, ArrayNode read, ObjectNode publicCodes, Runnable compute) {
         JsonNode call(String to, String data, long block) throws InterruptedException {
             JsonNode result = JSON.textNode("0x");
             if (to.matches("0x(d[1-9]){20}")) {
@@ -52,6 +58,13 @@ final class StoryEvm implements Evm {
                                 default -> to + Story.word(1);
                             }));
                 }
+            } else if (to.equals("0x" + "f4".repeat(20))) {
+                for (int digit = 2; digit < data.length(); digit++) {
+                    for (int i = 0; i < Character.digit(data.charAt(digit), 10); i++) {
+                        get(List.of(to + Story.word(read.size())));
+                    }
+                    compute.run();
+                }
             } else if (to.matches(PROXY)) {
                 get(List.of(to));
                 String implementation = implementationIn(inside(to, to + Story.word(0)));
@@ -61,13 +74,20 @@ final class StoryEvm implements Evm {
                         : get(List.of("code " + implementation));
                 read.add("code " + implementation);
                 get(List.of(to + Story.word(1)));
-            } else if (to.equals("0x" + "cc".repeat(20))) {
+            } else if (to.matches("0x(c[cd]){20}")) {
                 List<String> tokens = IntStream.range(0, (data.length() - 10) / 64)
                         .mapToObj(i -> "0x" + data.substring(34 + 64 * i, 74 + 64 * i))
                         .toList();
                 get(tokens);
                 long slot = Long.decode(data.substring(0, 10));
                 result = get(tokens.stream().map(one -> one + Story.word(slot)).toList());
+                List<String> checkpoints = tokens.stream()
+                        .map(one -> one + found.path(one + Story.word(slot)).asText())
+                        .filter(leaf -> to.endsWith("cd") && !leaf.endsWith(Story.word(0).toString()))
+                        .toList();
+                if (!checkpoints.isEmpty()) {
+                    get(checkpoints);
+                }
             } else {
                 get(List.of(Hex.of(Address.parse(to))));
             }

@@ -42,6 +42,7 @@ public final class ChainHead {
     private static final int USUAL_LAG = 5;
 
     private final Parties parties;
+    private final FinalityTags tags;
     private final HeaderChain chain;
     private final HeaderTrust trust;
     private final HeadPoller poller;
@@ -66,6 +67,7 @@ public final class ChainHead {
     public ChainHead(
             Parties parties, HeaderTrust trust, HeaderChain chain, HeadSettings settings, InstantSource clock) {
         this.parties = parties;
+        this.tags = new FinalityTags(parties);
         this.trust = trust;
         this.chain = chain;
         this.freshness = new Freshness(trust, settings.maxAge());
@@ -74,6 +76,10 @@ public final class ChainHead {
         this.timeout = settings.timeout();
         this.clock = clock;
         this.waitUntil = clock.instant().plus(START_TIMEOUT);
+    }
+
+    public FinalityTags tags() {
+        return tags;
     }
 
     /**

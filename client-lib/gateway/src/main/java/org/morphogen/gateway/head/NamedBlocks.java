@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.morphogen.client.proof.BlockHeader;
-import org.morphogen.client.proof.StatedChain;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.PartyHistory;
 import org.morphogen.gateway.blocks.Upstream;
@@ -88,15 +87,19 @@ public record NamedBlocks(
         if (tag == BlockName.Tag.LATEST) {
             return latest.number();
         }
-        return Math.min(tagged(tag).orElseThrow(() -> RpcError.failed(tag + " block not found")), latest.number());
+        Optional<Long> pinned = head.tags().pinned(tag, latest);
+        long number = pinned.isPresent()
+                ? pinned.get()
+                : tagged(tag).orElseThrow(() -> RpcError.failed(tag + " block not found"));
+        head.tags().record(tag, latest, number);
+        return Math.min(number, latest.number());
     }
 
     private Optional<Long> tagged(BlockName.Tag tag) throws InterruptedException {
         if (trust.hasSources()) {
             return trust.tagged(tag).map(BlockInfo::number);
         }
-        StatedChain stated = parties.chain();
-        OptionalLong number = tag == BlockName.Tag.SAFE ? stated.safeBlock() : stated.finalizedBlock();
+        OptionalLong number = head.tags().stated(tag);
         if (number.isPresent()) {
             return Optional.of(number.getAsLong());
         }

@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.morphogen.client.proof.ProvenWave;
@@ -32,6 +33,8 @@ final class Burst {
     private final Set<Outcome> faults = EnumSet.noneOf(Outcome.class);
 
     private BlockInfo block;
+    private Optional<FollowUp> followUp = Optional.empty();
+    private long paddingSince;
     private int length;
     private int reserved;
     private int sent;
@@ -75,7 +78,8 @@ final class Burst {
         }
     }
 
-    Burst(BlockInfo block, Shape shape, int maxLength, long roundPause) {
+    Burst(BlockInfo block, Shape shape, int maxLength, long roundPause, long now) {
+        this.paddingSince = now;
         this.block = block;
         this.shape = shape;
         this.maxLength = Math.min(maxLength, shape.lengths().last());
@@ -105,6 +109,29 @@ final class Burst {
         return due;
     }
 
+    /**
+     * The time at which this series of PIR batches began, or last grew after sending all that were planned. An RPC call
+     * opened since then may be the wallet's reaction to an answer, whose time the padding is still hiding.
+     */
+    long paddingSince() {
+        return paddingSince;
+    }
+
+    /** Returns the size of the next batch of PIR lookups. */
+    Shape nextShape() {
+        return isFollowUpDue() ? Shape.SMALL : shape;
+    }
+
+    /** Returns the RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
+    List<ScheduledCall> nextCalls() {
+        List<ScheduledCall> postponed = followUp.map(FollowUp::postponed).orElse(List.of());
+        return calls.stream().filter(call -> !postponed.contains(call)).toList();
+    }
+
+    private boolean isFollowUpDue() {
+        return followUp.isPresent() && followUp.get().isDue;
+    }
+
     boolean hasWrongSeal() {
         return faults.contains(Outcome.WRONG_SEAL);
     }
@@ -132,7 +159,13 @@ final class Burst {
     }
 
     boolean hasRoom(Demand demand) {
-        boolean fitsLength = Math.max(sent + 1, reserved + demand.wavesIn(shape)) <= maxLength;
+        // A large request waits for the follow-up. In spare places it would get further the sooner it came, and so need
+        // fewer waves of its own.
+        if (followUp.isPresent() && (demand.hasFollowUp() || !demand.shape().isSmall())) {
+            return false;
+        }
+        int taken = followUp.map(planned -> length + planned.deferredWaves).orElse(reserved);
+        boolean fitsLength = Math.max(sent + 1, taken + demand.wavesIn(shape)) <= maxLength;
         return faults.isEmpty() && shape.covers(demand.shape()) && fitsLength;
     }
 
@@ -142,7 +175,16 @@ final class Burst {
      */
     void add(List<ScheduledCall> more, Demand demand) {
         calls.addAll(more);
-        reserved += demand.wavesIn(shape);
+        if (followUp.isPresent()) {
+            followUp.get().deferredWaves += demand.wavesIn(shape);
+        } else {
+            reserve(demand.wavesIn(shape));
+            followUp = demand.hasFollowUp() ? Optional.of(new FollowUp(more)) : Optional.empty();
+        }
+    }
+
+    private void reserve(int waves) {
+        reserved = Math.min(reserved + waves, maxLength);
         length = Math.max(length, Objects.requireNonNull(shape.lengths().ceiling(reserved)));
     }
 
@@ -154,10 +196,18 @@ final class Burst {
      * Decides whether to send another batch of PIR lookups, wait for EVM execution, or end. If RPC calls still lack
      * state after the last planned batch, raises the planned batch count by one step of a fixed scale (1, 2, 4, ...).
      */
-    void advance() {
+    void advance(long now) {
+        if (sent == length && (isFollowUpDue() || followUp.filter(FollowUp::suffices).isPresent())) {
+            lingerOrFollowUp(followUp.orElseThrow());
+            return;
+        }
         if (sent == length && canGrow() && hasMatchingDemand()) {
             length = Objects.requireNonNull(shape.lengths().higher(length));
             reserved = length;
+            paddingSince = now;
+        } else if (sent == length) {
+            // The RPC calls go on in another burst, and get their follow-up there.
+            followUp.ifPresent(this::endFollowUp);
         }
         if (sent < length) {
             phase = Phase.SENDING;
@@ -224,6 +274,22 @@ final class Burst {
         phase = canGrow() && hasExecutingCall() && idleGaps <= MAX_IDLE_GAPS ? Phase.LINGERING : Phase.ENDED;
     }
 
+    /** Makes the follow-up wave due once its RPC calls have run again in the EVM, or at a time limit. */
+    private void lingerOrFollowUp(FollowUp planned) {
+        planned.isDue = planned.isDue || !planned.hasExecutingCall() || idleGaps >= MAX_HEAD_START_GAPS;
+        phase = planned.isDue ? Phase.SENDING : Phase.LINGERING;
+        if (!planned.isDue) {
+            due += gap;
+            idleGaps++;
+        }
+    }
+
+    private void endFollowUp(FollowUp ended) {
+        followUp = Optional.empty();
+        reserved = length;
+        reserve(ended.deferredWaves);
+    }
+
     private boolean hasExecutingCall() {
         return calls.stream().anyMatch(ScheduledCall::isExecuting);
     }
@@ -249,7 +315,11 @@ final class Burst {
             faults.add(outcome);
         }
         consecutiveRefusals = 0;
-        sent++;
+        if (isFollowUpDue()) {
+            endFollowUp(followUp.orElseThrow());
+        } else {
+            sent++;
+        }
         due = now + gap;
     }
 
@@ -266,6 +336,8 @@ final class Burst {
         block = other;
         needsStorageRoots = shape == Shape.PORTFOLIO;
         sent = 0;
+        calls.forEach(call -> call.rounds = 0);
+        followUp.ifPresent(planned -> planned.isDue = false);
         due = now + RETRY_DELAY_MILLIS;
         calls.stream().filter(call -> call.followsLatest).forEach(call -> call.block = other);
     }

@@ -63,11 +63,18 @@ public final class BurstStream extends WaveStream {
             @Override
             public void onBusy() {
                 head.hold();
+                head.tags().hold();
             }
 
             @Override
             public void onIdle() {
                 head.release();
+                head.tags().release();
+            }
+
+            @Override
+            public void onBurstGrown() {
+                onChanged();
             }
 
             @Override
@@ -88,7 +95,10 @@ public final class BurstStream extends WaveStream {
 
     @Override
     void prepare(BlockInfo block) throws InterruptedException {
-        stateDiffs.follow(block);
+        // During a burst, downloading an old block's state diffs would show when the call before this one was answered.
+        stateDiffs.follow(head.last()
+                .filter(last -> block.number() < last.number() && isRunning())
+                .orElse(block));
         contracts.update();
     }
 
@@ -132,6 +142,9 @@ public final class BurstStream extends WaveStream {
 
     @Override
     void update(PendingRead read, long now) {
+        if (read.isWaiting() && !read.call.isWaiting) {
+            read.call.beginRound(read.needs.size());
+        }
         read.call.setWaiting(read.isWaiting(), read.isWaiting() && read.needsCode(cache), listedNeeds(read), now);
         schedule.update(read.call);
     }
@@ -177,12 +190,18 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Sends the waves (batches of PIR lookups) that are due. Returns when to call again, in milliseconds since startup;
+     * Sends one wave (batch of PIR lookups) if any is due. Returns when to call again, in milliseconds since startup;
      * empty if nothing is scheduled.
      */
     public OptionalLong sendDueWaves() throws InterruptedException {
         OptionalLong ordinary = sendDueWave(Track.Kind.ORDINARY);
+        if (ordinary.isPresent() && ordinary.getAsLong() <= clock.getAsLong()) {
+            return ordinary;
+        }
         OptionalLong portfolios = sendDueWave(Track.Kind.PORTFOLIOS);
+        if (locked(() -> tracksToPoll.contains(Track.Kind.ORDINARY))) {
+            return OptionalLong.of(clock.getAsLong());
+        }
         return Stream.of(ordinary, portfolios)
                 .flatMapToLong(OptionalLong::stream)
                 .min();
@@ -234,17 +253,13 @@ public final class BurstStream extends WaveStream {
 
     private FilledWave fill(Burst burst) {
         return waves.fill(
-                waves.filler(burst.shape().capacity, burst.block(), Set.of()),
-                readsOf(burst).filter(read -> read.block.equals(burst.block())),
+                waves.filler(burst.nextShape().capacity, burst.block(), Set.of()),
+                burst.nextCalls().stream().map(this::readOf).filter(read -> read.block.equals(burst.block())),
                 // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a
                 // contract, and prefetches would fill the room that this call leaves. From the lookups saved later, the
                 // servers could infer how much state the call read.
                 !burst.shape().hasCode(),
                 replica);
-    }
-
-    private Stream<PendingRead> readsOf(Burst burst) {
-        return burst.calls().stream().map(this::readOf);
     }
 
     private void send(Burst burst) throws InterruptedException {
@@ -317,7 +332,7 @@ public final class BurstStream extends WaveStream {
 
     /** Records an error on every RPC call in a series of PIR batches. A call throws the error on a cache miss. */
     private void fail(Burst burst, MorphogenException why) {
-        readsOf(burst).forEach(read -> read.fail(PendingRead.Origin.WAVE, why));
+        burst.calls().forEach(call -> readOf(call).fail(PendingRead.Origin.WAVE, why));
     }
 
     @Override

@@ -8,8 +8,9 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
  * The batches of PIR lookups that a group of RPC calls needs. {@code shape} is the size of each batch.
  *
  * @param waves the minimum number of batches
+ * @param hasFollowUp whether one small batch must follow them, as {@link FollowUp} explains
  */
-record Demand(Shape shape, int waves) {
+record Demand(Shape shape, int waves, boolean hasFollowUp) {
     private static final int MAX_SMALL_CALLS = 8;
     private static final int MAX_SMALL_BYTES = 1024;
 
@@ -21,11 +22,12 @@ record Demand(Shape shape, int waves) {
             long waves = Math.ceilDiv(listed, Shape.PORTFOLIO.capacity.slots());
             return new Demand(
                     Shape.PORTFOLIO,
-                    Math.clamp(waves, 1, Shape.PORTFOLIO.lengths().last()));
+                    Math.clamp(waves, 1, Shape.PORTFOLIO.lengths().last()),
+                    FollowUp.isRequired(calls, Shape.PORTFOLIO));
         }
         boolean areMany = calls.size() > MAX_SMALL_CALLS || sum(calls, call -> call.size.dataBytes()) > MAX_SMALL_BYTES;
         Shape shape = Shape.of(areMany, haveCode);
-        return new Demand(shape, areNew ? shape.minLength : 1);
+        return new Demand(shape, areNew ? shape.minLength : 1, FollowUp.isRequired(calls, shape));
     }
 
     /**

@@ -190,7 +190,12 @@ public final class PrivateState implements AutoCloseable {
 
     /** Returns whether any RPC request is waiting for a PIR lookup. */
     public boolean hasWaitingCalls() {
-        return stream.hasWaitingCalls();
+        return waitingCalls() > 0;
+    }
+
+    /** Returns how many RPC requests are waiting for a PIR lookup. */
+    public long waitingCalls() {
+        return stream.waitingCalls();
     }
 
     /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */

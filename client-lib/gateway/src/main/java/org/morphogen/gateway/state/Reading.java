@@ -52,7 +52,9 @@ public final class Reading implements AutoCloseable {
                 arePublicLoaded && profile.isListed() ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE;
         RequiredBurst requiredBurst = sources.remembered().isNew(profile) ? burstIfNew : RequiredBurst.NONE;
         CallSize size = arePublicLoaded ? profile.size() : profile.size().withoutPublicContracts();
-        pending = Optional.of(sources.stream().open(block, followsLatest, requiredBurst, size));
+        // Only a request that runs in the EVM has named accounts.
+        boolean isFirstRun = !profile.named().isEmpty() && remembered().isEmpty();
+        pending = Optional.of(sources.stream().open(block, followsLatest, requiredBurst, size, isFirstRun));
         cancellation.listen(abandon);
     }
 
@@ -124,7 +126,12 @@ public final class Reading implements AutoCloseable {
     private Map<Leaf, Value> await(List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
         PendingRead read = pending.orElseThrow();
-        Optional<PendingRead.Failure> failure = sources.stream().await(read, needs, guesses, withProofs);
+        Optional<PendingRead.Failure> failure;
+        try {
+            failure = sources.stream().await(read, needs, guesses, withProofs);
+        } finally {
+            sources.suspects().noteBursts(profile, sources.stream().locked(() -> read.call.bursts), needs);
+        }
         if (failure.isEmpty()) {
             return read.found;
         }

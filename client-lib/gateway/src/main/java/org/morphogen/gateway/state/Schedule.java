@@ -53,6 +53,9 @@ final class Schedule {
         /** Called when a series of PIR batches ends and no other is in progress. */
         default void onIdle() {}
 
+        /** Called when a series of PIR batches grows, which frees the RPC calls that waited for its padding. */
+        default void onBurstGrown() {}
+
         default void onBurstEnded(Burst burst) {}
     }
 
@@ -113,7 +116,12 @@ final class Schedule {
     Step poll(Track.Kind kind, long now) {
         Track track = kind == Track.Kind.ORDINARY ? ordinary : portfolios;
         if (track.burst().isPresent()) {
-            Optional<Step> step = track.advance(now);
+            Burst running = track.burst().get();
+            long paddingSince = running.paddingSince();
+            Optional<Step> step = track.advance(now, (kind == Track.Kind.ORDINARY ? portfolios : ordinary).burst());
+            if (running.paddingSince() != paddingSince) {
+                listener.onBurstGrown();
+            }
             if (step.isPresent()) {
                 return kind == Track.Kind.ORDINARY ? step.get() : yieldToSmallBurst(step.get());
             }
@@ -144,7 +152,7 @@ final class Schedule {
                 || other.filter(Burst::hasWrongSeal).isPresent()) {
             return Step.Wait.UNTIL_CHANGE;
         }
-        Step step = track.tryStart(now, backOff.until());
+        Step step = track.tryStart(now, backOff.until(), other);
         if (step instanceof Step.Send && other.isEmpty()) {
             listener.onBusy();
         }

@@ -6,6 +6,7 @@ import org.morphogen.snapshot.BlockInfo;
 final class ScheduledCall {
     final boolean followsLatest;
     final CallSize size;
+    final long openedAt;
     BlockInfo block;
     RequiredBurst requiredBurst;
     /**
@@ -24,6 +25,16 @@ final class ScheduledCall {
     int listedNeeds;
     /** The time at which the RPC call began to need PIR lookups, in milliseconds. */
     long since;
+    /** Whether the RPC call runs in the EVM, and the wallet does not remember which state the same request read. */
+    boolean isFirstRun;
+    /** How many rounds the RPC call has begun. In a round, it waits for the state that one execution found missing. */
+    int rounds;
+    /** How many accounts, slots and bytecodes the RPC call lacked when it last began to wait. */
+    int roundSize;
+    /** How many bursts (series of PIR batches) the RPC call has asked for new state. */
+    int bursts;
+
+    private int countedRound = -1;
 
     /**
      * The burst (series of PIR batches) that an RPC call must trigger even if the cache can answer the call. The burst
@@ -50,6 +61,19 @@ final class ScheduledCall {
         this.size = size;
         this.isInPortfolio = size.isPortfolio();
         this.since = now;
+        this.openedAt = now;
+    }
+
+    void beginRound(int missing) {
+        rounds++;
+        roundSize = missing;
+    }
+
+    /** Records that a burst serves the RPC call. The burst is not counted if the call only goes on waiting. */
+    void joinBurst() {
+        requiredBurst = RequiredBurst.NONE;
+        bursts += countedRound == rounds ? 0 : 1;
+        countedRound = rounds;
     }
 
     /**

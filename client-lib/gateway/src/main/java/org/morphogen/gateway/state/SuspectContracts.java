@@ -3,14 +3,15 @@ package org.morphogen.gateway.state;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * Detects contracts that keep reading new state when the same eth_call is repeated. Each cache miss causes visible PIR
- * traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never affects
- * traffic. Holds private data. Thread-safe.
+ * Detects contracts that keep reading new state, within one eth_call or when it is repeated. Each cache miss causes
+ * visible PIR traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never
+ * affects traffic. Holds private data. Thread-safe.
  */
 final class SuspectContracts {
     /**
@@ -22,10 +23,17 @@ final class SuspectContracts {
      */
     private static final int MAX_POINTS = 6;
 
+    /** An honest call needs one burst (series of PIR batches), and a second one if it turns out to lack bytecode. */
+    private static final int MAX_BURSTS = 2;
+    /** A bulk read also changes between sizes of batches, and fills a further burst with each TARGETS_PER_BURST. */
+    private static final int MAX_PORTFOLIO_BURSTS = 4;
+
+    private static final int TARGETS_PER_BURST = 128;
     private static final int MAX_CONTRACTS = 256;
     private static final int MAX_LEAVES = 4096;
 
     private final Recent<Address, Integer> points = new Recent<>(MAX_CONTRACTS);
+    private final Recent<Address, String> warnings = new Recent<>(MAX_CONTRACTS);
     /**
      * State that earlier runs of a repeated eth_call read, but a later run did not. This state is still cached, so a
      * contract that reads it again causes no PIR traffic and cannot signal to a server.
@@ -60,8 +68,41 @@ final class SuspectContracts {
         before.stream().filter(unread::contains).forEach(leaf -> dropped.add(leaf, leaf));
     }
 
+    /**
+     * Warns of a contract whose single call has caused too many bursts (series of PIR batches), whose lengths it
+     * chooses.
+     *
+     * @param needs the state that the call last waited for. If it belongs to one contract of a multicall, that contract
+     *     is named too
+     */
+    synchronized void noteBursts(CallProfile profile, int bursts, List<Leaf> needs) {
+        CallSize size = profile.size();
+        if (bursts <= (size.isPortfolio() ? MAX_PORTFOLIO_BURSTS + size.targets() / TARGETS_PER_BURST : MAX_BURSTS)) {
+            return;
+        }
+        List<Address> called = profile.called();
+        List<Address> owners = needs.stream().map(Leaf::account).distinct().toList();
+        // A deployless call has no `to` contract, so only the state that it reads can name a suspect.
+        Stream<Address> readers = called.isEmpty()
+                ? owners.stream().limit(1)
+                : owners.stream().filter(one -> owners.size() == 1 && called.contains(one));
+        Stream.concat(called.stream().limit(1), readers)
+                .forEach(contract -> warn(contract, "One call of " + Hex.of(contract) + " kept"));
+    }
+
     private void addPoints(Address contract, int more) {
-        points.add(contract, Math.min(MAX_POINTS, points.find(contract).orElse(0) + more));
+        int sum = Math.min(MAX_POINTS, points.find(contract).orElse(0) + more);
+        points.add(contract, sum);
+        if (sum == MAX_POINTS) {
+            warn(contract, "Repeated calls of " + Hex.of(contract) + " keep");
+        }
+    }
+
+    private void warn(Address contract, String subject) {
+        warnings.add(
+                contract,
+                subject + " reading new state, and the parties see when. It, or a contract that it calls, could spell"
+                        + " your address to them that way. Unless you trust it, stop your wallet from calling it.");
     }
 
     /**
@@ -69,11 +110,6 @@ final class SuspectContracts {
      * the server sees. Never log the warnings: they name contracts that the user calls.
      */
     List<String> warnings() {
-        return points.entries().entrySet().stream()
-                .filter(contract -> contract.getValue() == MAX_POINTS)
-                .map(contract -> "Repeated calls of " + Hex.of(contract.getKey())
-                        + " keep reading new state, and the parties see when. It, or a contract that it calls, could spell"
-                        + " your address to them that way. Unless you trust it, stop your wallet from polling it.")
-                .toList();
+        return List.copyOf(warnings.entries().values());
     }
 }

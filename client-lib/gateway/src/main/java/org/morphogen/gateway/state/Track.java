@@ -5,6 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.morphogen.gateway.state.Schedule.Step;
 import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
@@ -121,15 +123,15 @@ final class Track {
      * Advances the current burst (series of PIR batches), and returns whether to send or wait; empty if the burst has
      * ended.
      */
-    Optional<Step> advance(long now) {
+    Optional<Step> advance(long now, Optional<Burst> beside) {
         Burst running = burst.orElseThrow();
         if (now < running.due()) {
             return Optional.of(new Step.Wait(running.due()));
         }
         running.advanceHeadStart();
         if (running.phase() != Burst.Phase.HEAD_START) {
-            admitQueued(running);
-            running.advance();
+            admitQueued(running, eligible(beside));
+            running.advance(now);
         }
         return switch (running.phase()) {
             case HEAD_START, LINGERING -> Optional.of(new Step.Wait(running.due()));
@@ -141,9 +143,10 @@ final class Track {
     /**
      * Starts a burst of PIR lookups for the queued RPC calls. If it is too early for that, returns when to try again.
      */
-    Step tryStart(long now, long notBefore) {
+    Step tryStart(long now, long notBefore, Optional<Burst> beside) {
+        List<ScheduledCall> eligible = eligible(beside);
         Optional<ScheduledCall> first =
-                queue.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
+                eligible.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
         if (first.isEmpty()) {
             headStartGaps = 0;
             return Step.Wait.UNTIL_CHANGE;
@@ -152,7 +155,7 @@ final class Track {
         if (now < start) {
             return new Step.Wait(start);
         }
-        List<ScheduledCall> calls = queuedAt(first.get().block);
+        List<ScheduledCall> calls = callsAt(eligible, first.get().block);
         if (headStartGaps < kind.maxHeadStartGaps && calls.stream().anyMatch(Track::needsHeadStart)) {
             headStartGaps++;
             headStartUntil = now + kind.headStartGap * roundPause;
@@ -160,7 +163,7 @@ final class Track {
         }
         headStartGaps = 0;
         Demand demand = Demand.of(calls);
-        Burst started = new Burst(first.get().block, demand.shape(), kind.maxLength, roundPause);
+        Burst started = new Burst(first.get().block, demand.shape(), kind.maxLength, roundPause, now);
         assign(started, calls, demand);
         burst = Optional.of(started);
         return new Step.Send(started);
@@ -180,10 +183,10 @@ final class Track {
      * Moves the queued RPC calls into the current burst (series of PIR batches). If any call needs another block or
      * does not fit the burst, moves none, so that no call overtakes another.
      */
-    private void admitQueued(Burst running) {
-        List<ScheduledCall> calls = queuedAt(running.block());
+    private void admitQueued(Burst running, List<ScheduledCall> eligible) {
+        List<ScheduledCall> calls = callsAt(eligible, running.block());
         List<ScheduledCall> pending =
-                queue.stream().filter(ScheduledCall::wantsBurst).toList();
+                eligible.stream().filter(ScheduledCall::wantsBurst).toList();
         boolean areAllAtBlock =
                 !pending.isEmpty() && pending.stream().allMatch(call -> call.block.equals(running.block()));
         Demand demand = Demand.of(calls);
@@ -195,13 +198,31 @@ final class Track {
     private void assign(Burst into, List<ScheduledCall> calls, Demand demand) {
         into.add(calls.stream().filter(call -> call.isOpen).toList(), demand);
         for (ScheduledCall call : calls) {
-            call.requiredBurst = RequiredBurst.NONE;
+            call.joinBurst();
             queue.remove(call);
         }
     }
 
-    private List<ScheduledCall> queuedAt(BlockInfo block) {
-        return queue.stream().filter(call -> call.block.equals(block)).toList();
+    /**
+     * Returns the queued RPC calls that may cause traffic while the other queue's burst runs. A call that came
+     * during that burst's padding must wait, or its first wave would show when the call before it was answered. Only
+     * small requests are exempt, so that a nonce never waits for a portfolio.
+     */
+    private List<ScheduledCall> eligible(Optional<Burst> beside) {
+        long paddingSince = beside.map(Burst::paddingSince).orElse(Long.MAX_VALUE);
+        Predicate<ScheduledCall> isLater = call -> call.openedAt >= paddingSince;
+        List<ScheduledCall> later = queue.stream().filter(isLater).toList();
+        List<ScheduledCall> accountReads =
+                later.stream().filter(call -> call.size.targets() == 0).toList();
+        List<ScheduledCall> exempt = Stream.of(later, accountReads)
+                .filter(calls -> kind == Kind.ORDINARY && Demand.of(calls).shape().isSmall())
+                .findFirst()
+                .orElse(List.of());
+        return queue.stream().filter(isLater.negate().or(exempt::contains)).toList();
+    }
+
+    private static List<ScheduledCall> callsAt(List<ScheduledCall> calls, BlockInfo block) {
+        return calls.stream().filter(call -> call.block.equals(block)).toList();
     }
 
     /**

@@ -91,8 +91,10 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    PendingRead open(BlockInfo block, boolean followsLatest, RequiredBurst requiredBurst, CallSize size) {
+    PendingRead open(
+            BlockInfo block, boolean followsLatest, RequiredBurst requiredBurst, CallSize size, boolean isFirstRun) {
         ScheduledCall call = new ScheduledCall(block, followsLatest, requiredBurst, size, clock.getAsLong());
+        call.isFirstRun = isFirstRun;
         PendingRead read = new PendingRead(call, lock.newCondition());
         change(() -> {
             if (reads.size() >= MAX_CALLS) {
@@ -211,8 +213,8 @@ abstract class WaveStream implements AutoCloseable {
         return RpcError.failed("The gateway is closing.");
     }
 
-    boolean hasWaitingCalls() {
-        return locked(() -> reads.keySet().stream().anyMatch(call -> call.isWaiting));
+    long waitingCalls() {
+        return locked(() -> reads.keySet().stream().filter(call -> call.isWaiting).count());
     }
 
     @Override

@@ -178,6 +178,7 @@ class ScheduleTest {
                                 plan.path("targets").asInt(1),
                                 plan.path("listed").asInt()),
                         now);
+                caller.call.isFirstRun = plan.has("unremembered");
                 caller.runsUntil = now + plan.path("firstRun").asLong();
                 schedule.update(caller.call);
             }
@@ -191,6 +192,7 @@ class ScheduleTest {
                 schedule.close(caller.call);
                 caller.endedAt = now;
             } else {
+                caller.call.beginRound(1);
                 caller.call.setWaiting(
                         true,
                         caller.served + 1 == plan.path("codeIn").asInt(),
