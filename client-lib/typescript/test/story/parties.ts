@@ -18,6 +18,8 @@ const codeOf = (block: StoryBlock, address: Hex): Hex => written(block, address,
 
 /** Two parties that behave as a story says, and note what they see. */
 export class StoryParties implements Parties {
+  /** Every request that they have received, with its time. */
+  readonly transcript: string[] = [];
   /** Each wave's shape and block. */
   waves: string[] = [];
   /** When each wave came. */
@@ -59,6 +61,7 @@ export class StoryParties implements Parties {
   }
 
   async headers(blocks: readonly Block[]) {
+    this.receive('headers', ...blocks);
     return (this.withholds('headers') ? [] : blocks).map(({ hash, number, stateRoot }) => {
       const { header } = this.blocks.byHash.get(hash)!;
       if (header.stateRoot !== stateRoot) {
@@ -69,6 +72,7 @@ export class StoryParties implements Parties {
   }
 
   async ancestors({ hash }: BlockHeader, count: number) {
+    this.receive(`${count} ancestors`, { hash });
     if (count > 1) {
       this.fetched.push(`${count} headers`);
     }
@@ -99,6 +103,7 @@ export class StoryParties implements Parties {
 
   async fetchBlocks(headers: readonly BlockHeader[], accepts: Parameters<Parties['fetchBlocks']>[1]) {
     const numbers = headers.map(({ number }) => number);
+    this.receive('blocks', ...headers);
     if (numbers.length > 0) {
       this.fetched.push(`${numbers.length} of ${Math.min(...numbers)} to ${Math.max(...numbers)}`);
     }
@@ -118,12 +123,14 @@ export class StoryParties implements Parties {
 
   async changeList({ hash }: Block) {
     const block = this.blocks.byHash.get(hash)!;
+    this.receive('change list', { hash });
     this.lists.push(block.label);
     return this.withholds('lists') ? undefined : this.blocks.changeList(block);
   }
 
   async accessList({ hash }: BlockHeader) {
     const { label, accessList } = this.blocks.byHash.get(hash)!;
+    this.receive('access list', { hash });
     this.lists.push(label);
     return this.withholds('lists') ? undefined : accessList;
   }
@@ -139,6 +146,7 @@ export class StoryParties implements Parties {
     } = this.events.each ?? this.events[this.waves.length] ?? {};
     this.waves.push(`${shape.accounts},${shape.slots},${shape.codes} at ${block.label}`);
     this.replicas.push(replica);
+    this.receive(`wave ${this.waves.at(-1)} to replica ${replica - this.replicas[0]}`, { hash });
     this.times.push(this.wallTime());
     for (const step of steps) {
       await this.play(step);
@@ -165,6 +173,7 @@ export class StoryParties implements Parties {
     const block = this.blocks.byHash.get(hash)!;
     const codes = andAncestors(block).flatMap(({ plan }) => Object.values<any>(plan.writes ?? {}));
     const see = async (what: string[]) => {
+      this.receive(`plain read of ${what.join(' ')}`, { hash });
       this.clear.push(`${what.length > 8 ? `${what.length} leaves` : what.join(' ')} at ${block.label}`);
       for (const step of this.events.plain?.steps ?? []) {
         await this.play(step);
@@ -184,6 +193,13 @@ export class StoryParties implements Parties {
         return new Map(hashes.map((one) => [one, all.get(one)!]));
       },
     };
+  }
+
+  private receive(what: string, ...blocks: { hash: Hex }[]): void {
+    if (blocks.length > 0) {
+      const labels = blocks.map(({ hash }) => this.blocks.byHash.get(hash)!.label);
+      this.transcript.push(`${this.wallTime()} ${what}: ${labels.join(' ')}`);
+    }
   }
 
   private withholds(what: string): boolean {

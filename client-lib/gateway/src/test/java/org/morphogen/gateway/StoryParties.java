@@ -49,6 +49,8 @@ final class StoryParties implements Parties {
     private static final int WINDOW = 64;
 
     final List<Wave> sent = new CopyOnWriteArrayList<>();
+    /** Every request that they have received, with its time. */
+    final List<String> transcript = new CopyOnWriteArrayList<>();
     /** Each wave's shape and block. */
     final List<String> waves = new CopyOnWriteArrayList<>();
     /** When each wave came, in milliseconds. */
@@ -109,6 +111,13 @@ final class StoryParties implements Parties {
                         chain.block(rootOf).header.block().stateRoot());
     }
 
+    private void receive(String what, List<BlockInfo> blocks) {
+        if (!blocks.isEmpty()) {
+            transcript.add(clock.millis() + " " + what + ": "
+                    + blocks.stream().map(one -> block(one.hash()).label).toList());
+        }
+    }
+
     private boolean withholds(String what) {
         return behaviour
                 .path("withhold")
@@ -122,6 +131,7 @@ final class StoryParties implements Parties {
 
     @Override
     public List<BlockHeader> headers(List<BlockInfo> blocks) {
+        receive("headers", blocks);
         List<BlockHeader> headers = withholds("headers")
                 ? List.of()
                 : blocks.stream().map(block -> block(block.hash()).header).toList();
@@ -133,6 +143,7 @@ final class StoryParties implements Parties {
 
     @Override
     public List<BlockHeader> ancestors(BlockHeader child, int count) {
+        receive(count + " ancestors", List.of(child.block()));
         if (count > 1) {
             fetched.add(count + " headers");
         }
@@ -166,6 +177,7 @@ final class StoryParties implements Parties {
     public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
         LongSummaryStatistics numbers =
                 headers.stream().mapToLong(one -> one.block().number()).summaryStatistics();
+        receive("blocks", headers.stream().map(BlockHeader::block).toList());
         if (!headers.isEmpty()) {
             fetched.add(headers.size() + " of " + numbers.getMin() + " to " + numbers.getMax());
         }
@@ -194,6 +206,7 @@ final class StoryParties implements Parties {
 
     @Override
     public Optional<byte[]> changeList(BlockInfo at) {
+        receive("change list", List.of(at));
         StoryChain.Block block = block(at.hash());
         lists.add(block.label);
         return Optional.of(block.changeList()).filter(_ -> !withholds("lists"));
@@ -201,6 +214,7 @@ final class StoryParties implements Parties {
 
     @Override
     public Optional<byte[]> accessList(BlockHeader header) {
+        receive("access list", List.of(header.block()));
         StoryChain.Block block = block(header.block().hash());
         lists.add(block.label);
         return Optional.of(block.accessList).filter(_ -> !withholds("lists"));
@@ -235,6 +249,7 @@ final class StoryParties implements Parties {
         sent.add(wave);
         WaveShape shape = wave.shape();
         waves.add("%d,%d,%d at %s".formatted(shape.accounts(), shape.slots(), shape.codes(), block.label));
+        receive("wave " + shape + " to replica " + (wave.replica() - sent.getFirst().replica()), List.of(at));
         times.add(clock.millis());
         event.path("steps").forEach(play);
         if (event.has("hangs")) {
@@ -293,6 +308,7 @@ final class StoryParties implements Parties {
             }
 
             private void see(List<String> what) {
+                receive("plain read of " + what, List.of(at));
                 clear.add((what.size() > 8 ? what.size() + " leaves" : String.join(" ", what)) + " at " + block.label);
                 events.at("/plain/steps").forEach(play);
                 if (withholds("plain reads")) {
