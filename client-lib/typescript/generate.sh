@@ -21,4 +21,5 @@ buf build ../../proto/src/main/protobuf --exclude-source-info "$@" --output "$im
 rm -f "$out"/morphogen/v1/*_pb.ts
 buf generate "$image#format=binpb" --output "$out" --template \
     '{"version": "v2", "plugins": [{"local": "protoc-gen-es", "out": ".", "opt": ["target=ts", "import_extension=js"]}]}'
+node resolve-schemas.mjs "$image" "$out"
 prettier --config package.json --write --log-level warn "$out"

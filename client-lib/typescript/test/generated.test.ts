@@ -4,6 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createFileRegistry, type DescMessage, fromBinary } from '@bufbuild/protobuf';
+import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { assertSameCodec } from './codec-comparison.js';
 
 function sourcesIn(folder: string): Record<string, string> {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
@@ -17,4 +20,15 @@ test('the generated code is that of the .proto files; if not, run npm run genera
   execFileSync('sh', ['generate.sh', folder]);
 
   assert.deepEqual(sourcesIn('src/generated'), sourcesIn(folder));
+});
+
+test('the generated schemas encode, decode and refuse as the full descriptors do', async () => {
+  const image = execFileSync('node_modules/.bin/buf', ['build', '../../proto/src/main/protobuf', '--output', '-']);
+  const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, image));
+  const files = Object.keys(sourcesIn('src/generated')).map((name) => `../src/generated/${name.slice(0, -3)}.js`);
+  const modules = await Promise.all(files.map((file) => import(file)));
+  const schemas = modules.flatMap((module) => Object.values<DescMessage>(module));
+
+  assert.ok(schemas.length > 0);
+  schemas.forEach((schema) => assertSameCodec(schema, registry.getMessage(schema.typeName)!, 50));
 });
