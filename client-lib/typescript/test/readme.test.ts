@@ -17,7 +17,7 @@ const { balance, nonce } = STATE.accounts.get(HOLDER)!;
 const { code, slots } = STATE.accounts.get(CONTRACT)!;
 const WORD = slots.get('0'.repeat(64))!;
 
-const EXAMPLES = [...readFileSync('README.md', 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, text]) => text);
+const EXAMPLES = [...readFileSync('../../docs/provider.md', 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, text]) => text);
 const FOLDER = 'build/readme';
 /** What the examples leave to the reader. */
 const GIVEN = `declare const parties: string[][];
@@ -55,7 +55,7 @@ test('viem and ethers take the provider', async (t) => {
 });
 
 test('the example for the demo runs as it is pasted', async () => {
-  const [, example] = /```js\n(.*?)```/s.exec(readFileSync('README.md', 'utf8'))!;
+  const [, example] = /```js\n(.*?)```/s.exec(readFileSync('../../docs/provider.md', 'utf8'))!;
   writeFileSync(`${FOLDER}/balance.mjs`, example);
   const urls = both.parties.map(({ url }) => url);
   const { stdout } = await promisify(execFile)(process.execPath, [`${FOLDER}/balance.mjs`, ...urls]);

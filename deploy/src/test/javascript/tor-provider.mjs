@@ -1,4 +1,4 @@
-// Runs the code of "Through Tor" in the TypeScript README, and sends 1 wei with it. Prints the receipt's status and the payee's
+// Runs the code of "Through Tor" in docs/provider.md, and sends 1 wei with it. Prints the receipt's status and the payee's
 // balance. Arguments: a folder to write in, the URLs of party 0, party 1 and the relay, and the payee.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { bundle } from './wallets/lib/bundle.mjs';
 
 const [folder, party0, party1, relayUrl, payee] = process.argv.slice(2);
 await bundle({ folder }, 'provider', "export * from './wallet/index.js';");
-const readme = await readFile(new URL('../../../../client-lib/typescript/README.md', import.meta.url), 'utf8');
+const readme = await readFile(new URL('../../../../docs/provider.md', import.meta.url), 'utf8');
 const code = /## Through Tor[^]*?```js\n([^]*?)```/
   .exec(readme)[1]
   .replace(/from '(.*)'/g, (_, name) =>

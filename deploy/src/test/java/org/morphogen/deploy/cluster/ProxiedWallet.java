@@ -114,7 +114,7 @@ final class ProxiedWallet {
                 .contains("\"tokens\":\"1\",\"status\":\"success\",\"after\":\"" + ++sent + "\"");
     }
 
-    /** The provider does the same through Tor, as its README says. */
+    /** The provider does the same through Tor, as its manual says. */
     void providerSends(String party0, String party1, String relay) throws IOException, InterruptedException {
         assertThat(ClosedNetwork.run(with(
                         inNamespace,
