@@ -44,6 +44,8 @@ if [ "${1:-}" = --long ]; then
         ln -sf /dev/null /etc/systemd/system/tor@default.service
         from_debian tor
     fi
+    # For web3.py. Debian keeps only the newest version.
+    python3 -c 'import ensurepip' 2>/dev/null || from_debian python3-venv
     # nvcc finds its headers beside itself, so it gets no link: long.sh puts its folder on the PATH.
     if missing nvcc && [ ! -x /opt/nvcc/bin/nvcc ]; then
         echo "Installing nvcc."
