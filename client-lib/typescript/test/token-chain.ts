@@ -26,7 +26,7 @@ export const CHECKER = addressOf('checker');
  * Takes a holder and tokens, and returns the sum of the balances. Each call gets 100,000 gas. It skips a token that has no
  * code or fails, and reverts unless any other returns 32 bytes.
  */
-const CHECKER_CODE = [
+export const CHECKER_CODE = [
   '6370a0823160e01b5f52' + '5f35600452' + '5f6020', // 0x00: the input of balanceOf; the sum and the place
   '5b36811015605257', // 0x12: to the end, if that was the last
   '80353b15604a57', // 0x1a: has it code?

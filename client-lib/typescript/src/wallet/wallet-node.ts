@@ -12,7 +12,9 @@ import type { ChainId } from './head/chain-id.js';
 import { HeaderTrust } from './head/header-trust.js';
 import { NamedBlocks } from './head/named-blocks.js';
 import type { PartiesWithPlainReads } from './head/parties.js';
+import { withFirstCause } from './head/first-cause.js';
 import { Usage } from './head/usage.js';
+import { WakeUp } from './head/wake-up.js';
 import { History } from './history/history.js';
 import { logContractsOf } from './history/log-contract.js';
 import { Mempool } from './history/mempool.js';
@@ -63,6 +65,7 @@ export class WalletNode {
   private readonly upstream: Upstream | undefined;
   private readonly history: History;
   private readonly usage: Usage;
+  private readonly wakeUp: WakeUp;
   private readonly subscriptions: Subscriptions;
   private readonly relay: Relay | undefined;
   /**
@@ -75,7 +78,7 @@ export class WalletNode {
 
   constructor(
     private readonly peers: Peers,
-    private readonly settings: Omit<WalletSettings, 'parties' | 'chainId'> & HeadSettings,
+    private readonly settings: Omit<WalletSettings, 'parties' | 'chainId' | 'notes'> & HeadSettings,
     clock: Clock,
   ) {
     const { value: chainId, configured } = peers.chainId;
@@ -88,6 +91,7 @@ export class WalletNode {
     const trust = new HeaderTrust(peers.headers);
     const chain = new HeaderChain(upstream, trust, parties, isCovered);
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
+    this.wakeUp = new WakeUp(2 * settings.timeoutMillis, clock);
     const names = new NamedBlocks(head, trust, chain, parties, upstream);
     const usage = (this.usage = new Usage(clock, isCovered));
     const sent = SentStore.ofChain(notes, peers.chainId, remember);
@@ -120,7 +124,7 @@ export class WalletNode {
     );
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
-    this.ownMethods = nodeMethods(peers.chainId, head);
+    this.ownMethods = nodeMethods(peers.chainId, head, () => this.fromParties(() => head.latest()));
     this.methods = {
       ...this.ownMethods,
       ...stateMethods(names, this.state, calls, mempool),
@@ -140,7 +144,8 @@ export class WalletNode {
     }
     try {
       // Some libraries send an empty object for no parameters.
-      return await this.methods[method](Array.isArray(params) ? params : [], signal);
+      const answer = (): Promise<unknown> => this.methods[method](Array.isArray(params) ? params : [], signal);
+      return await (Object.hasOwn(this.ownMethods, method) ? answer() : this.fromParties(answer));
     } catch (error) {
       throw asProviderError(error);
     }
@@ -151,6 +156,7 @@ export class WalletNode {
    * missing data get the error.
    */
   async tick(): Promise<void> {
+    this.wakeUp.tick();
     this.state.tick();
     if (this.subscriptions.areOpen) {
       this.usage.note();
@@ -180,6 +186,16 @@ export class WalletNode {
   close(): void {
     this.upstream?.close();
     this.state.close();
+  }
+
+  /** Answers a request that needs the parties: it waits for them after sleep, and names them if they are away. */
+  private async fromParties<T>(answer: () => Promise<T>): Promise<T> {
+    await this.wakeUp.await(() => this.head.latest());
+    try {
+      return await answer();
+    } catch (error) {
+      throw withFirstCause(error, this.peers.parties);
+    }
   }
 
   private noteUse(): void {

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { create, type DescMessage, fromBinary, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
@@ -63,6 +63,8 @@ export interface Behaviour {
   withoutPlainReads?: boolean;
   /** Whether each connection is one call, as up to release 0.5.0. */
   withoutSharing?: boolean;
+  /** The nodes that each shard has in the view. With one, a slow answer causes no second query. */
+  replicas?: 1 | 2;
 }
 
 /** A party: a coordinator, and two shards of two nodes each, all in this process. */
@@ -73,6 +75,7 @@ export class FakeParty {
   private readonly overflow: Uint8Array;
   private nodes: string[] = [];
   url = '';
+  private readonly connections: Socket[] = [];
 
   private constructor(
     private readonly party: number,
@@ -88,6 +91,11 @@ export class FakeParty {
     }
     started.url = `http://${await started.listen('coordinator')}`;
     return started;
+  }
+
+  /** All that was sent and received so far. */
+  get bytes(): number {
+    return this.connections.reduce((sum, { bytesRead, bytesWritten }) => sum + bytesRead + bytesWritten, 0);
   }
 
   close(): void {
@@ -114,7 +122,7 @@ export class FakeParty {
   }
 
   private async listen(name: string): Promise<string> {
-    const http = createServer();
+    const http = createServer().on('connection', (socket) => this.connections.push(socket));
     const server = new WebSocketServer({
       server: http,
       perMessageDeflate: false,
@@ -140,7 +148,9 @@ export class FakeParty {
       case 'morphogen.v1.ClusterViewService/Watch':
         return socket.send(this.view());
       case 'morphogen.v1.ClusterViewService/GetHeaders': {
-        const headers = (this.behaviour.headers ?? this.state.headers).map((header) => hexToBytes(header));
+        const headers = (this.behaviour.headers ?? this.state.headers.slice(-EPOCHS - 1)).map((header) =>
+          hexToBytes(header),
+        );
         return socket.send(encode(BlockHeadersSchema, { headers }));
       }
       case 'morphogen.v1.ClusterViewService/GetAccessList':
@@ -236,7 +246,10 @@ export class FakeParty {
   /** Both parties number their generations differently. Shard 0 has the first chunk of each way, shard 1 the others. */
   private view(): Uint8Array {
     const digest = bytesToHex(sha256(this.state.manifest));
-    const window = Array.from({ length: EPOCHS }, (_, i) => this.epoch(i + 1, bytesToHex(sha256(Uint8Array.of(i)))));
+    const first = this.state.headers.length - EPOCHS;
+    const window = Array.from({ length: EPOCHS }, (_, i) =>
+      this.epoch(first + i, bytesToHex(sha256(Uint8Array.of(i)))),
+    );
     const shards = Array.from({ length: SHARDS }, (_, id) => ({
       id,
       chunks: this.chunksOf(id),
@@ -280,7 +293,7 @@ export class FakeParty {
   }
 
   private replicasOf(shard: number) {
-    return this.nodes.slice(2 * shard, 2 * shard + 2).map((webEndpoint, i) => ({
+    return this.nodes.slice(2 * shard, 2 * shard + (this.behaviour.replicas ?? 2)).map((webEndpoint, i) => ({
       nodeId: `node-${i}`,
       endpoint: `10.${this.party}.${shard}.${i}:7101`,
       ready: true,

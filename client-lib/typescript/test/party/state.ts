@@ -34,6 +34,7 @@ export class FakeState {
   constructor(
     private readonly random: Random,
     paddingBytes = 2 * 2028 + 77,
+    more: readonly (readonly [string, FakeAccount])[] = [],
   ) {
     const code = READ_SLOT_0 + random.hex(paddingBytes);
     for (let i = 0; i < 300; i++) {
@@ -49,18 +50,27 @@ export class FakeState {
       const slots = new Map(numbers.map((slot, i) => [slot, 1n + BigInt(random.below(2 ** (1 + (i % 30))))]));
       this.accounts.set(random.hex(20), { balance: 0n, nonce: 1, code, slots });
     }
+    more.forEach(([address, account]) => this.accounts.set(address, account));
     const leaves = [...this.accounts].map(([address, account]) => ({
       key: keccak(address),
       stored: this.stored(address, account),
     }));
     const stateRoot = cut(this.pieces.account, '', LIMIT, leaves.sort(byKey));
-    for (let [i, parent] = [0, random.hex(32)]; i < BLOCKS; parent = keccak(this.headers[i++])) {
-      this.headers.push(headerOf(parent, stateRoot, 20_000_000 + i, TIME + 12 * i));
-    }
+    this.headers.push(headerOf(random.hex(32), stateRoot, 20_000_000, TIME));
     this.block = { number: 20_000_000, hash: keccak(this.headers[0]), stateRoot };
-    this.tables = [this.codeTable(code), ...(['account', 'slot'] as const).flatMap((leaf) => this.trieTables(leaf))];
+    this.mine(BLOCKS - 1);
+    this.tables = [this.codeTable(), ...(['account', 'slot'] as const).flatMap((leaf) => this.trieTables(leaf))];
     this.tables.forEach((table) => table.sealAll());
     this.manifest = new TextEncoder().encode(JSON.stringify(this.describe()));
+  }
+
+  /** Adds blocks that change nothing. */
+  mine(count: number): void {
+    for (let left = count; left > 0; left--) {
+      const { headers, block } = this;
+      const i = headers.length;
+      headers.push(headerOf(keccak(headers[i - 1]), block.stateRoot, block.number + i, TIME + 12 * i));
+    }
   }
 
   table(name: string): FakeTable {
@@ -113,11 +123,13 @@ export class FakeState {
     return [branches, groups];
   }
 
-  private codeTable(code: string): FakeTable {
+  private codeTable(): FakeTable {
     const table = new FakeTable('code', 'bytes', 2048, 128, this.random);
-    for (let page = 0; page * PAGE_DIGITS < code.length; page++) {
-      const content = code.slice(page * PAGE_DIGITS, (page + 1) * PAGE_DIGITS);
-      table.put(`${keccak(code)}${page.toString(16).padStart(2, '0')}`, hexToBytes(content), true);
+    for (const code of new Set([...this.accounts.values()].map((account) => account.code))) {
+      for (let page = 0; page * PAGE_DIGITS < code.length; page++) {
+        const content = code.slice(page * PAGE_DIGITS, (page + 1) * PAGE_DIGITS);
+        table.put(`${keccak(code)}${page.toString(16).padStart(2, '0')}`, hexToBytes(content), true);
+      }
     }
     return table;
   }

@@ -88,6 +88,10 @@ export class StoryParties implements Parties {
     return [0, 1].map((party) => (party === ahead ? tip : (byLabel.get(head) ?? tip)).header.number);
   }
 
+  unreachable() {
+    return this.behaviour.unreachable ?? [];
+  }
+
   withoutNode() {
     return this.behaviour.withoutNode ?? [];
   }

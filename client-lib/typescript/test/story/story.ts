@@ -37,6 +37,8 @@ export class Story {
   private relayed = 0;
   private chainId!: ChainId;
   private millis = 0;
+  /** How far the wall clock has moved without the monotonic one. */
+  private wallOffset = 0;
   private addresses = 0;
   private client = new AbortController();
   private isInWave = false;
@@ -61,7 +63,7 @@ export class Story {
     this.wallet = this.start(settings);
   }
 
-  private readonly wallTime = () => GENESIS_MILLIS + this.millis;
+  private readonly wallTime = () => GENESIS_MILLIS + this.millis + this.wallOffset;
 
   async playAll(steps: readonly unknown[]): Promise<void> {
     await this.pass(0);
@@ -173,6 +175,13 @@ export class Story {
         return this.upstream.requireSeen(value);
       case 'wait':
         return this.pass(value);
+      case 'sleep':
+        Array.from({ length: value }).forEach(() => this.chain.mine({}));
+        this.wallOffset += step.stopsClock ? 12_000 * value : 0;
+        return this.pass(step.stopsClock ? 0 : 12 * value);
+      case 'clock':
+        this.wallOffset += 1000 * value;
+        return this.pass(4);
       case 'restart':
         this.wallet.close();
         this.wallet = this.start(value);

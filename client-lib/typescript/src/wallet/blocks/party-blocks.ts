@@ -3,7 +3,7 @@ import type { Block } from '../../read/account.js';
 import { Recent } from '../../recent.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { Clock } from '../clock.js';
-import { failed } from '../rpc/rpc-error.js';
+import { Overdue } from '../rpc/rpc-error.js';
 import type { BlobPrices } from './blob-prices.js';
 import { ALIGNED, around, contains, type Range } from './block-range.js';
 import { BlockReceipts } from './block-receipts.js';
@@ -59,6 +59,7 @@ export class PartyBlocks {
   private retainedBlocks = MIN_CACHED_BLOCKS;
   /** The number of the oldest block that the background prefetch currently covers. */
   private oldestFollowed = Infinity;
+  private newestFollowed = 0;
   /** The block prefetcher's header download, if one is in flight. Settles before the block bodies are downloaded. */
   private fetchingHeaders: Promise<unknown> | undefined;
   /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
@@ -192,6 +193,11 @@ export class PartyBlocks {
   }
 
   private advanceTo(latest: Block): number {
+    // A gap that is too long to be filled, as after sleep, counts as a time in which the wallet was idle.
+    if (!this.chain.hasCoverTraffic && latest.number - this.newestFollowed > this.retainedBlocks) {
+      this.stopFollowing();
+    }
+    this.newestFollowed = Math.max(this.newestFollowed, latest.number);
     // With cover traffic, `latest` may be an older, aligned block, whose fees need the blocks before it.
     const lag = this.chain.hasCoverTraffic ? latest.number % MAX_WAVE_BLOCK_INTERVAL : 0;
     this.first = Math.min(this.first, latest.number - lag - MIN_FOLLOWED_BLOCKS + 1);
@@ -203,7 +209,7 @@ export class PartyBlocks {
    * the PIR servers cannot tell which block the user wants. Returns the range's first block number.
    */
   private widenTo(latest: Block, number: number): number {
-    if (number < this.followedFrom(latest)) {
+    if (number < this.advanceTo(latest)) {
       const suffix = Math.min(this.reach, Math.max(ALIGNED, 2 ** Math.ceil(Math.log2(latest.number - number + 1))));
       this.first = Math.min(this.first, latest.number - suffix + 1);
       this.retainedBlocks = Math.max(this.retainedBlocks, suffix);
@@ -280,7 +286,7 @@ export class PartyBlocks {
   }
 
   private notSent({ number }: BlockHeader, advice: string): never {
-    throw failed(
+    throw new Overdue(
       `Neither party has sent block ${number} with receipts that fit its header${this.upstream ? ', nor has the upstream' : ''}. ` +
         `${advice} If it lasts, inform both operators; if the chain has had a fork, upgrade Morphogen.`,
     );

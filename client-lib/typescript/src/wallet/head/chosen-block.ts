@@ -1,5 +1,5 @@
 import type { Block } from '../../read/account.js';
-import { failed } from '../rpc/rpc-error.js';
+import { Overdue } from '../rpc/rpc-error.js';
 
 /** The block at which a JSON-RPC request reads state. */
 export interface ChosenBlock {
@@ -14,6 +14,6 @@ export interface ChosenBlock {
 
 export function requireFresh({ staleness }: ChosenBlock): void {
   if (staleness !== undefined) {
-    throw failed(staleness);
+    throw new Overdue(staleness);
   }
 }

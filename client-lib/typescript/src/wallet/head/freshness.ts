@@ -40,13 +40,13 @@ export class Freshness {
     if (time === undefined) {
       return (
         `The age of block ${number} is unknown: the parties do not serve its header, and the source of headers does ` +
-        "not tell its time. Set 'upstream', or maxAgeSeconds to 0."
+        "not tell its time. Set 'upstream'."
       );
     }
     return nowMillis / 1000 - time <= this.maxAgeSeconds
       ? undefined
       : `The latest block, ${number}, is of ${new Date(time * 1000).toISOString()}, more than ${this.maxAgeSeconds} s ` +
-          "ago: the chain, a party or the source of headers stands still, or this machine's clock is wrong. For a " +
-          'test chain, set maxAgeSeconds to 0.';
+          `ago by this machine's clock, which says ${new Date(nowMillis).toISOString()}. If that is wrong, correct ` +
+          'the clock. Otherwise the chain, a party or the source of headers stands still.';
   }
 }

@@ -34,6 +34,7 @@ export class HeadPoller {
   private firstNumber = Infinity;
   /** The head from the last successful poll. A failed poll never clears this field. */
   private found: Head | undefined;
+  private foundAt = -Infinity;
   private chosen: Head | undefined;
 
   constructor(
@@ -83,6 +84,7 @@ export class HeadPoller {
   private async confirmHead({ blocks, headSince }: Window): Promise<PollResult> {
     const confirmed = await this.trust.confirmed(blocks);
     if (this.found?.latest.hash !== confirmed.latest.hash) {
+      this.foundAt = this.clock.now();
       this.firstNumber = Math.min(this.firstNumber, blocks[0].number);
       await this.fetchAncestors(confirmed.latest);
     }
@@ -111,18 +113,18 @@ export class HeadPoller {
     }
   }
 
+  /**
+   * Returns the time of the latest block, but none later than when it was first seen. Otherwise a clock that is
+   * behind, or parties that state the time without a header, could make a stalled chain look fresh.
+   */
   private async timeOf({ latest, time }: Head, headSince: number): Promise<number | undefined> {
     const header = await this.chain.find(latest.hash).catch(() => undefined);
     if (header !== undefined && !isSame(header, latest)) {
       throw contradicted(latest.number);
     }
-    if (header !== undefined || this.trust.hasSource) {
-      return header?.timestamp ?? time;
-    }
-    // Without a header, only the PIR servers vouch for the block's time, and they could make a stalled chain look
-    // fresh. So never use a time later than when we first saw the block.
-    const seen = this.found?.latest.hash === latest.hash ? this.found.time : undefined;
-    return Math.min(headSince, seen ?? this.clock.wallTime() / 1000);
+    const stated = header?.timestamp ?? (this.trust.hasSource ? time : headSince);
+    const seen = (this.clock.wallTime() - (this.clock.now() - this.foundAt)) / 1000;
+    return stated === undefined ? undefined : Math.min(stated, seen);
   }
 
   /** Records a failed poll. Keeps the last confirmed head block if the PIR servers still serve that block. */

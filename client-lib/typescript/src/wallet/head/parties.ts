@@ -31,6 +31,8 @@ export interface Parties extends PartyHistory {
   chainIds(): readonly (number | undefined)[];
   /** Returns the number of each PIR server's newest block, as of the last `window`. Makes no network request. */
   headNumbers(): readonly number[];
+  /** Returns the parties none of whose coordinators answer. Sends no request. */
+  unreachable(): readonly number[];
   /** Returns the parties that say that they have no node ready for a part of the state. Sends no request. */
   withoutNode(): readonly number[];
 }

@@ -28,6 +28,7 @@ export function partiesOf(client: Client): Parties {
     },
     accessList: (header) => client.accessList(header),
     headNumbers: () => last?.agreement.generations.map(({ window }) => window.at(-1)!.block.number) ?? [],
+    unreachable: () => client.unreachableParties(),
     withoutNode: () => (last === undefined ? [] : partiesWithoutNode(last.agreement)),
     wave(block, wave) {
       // The user's light client or own node confirmed this block when the chain head was polled. Asking again would

@@ -1,4 +1,5 @@
 import { hexToBytes } from '@ethereumjs/util';
+import type { Block } from '../../read/account.js';
 import { hashOfBytes } from '../blocks/rlp-shape.js';
 import type { ChainHead } from '../head/chain-head.js';
 import type { ChainId } from '../head/chain-id.js';
@@ -6,7 +7,7 @@ import { bytesOf, type Method, quantity } from '../rpc/parameters.js';
 import { asProviderError } from '../rpc/rpc-error.js';
 
 /** Returns the JSON-RPC methods about the endpoint itself, such as eth_chainId. */
-export function nodeMethods(chainId: ChainId, head: ChainHead): Record<string, Method> {
+export function nodeMethods(chainId: ChainId, head: ChainHead, latest: () => Promise<Block>): Record<string, Method> {
   return {
     eth_chainId: async () => quantity(chainId.value),
     net_version: async () => `${chainId.value}`,
@@ -16,16 +17,16 @@ export function nodeMethods(chainId: ChainId, head: ChainHead): Record<string, M
     web3_sha3: async ([data]) => hashOfBytes(hexToBytes(bytesOf('data', data))),
     eth_blockNumber: async () => {
       chainId.requireSameChain();
-      return quantity((await head.latest()).number);
+      return quantity((await latest()).number);
     },
-    eth_syncing: () => syncing(chainId, head),
+    eth_syncing: () => syncing(chainId, head, latest),
   };
 }
 
-async function syncing(chainId: ChainId, head: ChainHead): Promise<unknown> {
+async function syncing(chainId: ChainId, head: ChainHead, latest: () => Promise<Block>): Promise<unknown> {
   try {
     chainId.requireSameChain();
-    await head.latest();
+    await latest();
     return false;
   } catch (error) {
     const current = head.last?.number ?? 0;

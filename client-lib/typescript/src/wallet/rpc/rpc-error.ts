@@ -30,6 +30,13 @@ export function failed(message: string): ProviderError {
   return new ProviderError(CODE.failed, message);
 }
 
+/** The error of a request that lacks a new block or an answer of the parties. A lost connection would explain it. */
+export class Overdue extends ProviderError {
+  constructor(message: string) {
+    super(CODE.failed, message);
+  }
+}
+
 export function invalid(message: string): ProviderError {
   return new ProviderError(CODE.invalidParameters, message);
 }

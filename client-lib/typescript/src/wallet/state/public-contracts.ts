@@ -21,6 +21,8 @@ const BATCH_SIZE = 512;
  * a failed download, or when it lacks the state diff that would keep its copy current.
  */
 const MAX_RETRY_BLOCKS = 64;
+/** If the chain head jumps this far, the machine has slept or was offline, and a new period of use begins. */
+const MIN_JUMP_BLOCKS = 16;
 
 /**
  * Progress of preloading the well-known contracts without PIR. RPC calls wait until all are loaded, or loading has
@@ -63,6 +65,8 @@ export class PublicContracts {
   private readonly listed: ReadonlySet<Hex>;
   private readonly updating = new Turns(1);
   private last: Attempt | undefined;
+  private highestNumber = 0;
+  private jumps = 0;
 
   constructor(
     private readonly setup: ListSetup,
@@ -125,11 +129,21 @@ export class PublicContracts {
   private async catchUpAndFindDueBlock(): Promise<Block | undefined> {
     const latest = this.listed.size > 0 && this.usage.isInUse ? this.head.waveBlock : undefined;
     await this.stateDiffs.follow(latest);
+    this.noteJump(this.head.unheld?.number ?? 0);
     return latest && this.isDue(latest) ? latest : undefined;
   }
 
+  private noteJump(number: number): void {
+    this.jumps += number - this.highestNumber >= MIN_JUMP_BLOCKS ? 1 : 0;
+    this.highestNumber = Math.max(this.highestNumber, number);
+  }
+
+  private get periodOfUse(): number {
+    return this.usage.period + this.jumps;
+  }
+
   private isDue(latest: Block): boolean {
-    const before = this.last?.periodOfUse === this.usage.period ? this.last : undefined;
+    const before = this.last?.periodOfUse === this.periodOfUse ? this.last : undefined;
     const blocks = latest.number - (before ?? { block: latest }).block.number;
     if (before !== undefined && before.failures > 0) {
       return !isSame(latest, before.block) && blocks >= Math.min(MAX_RETRY_BLOCKS, 2 ** (before.failures - 1) - 1);
@@ -149,7 +163,7 @@ export class PublicContracts {
   }
 
   private async attempt(block: Block, read: () => Promise<PublicLeaves>): Promise<void> {
-    const periodOfUse = this.usage.period;
+    const periodOfUse = this.periodOfUse;
     try {
       this.cache.setPublicLeaves(block, await read());
       this.last = { periodOfUse, block, failures: 0 };

@@ -1,14 +1,13 @@
 package org.morphogen.gateway;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,16 +17,16 @@ final class ProblemLog {
     /** A problem that clears within this time, as during startup or a reorg, is not logged. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
-    private final InstantSource clock;
+    private final MonotonicClock clock;
     /**
      * When each problem was first seen. The key is the problem's topic and message. The key omits numbers, so that a
      * changing count or block number does not look like a new problem.
      */
-    private final Map<String, Instant> since = new HashMap<>();
+    private final Map<String, Long> since = new HashMap<>();
 
     private final Set<String> logged = new HashSet<>();
 
-    ProblemLog(InstantSource clock) {
+    ProblemLog(MonotonicClock clock) {
         this.clock = clock;
     }
 
@@ -36,8 +35,8 @@ final class ProblemLog {
         problems.forEach((topic, text) -> kinds.put(topic + text.replaceAll("[0-9a-fx]*[0-9][0-9a-fx]*", ""), text));
         since.keySet().retainAll(kinds.keySet());
         kinds.forEach((kind, text) -> {
-            Instant first = since.computeIfAbsent(kind, _ -> clock.instant());
-            if (!clock.instant().isBefore(first.plus(GRACE)) && logged.add(kind)) {
+            long first = since.computeIfAbsent(kind, _ -> clock.nanos());
+            if (clock.nanos() - first >= GRACE.toNanos() && logged.add(kind)) {
                 LOG.warn("{}", text);
             }
         });

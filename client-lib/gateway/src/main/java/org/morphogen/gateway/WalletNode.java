@@ -11,6 +11,7 @@ import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.ChainId;
+import org.morphogen.gateway.head.FirstCause;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.head.HeadChanges;
 import org.morphogen.gateway.head.HeaderTrust;
@@ -18,6 +19,7 @@ import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.head.Usage;
+import org.morphogen.gateway.head.WakeUp;
 import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.history.Mempool;
@@ -56,6 +58,8 @@ final class WalletNode implements AutoCloseable {
     private final History history;
     private final PendingTransactions pending;
     private final Usage usage;
+    private final Parties parties;
+    private final WakeUp wakeUp;
     private final FilterMethods filters;
     private final RpcMethods methods;
     private final boolean trustsChangeLists;
@@ -79,6 +83,8 @@ final class WalletNode implements AutoCloseable {
         Optional<Duration> cover = settings.head().cover();
         HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust, cover.isPresent());
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
+        this.parties = peers.parties();
+        this.wakeUp = new WakeUp(settings.head().timeout().multipliedBy(2), clock, wallClock);
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
         this.usage = new Usage(clock, cover.isPresent());
         SentStore sent = SentStore.ofChain(settings.folder(), chainId, settings.remembers());
@@ -116,14 +122,29 @@ final class WalletNode implements AutoCloseable {
             requireSameChain();
             if (method.equals("eth_sendRawTransaction")) {
                 peers.relay().ifPresent(node -> chainId.requireMaySend(() -> node.reply("eth_chainId")));
+                return ofChain.answer(method, parameters);
             }
-            return ofChain.answer(method, parameters);
+            return fromParties(() -> ofChain.answer(method, parameters));
         });
     }
 
     private BlockInfo latest() throws InterruptedException {
         requireSameChain();
-        return head.latest();
+        return fromParties(head::latest);
+    }
+
+    /** Answers a request that needs the parties: it waits for them after sleep, and names them if they are away. */
+    private <T> T fromParties(NodeMethods.Awaited<T> answer) throws InterruptedException {
+        wakeUp.await(head::latest);
+        try {
+            return answer.get();
+        } catch (RpcError | MorphogenException e) {
+            throw FirstCause.withFirstCause(e, parties);
+        }
+    }
+
+    WakeUp wakeUp() {
+        return wakeUp;
     }
 
     private void requireSameChain() {
@@ -238,7 +259,7 @@ final class WalletNode implements AutoCloseable {
     Subscriptions.Changes subscribe(Parameters parameters) throws InterruptedException {
         usage.note();
         requireSameChain();
-        Filter filter = filters.ofSubscription(parameters);
+        Filter filter = fromParties(() -> filters.ofSubscription(parameters));
         HeadChanges changes = new HeadChanges(head, ChainHead::last);
         return () -> {
             usage.note();

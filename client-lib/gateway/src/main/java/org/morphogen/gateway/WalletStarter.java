@@ -1,7 +1,6 @@
 package org.morphogen.gateway;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +66,9 @@ final class WalletStarter implements AutoCloseable {
         } else {
             tasks.add(PeriodicTask.start("wallet-start", MonotonicClock.SYSTEM, POLL, this::retry));
         }
-        ProblemLog log = new ProblemLog(InstantSource.system());
+        tasks.add(PeriodicTask.start(
+                "wake-up", MonotonicClock.SYSTEM, POLL, () -> node().ifPresent(node -> node.wakeUp().tick())));
+        ProblemLog log = new ProblemLog(MonotonicClock.SYSTEM);
         tasks.add(PeriodicTask.start("health", MonotonicClock.SYSTEM, POLL, () -> log.update(problems())));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -70,7 +71,10 @@ final class Story implements AutoCloseable {
     private final StoryParties parties;
     private final StoryUpstream storyUpstream;
     private final AtomicLong millis = new AtomicLong();
-    private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get());
+    /** How far the wall clock has moved without the monotonic one. */
+    private final AtomicLong wallOffset = new AtomicLong();
+
+    private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get() + wallOffset.get());
     private final StorySending sending = new StorySending();
     private final AtomicInteger relayed = new AtomicInteger();
     private final AtomicInteger callers = new AtomicInteger();
@@ -246,6 +250,15 @@ final class Story implements AutoCloseable {
             case "upstream" -> storyUpstream.behave(value);
             case "upstreamSaw" -> storyUpstream.requireSeen(value);
             case "wait" -> pass(value.asLong());
+            case "sleep" -> {
+                IntStream.range(0, value.asInt()).forEach(_ -> chain.mine(JSON.createObjectNode()));
+                (step.path("stopsClock").asBoolean() ? wallOffset : millis).addAndGet(12_000 * value.asLong());
+                pass(0);
+            }
+            case "clock" -> {
+                wallOffset.addAndGet(1000 * value.asLong());
+                pass(4);
+            }
             case "restart" -> {
                 wallet.close();
                 wallet = start(value);
@@ -282,6 +295,7 @@ final class Story implements AutoCloseable {
     private void pass(long seconds) {
         millis.addAndGet(1000 * seconds);
         try {
+            wallet.wakeUp().tick();
             wallet.head().poll();
             wallet.head().checkSources();
             followParties();
@@ -501,7 +515,8 @@ final class Story implements AutoCloseable {
             assertThat(value.isMissingNode() || value.isNull()).as(what).isFalse();
             transactionFields.add(field.getKey() + " " + value);
         }
-        assertThat(reply.at("/error/code")).as(what).isEqualTo(step.at("/error/0"));
+        JsonNode code = step.at("/error/0");
+        assertThat(reply.at("/error/code")).as(what).isEqualTo(code.asInt() == 4900 ? IntNode.valueOf(-32000) : code);
         if (step.has("error")) {
             assertThat(reply.at("/error/message").asText())
                     .as(what)

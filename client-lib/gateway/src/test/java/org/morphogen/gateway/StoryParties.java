@@ -238,6 +238,11 @@ final class StoryParties implements Parties {
     }
 
     @Override
+    public List<Integer> unreachable() {
+        return behaviour.path("unreachable").valueStream().map(JsonNode::asInt).toList();
+    }
+
+    @Override
     public List<String> outages() {
         return List.of();
     }

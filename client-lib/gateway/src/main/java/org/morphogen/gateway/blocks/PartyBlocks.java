@@ -68,6 +68,8 @@ public final class PartyBlocks {
     private int retainedBlocks = MIN_CACHED_BLOCKS;
     /** The number of the oldest block that the background prefetch currently covers. */
     private long oldestFollowed = Long.MAX_VALUE;
+
+    private long newestFollowed;
     /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
     private OptionalLong headersDue = OptionalLong.empty();
 
@@ -156,6 +158,11 @@ public final class PartyBlocks {
     }
 
     private synchronized long advanceTo(BlockInfo latest) {
+        // A gap that is too long to be filled, as after sleep, counts as a time in which the wallet was idle.
+        if (!chain.hasCoverTraffic() && latest.number() - newestFollowed > retainedBlocks) {
+            stopFollowing();
+        }
+        newestFollowed = Math.max(newestFollowed, latest.number());
         // With cover traffic, "latest" may be an older, aligned block, whose fees need the blocks before it.
         long lag = chain.hasCoverTraffic() ? latest.number() % MAX_WAVE_BLOCK_INTERVAL : 0;
         first = Math.min(first, latest.number() - lag - MIN_FOLLOWED_BLOCKS + 1);
@@ -209,7 +216,7 @@ public final class PartyBlocks {
      * 256, so the PIR servers cannot tell which block the user wants. Returns the range's first block number.
      */
     private synchronized long widenTo(BlockInfo latest, long number) {
-        if (number < followedFrom(latest)) {
+        if (number < advanceTo(latest)) {
             int depth = Math.toIntExact(latest.number() - number + 1);
             int suffix = Math.min(reach, Math.max(BlockRange.ALIGNED, IntMath.ceilingPowerOfTwo(depth)));
             first = Math.min(first, latest.number() - suffix + 1);
@@ -315,7 +322,7 @@ public final class PartyBlocks {
     }
 
     private RpcError notSent(BlockHeader header, String advice) {
-        return RpcError.failed(
+        return RpcError.overdue(
                 "Neither party has sent block " + header.block().number() + " with receipts that fit its header"
                         + (upstream.isPresent() ? ", nor has --upstream. " : ". ") + advice
                         + " If it lasts, inform both operators; if the chain has had a fork, upgrade Morphogen.");

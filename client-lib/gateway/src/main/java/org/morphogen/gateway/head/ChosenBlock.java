@@ -14,7 +14,7 @@ import org.morphogen.snapshot.BlockInfo;
 public record ChosenBlock(BlockInfo block, Optional<String> staleness) {
     public void requireFresh() {
         if (staleness.isPresent()) {
-            throw RpcError.failed(staleness.get());
+            throw RpcError.overdue(staleness.get());
         }
     }
 }

@@ -2,6 +2,7 @@ package org.morphogen.gateway.head;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -39,8 +40,9 @@ record Freshness(HeaderTrust trust, Duration maxAge) {
         }
         return head.time()
                 .filter(time -> time.isBefore(now.minus(maxAge)))
-                .map(time -> "The latest block, " + number + ", is of " + time + ", more than " + maxAge.toSeconds()
-                        + " s ago: the chain, a party or the source of headers stands still, or this machine's clock is"
-                        + " wrong. For a test chain, add --max-age 0.");
+                .map(time -> "The latest block, " + number + ", is of " + time.truncatedTo(ChronoUnit.SECONDS)
+                        + ", more than " + maxAge.toSeconds() + " s ago by this machine's clock, which says "
+                        + now.truncatedTo(ChronoUnit.SECONDS) + ". If that is wrong, correct the clock. Otherwise the"
+                        + " chain, a party or the source of headers stands still.");
     }
 }

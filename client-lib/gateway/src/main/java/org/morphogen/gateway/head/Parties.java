@@ -53,6 +53,9 @@ public interface Parties extends PartyHistory {
     /** Returns a message for each PIR server that is partly or wholly unavailable. Makes no network request. */
     List<String> outages();
 
+    /** Returns the parties none of whose coordinators answer any more. Sends no request. */
+    List<Integer> unreachable();
+
     /** Returns the parties that say that they have no node ready for a part of the state. Sends no request. */
     List<Integer> withoutNode();
 }

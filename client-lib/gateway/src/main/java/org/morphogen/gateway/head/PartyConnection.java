@@ -52,7 +52,7 @@ public final class PartyConnection implements Parties, AutoCloseable {
                 keep(connect.get());
             } catch (MorphogenException e) {
                 refusal = e.facts();
-                throw e;
+                throw FirstCause.atStart(e);
             }
         }
         chain = client().chain();
@@ -124,6 +124,11 @@ public final class PartyConnection implements Parties, AutoCloseable {
     @Override
     public List<PartyHead> heads() {
         return client().heads();
+    }
+
+    @Override
+    public List<Integer> unreachable() {
+        return client.map(MorphogenClient::unreachableParties).orElse(List.of());
     }
 
     @Override

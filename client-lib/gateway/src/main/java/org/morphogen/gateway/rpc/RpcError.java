@@ -20,13 +20,19 @@ public final class RpcError extends RuntimeException {
 
     private final int code;
     private final String text;
+    private final boolean isOverdue;
     private final transient Optional<JsonNode> data;
 
     private RpcError(int code, String text, Optional<JsonNode> data) {
+        this(code, text, data, false);
+    }
+
+    private RpcError(int code, String text, Optional<JsonNode> data, boolean isOverdue) {
         super("JSON-RPC error " + code, null, false, false);
         this.code = code;
         this.text = text;
         this.data = data;
+        this.isOverdue = isOverdue;
     }
 
     /** Returns a parse error (-32700) for invalid JSON. */
@@ -62,6 +68,16 @@ public final class RpcError extends RuntimeException {
     /** Returns a generic server error (-32000). */
     public static RpcError failed(String why) {
         return new RpcError(SERVER, why, Optional.empty());
+    }
+
+    /** Returns the server error (-32000) of a request that lacks a new block or an answer of the parties. */
+    public static RpcError overdue(String why) {
+        return new RpcError(SERVER, why, Optional.empty(), true);
+    }
+
+    /** Returns whether a lost connection to a party would explain this error. */
+    public boolean isOverdue() {
+        return isOverdue;
     }
 
     /** Wraps the {@code error} object of another program's JSON-RPC response. */

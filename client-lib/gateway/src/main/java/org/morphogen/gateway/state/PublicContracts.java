@@ -36,6 +36,8 @@ public final class PublicContracts {
      * after a failed download, or when it lacks the state diff that would keep its copy current.
      */
     private static final int MAX_RETRY_BLOCKS = 64;
+    /** If the chain head jumps this far, the machine has slept or was offline, and a new period of use begins. */
+    private static final int MIN_JUMP_BLOCKS = 16;
 
     private final Setup setup;
     private final Set<Address> listed;
@@ -48,6 +50,8 @@ public final class PublicContracts {
 
     private volatile Optional<Attempt> last = Optional.empty();
     private volatile String status = "is read when a wallet first asks for something.";
+    private long highestNumber;
+    private long jumps;
 
     /** The well-known contracts to preload without PIR. The runner calls each contract to find the state to preload. */
     public record Setup(List<Address> contracts, WarmUpRunner runner) {}
@@ -121,11 +125,21 @@ public final class PublicContracts {
         if (latest.isPresent()) {
             stateDiffs.follow(latest.get());
         }
+        head.unheld().map(BlockInfo::number).ifPresent(this::noteJump);
         return latest.filter(this::isDue);
     }
 
+    private synchronized void noteJump(long number) {
+        jumps += number - highestNumber >= MIN_JUMP_BLOCKS ? 1 : 0;
+        highestNumber = Math.max(highestNumber, number);
+    }
+
+    private synchronized long periodOfUse() {
+        return usage.period() + jumps;
+    }
+
     private boolean isDue(BlockInfo latest) {
-        Optional<Attempt> before = last.filter(attempt -> attempt.periodOfUse() == usage.period());
+        Optional<Attempt> before = last.filter(attempt -> attempt.periodOfUse() == periodOfUse());
         long blocks = before.map(attempt -> latest.number() - attempt.block().number())
                 .orElse(0L);
         if (before.isPresent() && before.get().failures() > 0) {
@@ -164,7 +178,7 @@ public final class PublicContracts {
     }
 
     private void attempt(BlockInfo block, Read read) throws InterruptedException {
-        long period = usage.period();
+        long period = periodOfUse();
         try {
             cache.setPublicLeaves(block, read.leaves());
             last = Optional.of(new Attempt(period, block, 0));

@@ -1,0 +1,48 @@
+// What a wallet pays when it comes back.
+import { expect } from '../lib/context.mjs';
+import { HOLDER, portfolioWorld } from '../lib/portfolio-world.mjs';
+
+const SLEPT_BLOCKS = 140;
+const MAX_RATIO = 1.2;
+
+export const alone = {
+  async 'sleep-costs-no-more-than-a-first-read'(c) {
+    const world = portfolioWorld(c);
+    const tokens = world.tokens.slice(0, 20);
+    const lastViews = [];
+    let isAsleep = false;
+    let bytes = 0;
+    const parties = await c.parties({
+      // The wallet sees no block for a long time, and still counts as in use, as with a monotonic clock that stops.
+      view: (view, party) => (isAsleep ? Object.assign(view, lastViews[party]) : (lastViews[party] = view)),
+      ReadPlain: ({ keys }) => keys.flatMap(({ items }) => items).forEach((item) => (bytes += item.length)),
+      Query(_, { size }) {
+        bytes += size;
+        return ({ outcome }) => outcome.value?.ways?.forEach(({ rows }) => (bytes += rows.length));
+      },
+    });
+    /** Returns the bytes of all lookups and plain reads since the last such read. */
+    const read = async (endpoint) => {
+      await c.settled(endpoint.url);
+      await c.sameAt(endpoint.url, 'eth_call', world.balances(HOLDER, tokens), 'latest');
+      await endpoint.waves();
+      const used = bytes;
+      bytes = 0;
+      return used;
+    };
+    const endpoint = await c.another({ ...parties.options, publicContracts: [world.checker, ...tokens] });
+    const first = await read(endpoint);
+
+    isAsleep = true;
+    await c.mine(SLEPT_BLOCKS - 1);
+    isAsleep = false;
+    await c.mine();
+    const afterSleep = await read(endpoint);
+    await endpoint.stop();
+    const afterRestart = await read(c.stopAtEnd(await endpoint.again()));
+
+    const seen = `${first} bytes at first, ${afterSleep} after sleep, ${afterRestart} after a restart`;
+    console.log(seen);
+    expect(seen, first > 0 && Math.max(afterSleep, afterRestart) <= MAX_RATIO * first, true);
+  },
+};
