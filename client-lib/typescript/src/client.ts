@@ -13,6 +13,7 @@ import { Nodes } from './transport/nodes.js';
 import { Overflows } from './pir/overflows.js';
 import { Party } from './transport/party.js';
 import { type PartyNames, type PartyUrls, urlsOf } from './transport/party-name.js';
+import type { AnyNotes } from './read/note-cache.js';
 import { PAUSE_MILLIS } from './read/pause.js';
 import { askForAccounts, askForCode, type Wanted } from './read/question.js';
 import { rehearse } from './read/rehearsal.js';
@@ -23,7 +24,7 @@ import type { BlockInfo } from './view/view.js';
 import { warnOnce } from './warning.js';
 import { type ProvenWave, type Wave, WaveRead } from './read/wave.js';
 
-export interface Settings<Parties extends PartyNames = PartyUrls> {
+export interface Settings<Parties extends PartyNames = PartyUrls, Storage extends AnyNotes = Notes> {
   /**
    * The two parties in either order: `['pir.a.example', 'https://pir.b.example:8443']`. Or the URLs of party 0's
    * coordinators, and of party 1's: `[['https://a.example'], ['https://b.example']]`.
@@ -40,8 +41,8 @@ export interface Settings<Parties extends PartyNames = PartyUrls> {
    * limits fit a slow line.
    */
   readonly tor?: boolean | undefined;
-  /** Where to note corrupted answers; `localStorage` unless you say otherwise. Extensions have to bring their own. */
-  readonly notes?: Notes | undefined;
+  /** Where to note corrupted answers; `localStorage` unless you say otherwise. Extensions bring `AsyncNotes`. */
+  readonly notes?: Storage | undefined;
   /** Length of the longest code that the chain allows; 24576 unless you, or both parties, state a higher one. */
   readonly maxCodeBytes?: number | undefined;
   /**
@@ -147,7 +148,10 @@ export class Client implements Reader {
    * @internal
    */
   async areSwapped(): Promise<boolean> {
-    const [first, second] = await Promise.all(this.parties.map((party) => party.statedNumber()));
+    const numbers = this.parties.map((party) => party.statedNumber());
+    // Both are awaited, so that a machine that is offline does not blame the party that failed first.
+    await Promise.allSettled(numbers);
+    const [first, second] = await Promise.all(numbers);
     if (first === second) {
       throw new MorphogenError(
         'PARTY_MISBEHAVES',
@@ -348,41 +352,6 @@ export class Client implements Reader {
       }
     }
   }
-}
-
-/** Returns a client that has found out what both parties serve. */
-export async function connect(settings: Settings<PartyNames>): Promise<Client> {
-  const { parties } = settings;
-  const areNames = parties.every((party) => typeof party === 'string');
-  // A party sees a wrong guess. So all users guess alike, and the order of their names does not tell them apart.
-  const guess = areNames && parties[0] > parties[1] ? swapped(settings) : settings;
-  let client = new Client(guess);
-  try {
-    if (await client.areSwapped()) {
-      if (!areNames) {
-        throw new MorphogenError('PARTY_MISBEHAVES', 'The parties are swapped: name party 0 first.', { party: '0' });
-      }
-      client.close();
-      client = new Client(swapped(guess));
-    }
-    await client.prepare();
-    return client;
-  } catch (error) {
-    client.close();
-    throw error;
-  }
-}
-
-/** A token and a Tor circuit stay with the name for which they were given. */
-function swapped(settings: Settings<PartyNames>): Settings<PartyNames> {
-  const reversed = <T>(pair: T): T => (Array.isArray(pair) ? ([...pair].reverse() as T) : pair);
-  const { parties, tokens, webSocket } = settings;
-  return {
-    ...settings,
-    parties: reversed(parties),
-    tokens: tokens && [tokens[1], tokens[0]],
-    webSocket: reversed(webSocket),
-  };
 }
 
 function blockOf({ number, hash, stateRoot }: BlockInfo): Block {

@@ -1,7 +1,9 @@
 export type { Account, Block, Slot } from './read/account.js';
 export { parseAddress } from './read/address.js';
 export type { BlockHeader } from './view/block-header.js';
-export { type AccountSlots, type Client, connect, type Reader, type Settings } from './client.js';
+export type { AccountSlots, Client, Reader, Settings } from './client.js';
+export { connect } from './connector.js';
+export type { AsyncNotes } from './read/note-cache.js';
 export type { Notes } from './read/corruption.js';
 export { urlOf } from './execution.js';
 export { MorphogenError, type Reason } from './failure.js';

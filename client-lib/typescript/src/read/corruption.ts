@@ -6,7 +6,7 @@ export interface Notes {
   setItem(key: string, value: string): void;
 }
 
-const KEY = 'morphogen-corrupted';
+export const CORRUPTION_KEY = 'morphogen-corrupted';
 const MOST = 3;
 const PERIOD_MILLIS = 24 * 60 * 60 * 1000;
 
@@ -20,7 +20,7 @@ export class CorruptionLimit {
   constructor(private readonly notes: Notes) {}
 
   count(): void {
-    this.notes.setItem(KEY, JSON.stringify([...this.times(), Date.now()].slice(-MOST)));
+    this.notes.setItem(CORRUPTION_KEY, JSON.stringify([...this.times(), Date.now()].slice(-MOST)));
   }
 
   /** Fails with PARTY_MISBEHAVES if the client must not send anything. */
@@ -38,11 +38,11 @@ export class CorruptionLimit {
 
   /** Lets the client go on, because its user has decided so. */
   reset(): void {
-    this.notes.setItem(KEY, '[]');
+    this.notes.setItem(CORRUPTION_KEY, '[]');
   }
 
   private times(): number[] {
-    return JSON.parse(this.notes.getItem(KEY) ?? '[]');
+    return JSON.parse(this.notes.getItem(CORRUPTION_KEY) ?? '[]');
   }
 }
 

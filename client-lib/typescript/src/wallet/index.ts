@@ -1,6 +1,7 @@
 // The entry point of @morphogen/client/evm: an EIP-1193 provider that runs calls in a local EVM.
 export type { Fork } from './evm/forks.js';
 export { MorphogenError } from '../failure.js';
+export type { AsyncNotes } from '../read/note-cache.js';
 export { ProviderError } from './rpc/rpc-error.js';
 export { connectProvider, type WalletProvider } from './provider.js';
 export type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';

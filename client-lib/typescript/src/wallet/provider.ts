@@ -1,25 +1,29 @@
-import { type Client, connect } from '../client.js';
+import type { Client } from '../client.js';
+import { Connector } from '../connector.js';
 import type { PartyNames } from '../transport/party-name.js';
 import type { Events } from '../provider.js';
-import { usualNotes } from '../read/corruption.js';
-import { plainReader } from '../read/plain-reader.js';
+import { type AnyNotes, openNotes } from '../read/note-cache.js';
 import { stretched } from '../transport/tor.js';
 import type { Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
 import { ChainId } from './head/chain-id.js';
-import { partiesOf } from './head/party-connection.js';
 import type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';
 import { isChainEvent } from './methods/chain-guard.js';
+import { PartyLink } from './party-link.js';
 import { requestsOf } from './rpc/node-requests.js';
+import { quantity } from './rpc/parameters.js';
+import { ProviderError } from './rpc/rpc-error.js';
 import { requireValid, type WalletSettings } from './settings.js';
 import { type Peers, WalletNode } from './wallet-node.js';
+import { WalletNotes } from './wallet-notes.js';
 import { ProviderEvm } from './worker/provider-evm.js';
 
 /**
- * An EIP-1193 provider that answers as an execution client would. The provider emits four non-standard events:
+ * An EIP-1193 provider that answers as an execution client would. It emits `connect` when both PIR servers answer,
+ * `disconnect` when one cannot be reached, and four non-standard events:
  *
- * - `problem` (a MorphogenError): a PIR server sent a wrong answer. Fires even if no request failed.
+ * - `problem` (a MorphogenError): a PIR server sent a wrong answer, or `notes` failed. Fires even if no request failed.
  * - `suspectContract` (a SuspectContract): a contract may be signalling data to the PIR servers by triggering lookups.
  * - `droppedTransaction` (a DroppedTransaction): a transaction's nonce is free again, which cancels nothing.
  * - `publicContracts` (a ListProgress): the progress of prefetching well-known contracts without PIR.
@@ -29,7 +33,10 @@ import { ProviderEvm } from './worker/provider-evm.js';
 export interface WalletProvider extends Requests, Events {
   /** Sends an EIP-1193 request. Aborting `signal` cancels the request's state reads. */
   request(call: Parameters<Requests['request']>[0], options?: { signal?: AbortSignal | undefined }): Promise<any>;
-  /** The underlying PIR client. Its reads bypass the provider's traffic shaping (dummy lookups and cover traffic). */
+  /**
+   * The underlying PIR client. Its reads bypass the provider's traffic shaping (dummy lookups and cover traffic). With
+   * `startOffline`, it may be replaced before the first `connect` event.
+   */
   readonly client: Client;
   /**
    * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
@@ -52,6 +59,10 @@ type Listener = (...args: any[]) => void;
  */
 const TICK_MILLIS = 500;
 const TIMEOUT_MILLIS = 12_000;
+/** EIP-1193 gives `disconnect` the close codes of WebSockets. */
+const TRY_AGAIN_LATER = 1013;
+/** The wallet in `fallback` has a connection too, such as a session with a phone, so listeners hear of both. */
+const SHARED_EVENTS = ['connect', 'disconnect'];
 
 /**
  * Connects to both PIR servers (parties), and returns an EIP-1193 provider that executes calls locally. The upstream
@@ -61,13 +72,20 @@ const TIMEOUT_MILLIS = 12_000;
  * const ethereum = await connectProvider({ parties: ['pir.a.example', 'pir.b.example'] });
  * const balance = await createPublicClient({ transport: custom(ethereum) }).getBalance({ address });
  */
-export async function connectProvider(settings: WalletSettings<PartyNames>): Promise<WalletProvider> {
+export async function connectProvider(settings: WalletSettings<PartyNames, AnyNotes>): Promise<WalletProvider> {
   requireValid(settings);
-  const client = await connect(settings);
+  const notes = await openNotes(settings.notes);
+  const link = new PartyLink(new Connector({ ...settings, notes }));
   try {
-    return new Provider(client, settings);
+    if (!settings.startOffline) {
+      await link.requireConnection();
+    }
+    const chainId = new ChainId(settings.chainId, link.parties);
+    const kept = new WalletNotes(notes, chainId);
+    await kept.load();
+    return new Provider(link, chainId, kept, settings);
   } catch (error) {
-    client.close();
+    link.close();
     throw error;
   }
 }
@@ -81,6 +99,8 @@ class Provider implements WalletProvider {
    * wallet in the `fallback` setting.
    */
   private readonly listeners = new Map<string, Set<Listener>>([
+    ['connect', new Set()],
+    ['disconnect', new Set()],
     ['droppedTransaction', new Set()],
     ['message', new Set()],
     ['problem', new Set()],
@@ -88,26 +108,27 @@ class Provider implements WalletProvider {
     ['suspectContract', new Set()],
   ]);
   private readonly timer: ReturnType<typeof setInterval>;
+  private announced: 'connect' | 'disconnect' | undefined;
 
   constructor(
-    readonly client: Client,
-    settings: WalletSettings<PartyNames>,
+    private readonly link: PartyLink,
+    private readonly chainId: ChainId,
+    private readonly kept: WalletNotes,
+    settings: WalletSettings<PartyNames, AnyNotes>,
   ) {
     this.fallback = requestsOf(settings.fallback);
-    const parties: Peers['parties'] = { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) };
-    const chainId = new ChainId(settings.chainId, parties);
     const rules = { chainId: chainId.value, fork: settings.fork, sendsCover: settings.coverSeconds !== undefined };
     this.evm = new ProviderEvm(rules, settings.evmWorker, SYSTEM_CLOCK);
     const peers: Peers = {
-      parties,
+      parties: link.parties,
       chainId,
       headers: settings.headers,
       // Cover traffic hides when the wallet is active. An upstream RPC provider would learn those times from requests
       // for old blocks, so cover traffic disables the upstream.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
-      fallback: this.fallback,
+      fallback: this.fallback && kept.storingBefore(this.fallback),
       evm: this.evm,
-      notes: settings.notes ?? usualNotes(),
+      notes: kept.notes,
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
       tell: (progress) => this.emit('publicContracts', progress),
       warn: (suspect) => this.emit('suspectContract', suspect),
@@ -117,6 +138,7 @@ class Provider implements WalletProvider {
         this.emit('problem', problem);
       },
     };
+    kept.reportTo(peers.report);
     this.node = new WalletNode(
       peers,
       { ...settings, timeoutMillis: stretched(TIMEOUT_MILLIS, settings) },
@@ -127,31 +149,47 @@ class Provider implements WalletProvider {
       warnOnce(chainId.warning());
       void this.node.tick();
     };
-    this.timer = setInterval(tick, TICK_MILLIS);
+    // The first announcement waits for the timer, since nobody can listen yet.
+    this.timer = setInterval(() => {
+      this.announce();
+      tick();
+    }, TICK_MILLIS);
     // In Node.js, the timer must not keep the process alive.
     (this.timer as unknown as { unref?: () => void }).unref?.();
     tick();
   }
 
+  get client(): Client {
+    return this.link.client;
+  }
+
   // An arrow function, like `on` and `removeListener`, because client libraries call these unbound.
-  readonly request = (
+  readonly request = async (
     { method, params }: { method: string; params?: unknown },
     options?: { signal?: AbortSignal | undefined },
-  ): Promise<any> => this.node.request(method, params, options?.signal);
+  ): Promise<any> => {
+    try {
+      return await this.node.request(method, params, options?.signal);
+    } finally {
+      this.announce();
+      if (/_send/.test(method)) {
+        // The transaction is out, so a failure of the storage is only reported.
+        await this.kept.saveSent();
+      }
+    }
+  };
 
   readonly on = (event: string, listener: Listener): this => {
-    if (this.listeners.has(event)) {
-      this.listeners.get(event)!.add(listener);
-    } else if (!isChainEvent(event)) {
+    this.listeners.get(event)?.add(listener);
+    if (this.isOfWallet(event)) {
       this.fallback?.on?.(event, listener);
     }
     return this;
   };
 
   readonly removeListener = (event: string, listener: Listener): this => {
-    if (this.listeners.has(event)) {
-      this.listeners.get(event)!.delete(listener);
-    } else {
+    this.listeners.get(event)?.delete(listener);
+    if (this.isOfWallet(event)) {
       this.fallback?.removeListener?.(event, listener);
     }
     return this;
@@ -174,7 +212,21 @@ class Provider implements WalletProvider {
     clearInterval(this.timer);
     this.node.close();
     this.evm.close();
-    this.client.close();
+    this.link.close();
+  }
+
+  private isOfWallet(event: string): boolean {
+    return SHARED_EVENTS.includes(event) || !(this.listeners.has(event) || isChainEvent(event));
+  }
+
+  /** Emits `connect` or `disconnect` if the connection to the parties has changed. */
+  private announce(): void {
+    const { outage, isConnected } = this.link;
+    if (outage !== undefined && this.announced !== 'disconnect') {
+      this.emit((this.announced = 'disconnect'), new ProviderError(TRY_AGAIN_LATER, outage));
+    } else if (isConnected && this.announced !== 'connect') {
+      this.emit((this.announced = 'connect'), { chainId: quantity(this.chainId.value) });
+    }
   }
 
   /** Calls each listener in its own microtask, so that a throwing listener does not affect the others. */

@@ -2,6 +2,8 @@ import type { Settings } from '../client.js';
 import type { PartyNames, PartyUrls } from '../transport/party-name.js';
 import { MorphogenError } from '../failure.js';
 import type { Events } from '../provider.js';
+import type { Notes } from '../read/corruption.js';
+import type { AnyNotes } from '../read/note-cache.js';
 import { urlsOf } from '../transport/party-name.js';
 import { isExposed } from '../transport/separation.js';
 import { bypassesTor, requireReachable } from '../transport/tor.js';
@@ -14,12 +16,20 @@ import type { EvmWorker } from './worker/evm-client.js';
 
 const MAX_COVER_SECONDS = 60;
 
-export interface WalletSettings<Parties extends PartyNames = PartyUrls> extends Settings<Parties> {
+export interface WalletSettings<
+  Parties extends PartyNames = PartyUrls,
+  Storage extends AnyNotes = Notes,
+> extends Settings<Parties, Storage> {
   /**
    * The chain id to report. Nothing is sent while a PIR server or `fallback` states another. Default: the one that both
    * PIR servers state, or else 1 (mainnet).
    */
   readonly chainId?: number | undefined;
+  /**
+   * Whether to return the provider without waiting for the PIR servers. It keeps trying, and emits `connect` when both
+   * answer. Needs `chainId`. Default: false.
+   */
+  readonly startOffline?: boolean | undefined;
   /**
    * Handles the methods for accounts, signing and sending transactions. Give a wallet, an execution client, or an
    * execution client's URL.
@@ -83,10 +93,16 @@ export interface WalletSettings<Parties extends PartyNames = PartyUrls> extends 
   readonly fork?: Fork | undefined;
 }
 
-export function requireValid(settings: WalletSettings<PartyNames>): void {
+export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): void {
   const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
   requireNoFlagNames(settings);
   requireValidCover(settings);
+  if (settings.startOffline && settings.chainId === undefined) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      "startOffline: needs 'chainId', which no party can tell while offline.",
+    );
+  }
   if (settings.evmWorker !== undefined && typeof settings.evmWorker !== 'function') {
     throw new MorphogenError('REQUEST_INVALID', 'evmWorker: must be a function, such as () => new Worker(url).');
   }
@@ -128,7 +144,7 @@ function requireNoFlagNames(settings: object): void {
   }
 }
 
-function requireValidCover({ coverSeconds, upstream, publicLogs }: WalletSettings<PartyNames>): void {
+function requireValidCover({ coverSeconds, upstream, publicLogs }: WalletSettings<PartyNames, AnyNotes>): void {
   if (coverSeconds === undefined) {
     return;
   }

@@ -4,6 +4,7 @@ import { fromBinary } from '@bufbuild/protobuf';
 import { WebSocket } from 'ws';
 import { SharedRequestSchema } from '../../src/generated/morphogen/v1/shared_calls_pb.js';
 import { type Client, connect, type PartyNames, type Settings } from '../../src/index.js';
+import type { AnyNotes } from '../../src/read/note-cache.js';
 import { connectProvider, type WalletProvider, type WalletSettings } from '../../src/wallet/index.js';
 import { FakeParty } from './party.js';
 import type { FakeState } from './state.js';
@@ -27,13 +28,13 @@ export class TwoParties {
     after(() => this.parties.forEach((party) => party.close()));
   }
 
-  async connect(settings: Partial<Settings<PartyNames>> = {}): Promise<Client> {
+  async connect(settings: Partial<Settings<PartyNames, AnyNotes>> = {}): Promise<Client> {
     const client = await connect({ ...this.settings(), ...settings });
     this.clients.push(client);
     return client;
   }
 
-  async provider(settings: Partial<WalletSettings<PartyNames>> = {}): Promise<WalletProvider> {
+  async provider(settings: Partial<WalletSettings<PartyNames, AnyNotes>> = {}): Promise<WalletProvider> {
     const provider = await connectProvider({ ...this.settings(), ...settings });
     this.clients.push(provider);
     return provider;

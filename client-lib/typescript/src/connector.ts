@@ -1,0 +1,62 @@
+import { Client, type Settings } from './client.js';
+import { MorphogenError } from './failure.js';
+import { type AnyNotes, openNotes } from './read/note-cache.js';
+import type { PartyNames } from './transport/party-name.js';
+
+/** Returns a client that has found out what both parties serve. */
+export async function connect(settings: Settings<PartyNames, AnyNotes>): Promise<Client> {
+  const connector = new Connector({ ...settings, notes: await openNotes(settings.notes) });
+  try {
+    await connector.connect();
+    return connector.client;
+  } catch (error) {
+    connector.close();
+    throw error;
+  }
+}
+
+/** Makes the first contact with both parties, and finds out which is party 0. */
+export class Connector {
+  /** It is replaced once if the order of two names was guessed wrong. */
+  client: Client;
+  private otherOrder: Settings<PartyNames> | undefined;
+
+  constructor(settings: Settings<PartyNames>) {
+    const { parties } = settings;
+    const areNames = parties.every((party) => typeof party === 'string');
+    // A party sees a wrong guess. So all users guess alike, and the order of their names does not tell them apart.
+    const guess = areNames && parties[0] > parties[1] ? swapped(settings) : settings;
+    this.client = new Client(guess);
+    this.otherOrder = areNames ? swapped(guess) : undefined;
+  }
+
+  /** Finds out what both parties serve. May be repeated after a failure, but calls must not overlap. */
+  async connect(): Promise<void> {
+    if (await this.client.areSwapped()) {
+      const { otherOrder } = this;
+      if (otherOrder === undefined) {
+        throw new MorphogenError('PARTY_MISBEHAVES', 'The parties are swapped: name party 0 first.', { party: '0' });
+      }
+      this.close();
+      this.client = new Client(otherOrder);
+    }
+    await this.client.prepare();
+  }
+
+  close(): void {
+    this.otherOrder = undefined;
+    this.client.close();
+  }
+}
+
+/** A token and a Tor circuit stay with the name for which they were given. */
+function swapped(settings: Settings<PartyNames>): Settings<PartyNames> {
+  const reversed = <T>(pair: T): T => (Array.isArray(pair) ? ([...pair].reverse() as T) : pair);
+  const { parties, tokens, webSocket } = settings;
+  return {
+    ...settings,
+    parties: reversed(parties),
+    tokens: tokens && [tokens[1], tokens[0]],
+    webSocket: reversed(webSocket),
+  };
+}
