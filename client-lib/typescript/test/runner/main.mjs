@@ -7,7 +7,18 @@ import { totals, writeReport } from './junit.mjs';
 import { runFile } from './run-file.mjs';
 
 /** These need a browser or take seconds. Tests of the EVM, of shared vectors and of privacy never belong here. */
-const SLOW = ['bench', 'browser', 'firefox', 'generated', 'helios', 'node-requests', 'readme', 'runner', 'size'];
+const SLOW = [
+  'bench',
+  'browser',
+  'extension',
+  'firefox',
+  'generated',
+  'helios',
+  'node-requests',
+  'readme',
+  'runner',
+  'size',
+];
 /** These depend on the platform's sockets, streams, timers or test runner. */
 const PLATFORM = ['client', 'earlier-release', 'node-requests', 'provider', 'runner', 'upstream'];
 const SUBSETS = { all: () => true, quick: (name) => !SLOW.includes(name), platform: (name) => PLATFORM.includes(name) };
