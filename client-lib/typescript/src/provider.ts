@@ -7,6 +7,7 @@ import { ChainHead } from './wallet/head/chain-head.js';
 import { ChainId } from './wallet/head/chain-id.js';
 import { HeaderTrust } from './wallet/head/header-trust.js';
 import { partiesOf } from './wallet/head/party-connection.js';
+import { withFirstCause } from './wallet/head/first-cause.js';
 import { blockNameOf } from './wallet/rpc/block-name.js';
 import { asProviderError, CODE, failed, invalid, ProviderError } from './wallet/rpc/rpc-error.js';
 import { boundToChain, isChainEvent } from './wallet/methods/chain-guard.js';
@@ -115,7 +116,10 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     async request({ method, params = [] }) {
       if (Object.hasOwn(methods, method)) {
         return methods[method](params).catch((error) => {
-          throw asProviderError(error, { REQUEST_INVALID: CODE.invalidParameters, UNAVAILABLE: CODE.disconnected });
+          throw asProviderError(withFirstCause(error, parties), {
+            REQUEST_INVALID: CODE.invalidParameters,
+            UNAVAILABLE: CODE.disconnected,
+          });
         });
       }
       if (fallback === undefined) {

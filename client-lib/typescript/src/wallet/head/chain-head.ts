@@ -198,7 +198,7 @@ export class ChainHead {
   async latestToRead(): Promise<ChosenBlock> {
     const head = await this.await(() => true);
     const why = this.conflictReason(head) ?? this.staleness(head);
-    const latest = { block: head.latest, staleness: why && [why, this.live.failure?.message].join(' ').trim() };
+    const latest = { block: head.latest, staleness: why && [this.live.failure?.message, why].join(' ').trim() };
     if (this.held === undefined) {
       requireFresh(latest);
     }

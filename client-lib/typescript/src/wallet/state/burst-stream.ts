@@ -5,7 +5,7 @@ import type { Clock } from '../clock.js';
 import type { Leaf } from '../evm/leaves.js';
 import type { ChainHead } from '../head/chain-head.js';
 import { isSame } from '../head/head.js';
-import { failed } from '../rpc/rpc-error.js';
+import { Overdue } from '../rpc/rpc-error.js';
 import type { BackOff } from './back-off.js';
 import { type Burst, outcomeOf } from './burst.js';
 import { accountOf, slotOf } from './leaf.js';
@@ -118,7 +118,7 @@ export class BurstStream extends WaveStream {
   protected failureOf({ waitingSince }: PendingRead, now: number): Error | undefined {
     const isSilent = now > Math.max(waitingSince, this.answeredAt) + MAX_SILENCE;
     return isSilent || now > waitingSince + MAX_WAIT
-      ? failed(`${TIMEOUT_MESSAGE} ${this.refusal}`.trim())
+      ? new Overdue(`${TIMEOUT_MESSAGE} ${this.refusal}`.trim())
       : (this.backOffError() ?? this.waves.outages.failure());
   }
 

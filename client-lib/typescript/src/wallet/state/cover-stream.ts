@@ -6,7 +6,7 @@ import type { ChainHead } from '../head/chain-head.js';
 import type { CoverHead } from '../head/cover-head.js';
 import { type Head, isSame } from '../head/head.js';
 import type { LagWatch } from '../head/lag-watch.js';
-import { failed } from '../rpc/rpc-error.js';
+import { failed, Overdue } from '../rpc/rpc-error.js';
 import { outcomeOf } from './burst.js';
 import type { CoverBlocks } from './cover-blocks.js';
 import type { PendingRead } from './pending-read.js';
@@ -117,7 +117,7 @@ export class CoverStream extends WaveStream {
 
   protected failureOf(read: PendingRead, now: number): Error | undefined {
     if (now > Math.max(read.openedAt, this.answeredAt) + Math.max(MAX_SILENCE, MAX_SILENT_TICKS * this.tick)) {
-      return failed(`${TIMEOUT_MESSAGE} ${this.fault}`.trim());
+      return new Overdue(`${TIMEOUT_MESSAGE} ${this.fault}`.trim());
     }
     const limit = Math.max(MAX_WAIT, MAX_TICKS_OF_A_CALL * this.tick);
     if (now > read.openedAt + limit) {

@@ -82,7 +82,7 @@ final class WalletNode implements AutoCloseable {
         this.trust = new HeaderTrust(peers.sources());
         Optional<Duration> cover = settings.head().cover();
         HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust, cover.isPresent());
-        this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
+        this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), clock, wallClock);
         this.parties = peers.parties();
         this.wakeUp = new WakeUp(settings.head().timeout().multipliedBy(2), clock, wallClock);
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);

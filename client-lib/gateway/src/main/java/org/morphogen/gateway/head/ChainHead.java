@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -50,6 +52,8 @@ public final class ChainHead {
     private final Duration timeout;
     private final boolean hasCoverTraffic;
     private final InstantSource clock;
+    /** Measures durations. Its instants have an arbitrary origin, and no correction of the wall clock moves them. */
+    private final InstantSource monotonic;
 
     private HeadPoller.Result live =
             new HeadPoller.Result(Optional.empty(), 0, Optional.of("The gateway has no block yet."));
@@ -65,17 +69,23 @@ public final class ChainHead {
     private Instant waitUntil;
 
     public ChainHead(
-            Parties parties, HeaderTrust trust, HeaderChain chain, HeadSettings settings, InstantSource clock) {
+            Parties parties,
+            HeaderTrust trust,
+            HeaderChain chain,
+            HeadSettings settings,
+            MonotonicClock ticker,
+            InstantSource clock) {
+        this.monotonic = () -> Instant.EPOCH.plusNanos(ticker.nanos());
         this.parties = parties;
         this.tags = new FinalityTags(parties);
         this.trust = trust;
         this.chain = chain;
         this.freshness = new Freshness(trust, settings.maxAge());
         this.hasCoverTraffic = settings.cover().isPresent();
-        this.poller = new HeadPoller(parties, trust, chain, freshness, settings.refresh(), clock);
+        this.poller = new HeadPoller(parties, trust, chain, freshness, settings.refresh(), monotonic, clock);
         this.timeout = settings.timeout();
         this.clock = clock;
-        this.waitUntil = clock.instant().plus(START_TIMEOUT);
+        this.waitUntil = monotonic.instant().plus(START_TIMEOUT);
     }
 
     public FinalityTags tags() {
@@ -136,7 +146,7 @@ public final class ChainHead {
             lastGood = result.head();
             waitUntil = Instant.MAX;
         } else {
-            waitUntil = Comparators.min(waitUntil, clock.instant().plus(timeout));
+            waitUntil = Comparators.min(waitUntil, monotonic.instant().plus(timeout));
         }
         notifyAll();
     }
@@ -260,7 +270,7 @@ public final class ChainHead {
     synchronized ChosenBlock latestToRead() throws InterruptedException {
         Head head = await(_ -> true);
         Optional<String> staleness = staleness(head)
-                .map(why -> why + live.failure().map(cause -> " " + cause).orElse(""));
+                .map(why -> live.failure().map(cause -> cause + " ").orElse("") + why);
         ChosenBlock latest = new ChosenBlock(head.latest(), staleness);
         if (held.isEmpty()) {
             latest.requireFresh();
@@ -282,7 +292,7 @@ public final class ChainHead {
             if (head.isPresent() && (wanted.test(head.get().window()) || System.nanoTime() >= end)) {
                 return head.get();
             }
-            if (head.isEmpty() && !clock.instant().isBefore(waitUntil)) {
+            if (head.isEmpty() && !monotonic.instant().isBefore(waitUntil)) {
                 throw RpcError.failed(String.join(" ", problems().values()));
             }
             if (cover.isPresent() && head.isEmpty() && System.nanoTime() >= end) {
@@ -326,12 +336,14 @@ public final class ChainHead {
 
     /**
      * Returns warnings about the chain head, such as a stale latest block, keyed by the kind of problem. A problem
-     * keeps its key even if its message changes.
+     * keeps its key even if its message changes. Causes come before their effects.
      */
     public SequencedMap<String, String> problems() {
-        SequencedMap<String, String> problems = trust.problems();
-        addOwnProblems(problems);
+        SequencedMap<String, String> problems = new LinkedHashMap<>();
+        FirstCause.outageOf(parties).ifPresent(why -> problems.put("the network", why));
         parties.outages().forEach(outage -> problems.put(outage, outage));
+        problems.putAll(trust.problems());
+        addOwnProblems(problems);
         try {
             for (PartyHead head : unheld().isPresent() ? parties.heads() : List.<PartyHead>of()) {
                 head.stalled()
@@ -352,6 +364,7 @@ public final class ChainHead {
         cover.map(CoverHead::followed)
                 .or(() -> held)
                 .or(live::head)
+                .filter(_ -> parties.unreachable().isEmpty())
                 .flatMap(head -> freshness.staleness(head, clock.instant()))
                 .ifPresent(why -> problems.put("the age of the latest block", why));
         sourceLag(USUAL_LAG + 1).ifPresent(why -> problems.put("the lag of the source of headers", why));

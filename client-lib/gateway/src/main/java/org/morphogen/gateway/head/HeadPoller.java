@@ -31,11 +31,13 @@ final class HeadPoller {
     private final HeaderChain chain;
     private final Freshness freshness;
     private final Duration refresh;
-    private final InstantSource clock;
+    private final InstantSource monotonic;
+    private final InstantSource wallClock;
 
     private List<BlockInfo> checkedWindow = List.of();
     private Instant due = Instant.MIN;
     private Instant headersDue = Instant.MIN;
+    private Instant foundAt = Instant.MIN;
     private long firstNumber = Long.MAX_VALUE;
     /**
      * The newest chain head found. The {@code latest} tag may lag this head, since the --refresh option limits how
@@ -64,13 +66,15 @@ final class HeadPoller {
             HeaderChain chain,
             Freshness freshness,
             Duration refresh,
-            InstantSource clock) {
+            InstantSource monotonic,
+            InstantSource wallClock) {
         this.parties = parties;
         this.trust = trust;
         this.chain = chain;
         this.freshness = freshness;
         this.refresh = refresh;
-        this.clock = clock;
+        this.monotonic = monotonic;
+        this.wallClock = wallClock;
     }
 
     /**
@@ -78,7 +82,7 @@ final class HeadPoller {
      * periodic recheck is due.
      */
     Optional<Result> poll() throws InterruptedException {
-        boolean isDue = !clock.instant().isBefore(due);
+        boolean isDue = !monotonic.instant().isBefore(due);
         if (checkedWindow.isEmpty() && !isDue) {
             return Optional.empty();
         }
@@ -101,14 +105,15 @@ final class HeadPoller {
         checkedWindow = window;
         Head confirmed = trust.confirmed(window);
         if (!found.map(Head::latest).equals(Optional.of(confirmed.latest()))) {
+            foundAt = monotonic.instant();
             firstNumber = Math.min(firstNumber, window.getFirst().number());
             fetchAncestors(confirmed.latest());
         }
         Head newest = new Head(confirmed.window(), confirmed.latest(), timeOf(confirmed));
         found = Optional.of(newest);
         choose(newest);
-        due = clock.instant().plus(confirmed.window().size() < window.size() ? RETRY : RECHECK);
-        if (refreshDue.isAfter(clock.instant())) {
+        due = monotonic.instant().plus(confirmed.window().size() < window.size() ? RETRY : RECHECK);
+        if (refreshDue.isAfter(monotonic.instant())) {
             due = Comparators.min(due, refreshDue);
         }
         return new Result(chosen, window.getLast().number(), Optional.empty());
@@ -117,9 +122,9 @@ final class HeadPoller {
     private void fetchHeaders(List<BlockInfo> window) {
         List<BlockInfo> missing =
                 window.stream().filter(block -> !hasHeader(block)).toList();
-        boolean isRetry = !hasHeader(window.getLast()) && !clock.instant().isBefore(headersDue);
+        boolean isRetry = !hasHeader(window.getLast()) && !monotonic.instant().isBefore(headersDue);
         if (!missing.isEmpty() && (isRetry || !window.equals(checkedWindow))) {
-            headersDue = clock.instant().plus(RECHECK);
+            headersDue = monotonic.instant().plus(RECHECK);
             parties.headers(missing).forEach(chain::add);
         }
     }
@@ -143,7 +148,16 @@ final class HeadPoller {
         }
     }
 
+    /**
+     * Returns the time of the latest block, but none later than when it was first seen. Otherwise a clock that is
+     * behind, or parties that state the time without a header, could make a stalled chain look fresh.
+     */
     private Optional<Instant> timeOf(Head confirmed) throws InterruptedException {
+        Instant seen = wallClock.instant().minus(Duration.between(foundAt, monotonic.instant()));
+        return statedTimeOf(confirmed).map(time -> Comparators.min(time, seen));
+    }
+
+    private Optional<Instant> statedTimeOf(Head confirmed) throws InterruptedException {
         BlockInfo block = confirmed.latest();
         try {
             Optional<BlockHeader> header = chain.header(block);
@@ -158,12 +172,7 @@ final class HeadPoller {
         if (trust.hasSources()) {
             return confirmed.time();
         }
-        // Without a header, only the PIR servers vouch for the block's time, and they could make a stalled chain look
-        // fresh. So never use a time later than when we first saw the block.
-        Instant seen = found.filter(before -> before.latest().equals(block))
-                .flatMap(Head::time)
-                .orElseGet(clock::instant);
-        return Optional.of(parties.heads().stream().map(PartyHead::since).reduce(seen, Comparators::min));
+        return parties.heads().stream().map(PartyHead::since).reduce(Comparators::min);
     }
 
     private void choose(Head newest) throws InterruptedException {
@@ -172,7 +181,7 @@ final class HeadPoller {
             return;
         }
         if (!chosen.map(Head::latest).equals(Optional.of(newest.latest()))) {
-            refreshDue = clock.instant().plus(refresh);
+            refreshDue = monotonic.instant().plus(refresh);
         }
         chosen = Optional.of(newest);
     }
@@ -183,10 +192,9 @@ final class HeadPoller {
      * canonical and stay fresh until the next poll.
      */
     private boolean revalidate(Head before, Head newest) throws InterruptedException {
-        Instant now = clock.instant();
-        if (!now.isBefore(refreshDue)
+        if (!monotonic.instant().isBefore(refreshDue)
                 || !newest.window().contains(before.latest())
-                || freshness.staleness(before, now.plus(RECHECK)).isPresent()) {
+                || freshness.staleness(before, wallClock.instant().plus(RECHECK)).isPresent()) {
             return false;
         }
         try {
@@ -199,7 +207,7 @@ final class HeadPoller {
 
     /** Records a failed poll. Keeps the last confirmed head block if the PIR servers still serve that block. */
     private Result recordFailure(List<BlockInfo> listed, String why) {
-        due = clock.instant().plus(RETRY.multipliedBy(2));
+        due = monotonic.instant().plus(RETRY.multipliedBy(2));
         chosen = chosen.filter(head -> listed.contains(head.latest()) && listed.contains(head.newest()))
                 .map(head -> head.within(
                         head.window().stream().filter(listed::contains).toList()));

@@ -136,7 +136,7 @@ public final class BurstStream extends WaveStream {
     Optional<RuntimeException> failureOf(PendingRead read, long now) {
         boolean isSilent = now > Math.max(read.waitingSince, answeredAt) + MAX_SILENCE;
         return isSilent || now > read.waitingSince + MAX_WAIT
-                ? Optional.of(RpcError.failed((TIMEOUT_MESSAGE + " " + refusal).strip()))
+                ? Optional.of(RpcError.overdue((TIMEOUT_MESSAGE + " " + refusal).strip()))
                 : backOffError().or(waves::outage);
     }
 

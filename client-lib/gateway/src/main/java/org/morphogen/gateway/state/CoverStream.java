@@ -245,7 +245,7 @@ public final class CoverStream extends WaveStream {
     @Override
     Optional<RuntimeException> failureOf(PendingRead read, long now) {
         if (now > Math.max(read.openedAt, answeredAt) + Math.max(MAX_SILENCE, MAX_SILENT_TICKS * tick)) {
-            return Optional.of(RpcError.failed(
+            return Optional.of(RpcError.overdue(
                     (TIMEOUT_MESSAGE + " " + fault.map(Fault::text).orElse("")).strip()));
         }
         long limit = Math.max(MAX_WAIT, MAX_TICKS_OF_A_CALL * tick);
