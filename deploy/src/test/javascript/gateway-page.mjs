@@ -55,7 +55,7 @@ const rpc = async (...request) => (await (await fetch(rpcUrl, call(...request)))
 async function fitsBothScreens(name) {
   for (const [screen, size] of Object.entries(SCREENS)) {
     await page.setViewportSize(size);
-    await page.screenshot({ path: `${pictures}/${name}-${screen}.png`, fullPage: true, caret: 'initial' });
+    await page.screenshot({ path: `${pictures}/${name}-${screen}.png`, fullPage: name === 'ready', caret: 'initial' });
     const [width, bottom] = await page.evaluate(() => [
       document.documentElement.scrollWidth,
       document.querySelector('#cards').getBoundingClientRect().bottom + scrollY,
@@ -142,6 +142,8 @@ async function saysWhatGoesWrong() {
   await shows('#warnings', 'no <i>credentials</i>');
   await tell('go offline');
   await shows('#state', 'Not ready');
+  await shows('#cards', /Does not answer.*Does not answer/s);
+  await page.evaluate(() => scrollTo(0, 0));
   await page.emulateMedia({ colorScheme: 'dark' });
   await fitsBothScreens('offline');
   assert.deepEqual(faults, []);

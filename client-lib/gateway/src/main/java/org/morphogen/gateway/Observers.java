@@ -4,8 +4,12 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.morphogen.client.PartySettings;
 import org.morphogen.gateway.dashboard.Overview;
+import org.morphogen.gateway.helios.HeliosSettings;
+import org.morphogen.transport.Endpoint;
 
 /**
  * Works out who sees what under a gateway's settings. Nodes are named by their hosts, since a URL may hold a key.
@@ -39,7 +43,7 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
         Row row = new Row("Each party", "").hides(READS).seesUnless(hasProxy(), IP_ADDRESS, "--proxy, with Tor");
         row.seesUnless(hasCover(), "When you read, and roughly how much", "--cover SECONDS");
         if (hasCover()) {
-            row.sees("When the gateway runs").remedy("Leave it running");
+            row.sees("When the gateway runs").sees("Perhaps your account, over many transactions or by holding your blocks back").remedy("Leave the gateway running");
         } else {
             row.sees("Your account, if it matches those times to a transaction, or a contract signals by them");
         }
@@ -83,10 +87,24 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
     }
 
     private Row network() {
-        return new Row("Your network", "")
+        Row row = new Row("Your network", "")
                 .sees("Times and sizes of your traffic")
                 .hides(READS)
                 .seesUnless(hasProxy(), "Which parties you use", "--proxy, with Tor");
+        GatewaySettings.Peers peers = settings.peers();
+        Stream.of(peers.relay(), peers.upstream(), peers.headers(), peers.helios().map(HeliosSettings::consensus))
+                .flatMap(Optional::stream)
+                .filter(this::travelsInPlainText)
+                .map(Observers::hostOf)
+                .distinct()
+                .forEach(host -> row.sees("All that goes to " + host).remedy("https:// for " + host));
+        return row;
+    }
+
+    private boolean travelsInPlainText(URI url) {
+        return "http".equalsIgnoreCase(url.getScheme())
+                && !settings.peers().proxy().covers(url)
+                && !Endpoint.parse(url.getHost() + ":80").isLoopback();
     }
 
     private Row neighbours() {

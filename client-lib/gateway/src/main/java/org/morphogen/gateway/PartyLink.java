@@ -19,16 +19,17 @@ import org.morphogen.transport.Endpoint;
 record PartyLink(
         List<PartySettings> parties,
         boolean isConnected,
+        List<Integer> unreachable,
         long sentBytes,
         long receivedBytes,
         Optional<String> proxyWarning) {
 
     static PartyLink unconnected(ClientSettings settings) {
-        return new PartyLink(List.of(settings.party0(), settings.party1()), false, 0, 0, Optional.empty());
+        return new PartyLink(List.of(settings.party0(), settings.party1()), false, List.of(), 0, 0, Optional.empty());
     }
 
     static PartyLink of(MorphogenClient client) {
-        return new PartyLink(client.parties(), true, client.bytesSent(), client.bytesReceived(), client.proxyWarning());
+        return new PartyLink(client.parties(), true, client.unreachableParties(), client.bytesSent(), client.bytesReceived(), client.proxyWarning());
     }
 
     /** Returns the name and state of each party. Sends no request. */
@@ -44,7 +45,7 @@ record PartyLink(
             return new Overview.Party(Optional.empty(), name, "Not connected", false);
         }
         Optional<Integer> number = Optional.of(party);
-        if (states.outages().stream().anyMatch(outage -> outage.contains("party " + party))) {
+        if (unreachable.contains(party)) {
             return new Overview.Party(number, name, "Does not answer", false);
         }
         if (states.withoutNode().contains(party)) {

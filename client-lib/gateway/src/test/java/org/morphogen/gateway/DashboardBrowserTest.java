@@ -68,7 +68,7 @@ class DashboardBrowserTest {
         switch (step) {
             case "connect" -> story.connect(1_200_000, 17_300_000, Optional.empty());
             case "lose isolation" -> story.connect(0, 0, Optional.of("The proxy takes no <i>credentials</i>."));
-            case "go offline" -> parties.behaviour = JsonNodeFactory.instance.objectNode().put("away", true).set("unreachable", JsonNodeFactory.instance.arrayNode().add(0).add(1));
+            case "go offline" -> story.goOffline();
             default -> assertThat(step).isEqualTo("count");
         }
         return parties.waves.size() + parties.fetched.size() + parties.clear.size() + parties.lists.size();

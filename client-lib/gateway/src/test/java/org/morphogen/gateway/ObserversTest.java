@@ -23,7 +23,7 @@ import org.morphogen.transport.SocksProxy;
 class ObserversTest {
     private static final String IP_ADDRESS = "Your IP address";
     private static final String TIMES = "When you read, and roughly how much";
-    private static final Optional<URI> KEYED = Optional.of(URI.create("https://me:KEY@" + "KEY".repeat(8) + ".rpc.example/KEY"));
+    private static final Optional<URI> KEYED = Optional.of(URI.create("http://me:KEY@" + "KEY".repeat(8) + ".rpc.example/KEY"));
 
     @Test
     void withoutProtectionsEachLeakHasItsRemedy() {
@@ -38,7 +38,7 @@ class ObserversTest {
             assertThat(row.remedies().toString()).contains("--proxy", "--cover");
         });
         assertThat(rows.toString())
-                .contains("rpc.example", "When you send")
+                .contains("All that goes to ….rpc.example", "When you send")
                 .containsSubsequence("MetaMask", "Basic functionality", "Rabby")
                 .doesNotContain("KEY");
     }
@@ -53,6 +53,7 @@ class ObserversTest {
                 Optional.of(Duration.ofSeconds(6)),
                 "127.0.0.1");
 
+        assertThat(rows.toString()).doesNotContain("All that goes");
         assertThat(rows)
                 .doesNotContainKey("Upstream")
                 .hasEntrySatisfying("Each party", row -> assertThat(row.hidden()).contains(IP_ADDRESS, TIMES))

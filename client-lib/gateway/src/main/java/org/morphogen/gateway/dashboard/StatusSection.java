@@ -68,10 +68,10 @@ final class StatusSection {
 
     private static Html data(Overview overview) {
         return card(
-                "Data used",
+                "Data used with the parties",
                 Figures.bytes(overview.sentBytes() + overview.receivedBytes()),
-                Figures.bytes(overview.receivedBytes()) + " from the parties, " + Figures.bytes(overview.sentBytes())
-                        + " to them");
+                Figures.bytes(overview.receivedBytes()) + " down, " + Figures.bytes(overview.sentBytes())
+                        + " up");
     }
 
     private static Html card(String title, String value, String detail) {

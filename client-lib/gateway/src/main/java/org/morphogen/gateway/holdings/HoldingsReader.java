@@ -42,6 +42,11 @@ public final class HoldingsReader {
         this.contracts = contracts;
     }
 
+    /** Rewords a warning of a suspect contract if it names this reader's own code, which is on no chain. */
+    public static String reworded(String warning) {
+        return warning.replace(ViewCalls.RUNNER, "a listed token in the address field");
+    }
+
     /** Reads at the latest block, for one caller at a time. */
     public Holdings read(Address holder, Cancellation cancellation) throws InterruptedException {
         if (contracts.isEmpty()) {

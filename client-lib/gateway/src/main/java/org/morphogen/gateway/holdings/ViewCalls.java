@@ -28,7 +28,8 @@ final class ViewCalls {
     /** The rest of an eth_call's 50 million pays for the data and the loop. */
     private static final int MAX_GAS = 45_000_000;
 
-    private static final String RUNNER = "0x" + "da5b".repeat(10);
+    /** The address whose code the call overrides. */
+    static final String RUNNER = "0x" + "da5b".repeat(10);
 
     /**
      * The input's words are the holder, the gas for each call, and each call's contract and selector. The output's are
