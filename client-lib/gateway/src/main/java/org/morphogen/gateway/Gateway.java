@@ -90,12 +90,8 @@ public final class Gateway implements AutoCloseable {
             return services.feeds().open(parameters);
         };
         RequestMemory memory = new RequestMemory();
-        server.setHandler(new HttpHandler(
-                rpc,
-                pages,
-                access,
-                memory,
-                WebSocketHandler.handler(server, rpc, memory, feeds)));
+        server.setHandler(
+                new HttpHandler(rpc, pages, access, memory, WebSocketHandler.handler(server, rpc, memory, feeds)));
     }
 
     /**
@@ -106,7 +102,8 @@ public final class Gateway implements AutoCloseable {
      * @param connect opens a client to both PIR servers. The gateway retries a failed attempt, and closes the client at
      *     shutdown
      */
-    public static Gateway start(ClientSettings named, Function<ClientSettings, MorphogenClient> connect, GatewaySettings settings)
+    public static Gateway start(
+            ClientSettings named, Function<ClientSettings, MorphogenClient> connect, GatewaySettings settings)
             throws InterruptedException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Release.measure(registry);

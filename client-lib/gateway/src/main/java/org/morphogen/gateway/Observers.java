@@ -43,7 +43,9 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
         Row row = new Row("Each party", "").hides(READS).seesUnless(hasProxy(), IP_ADDRESS, "--proxy, with Tor");
         row.seesUnless(hasCover(), "When you read, and roughly how much", "--cover SECONDS");
         if (hasCover()) {
-            row.sees("When the gateway runs").sees("Perhaps your account, over many transactions or by holding your blocks back").remedy("Leave the gateway running");
+            row.sees("When the gateway runs")
+                    .sees("Perhaps your account, over many transactions or by holding your blocks back")
+                    .remedy("Leave the gateway running");
         } else {
             row.sees("Your account, if it matches those times to a transaction, or a contract signals by them");
         }
@@ -78,7 +80,9 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .seesUnless(
                         settings.peers().proxy().covers(url),
                         IP_ADDRESS,
-                        hasProxy() ? "Name only a node of your own in --proxy-except" : "--proxy, or a node of your own");
+                        hasProxy()
+                                ? "Name only a node of your own in --proxy-except"
+                                : "--proxy, or a node of your own");
     }
 
     /** Omits long labels, since some providers put the user's key into the host name. */
@@ -92,7 +96,11 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .hides(READS)
                 .seesUnless(hasProxy(), "Which parties you use", "--proxy, with Tor");
         GatewaySettings.Peers peers = settings.peers();
-        Stream.of(peers.relay(), peers.upstream(), peers.headers(), peers.helios().map(HeliosSettings::consensus))
+        Stream.of(
+                        peers.relay(),
+                        peers.upstream(),
+                        peers.headers(),
+                        peers.helios().map(HeliosSettings::consensus))
                 .flatMap(Optional::stream)
                 .filter(this::travelsInPlainText)
                 .map(Observers::hostOf)

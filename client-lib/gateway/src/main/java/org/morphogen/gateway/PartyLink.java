@@ -29,7 +29,13 @@ record PartyLink(
     }
 
     static PartyLink of(MorphogenClient client) {
-        return new PartyLink(client.parties(), true, client.unreachableParties(), client.bytesSent(), client.bytesReceived(), client.proxyWarning());
+        return new PartyLink(
+                client.parties(),
+                true,
+                client.unreachableParties(),
+                client.bytesSent(),
+                client.bytesReceived(),
+                client.proxyWarning());
     }
 
     /** Returns the name and state of each party. Sends no request. */

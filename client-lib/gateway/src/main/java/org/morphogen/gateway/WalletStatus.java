@@ -20,7 +20,8 @@ import org.morphogen.snapshot.BlockInfo;
 /** Presents a wallet to the dashboard, also while it waits for its parties. Thread-safe. */
 record WalletStatus(WalletStarter wallet, Parties parties, Supplier<PartyLink> link, GatewaySettings settings)
         implements GatewayStatus {
-    private static final Map<Long, String> CHAINS = Map.of(1L, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
+    private static final Map<Long, String> CHAINS =
+            Map.of(1L, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
 
     @Override
     public List<String> description() {
@@ -37,7 +38,8 @@ record WalletStatus(WalletStarter wallet, Parties parties, Supplier<PartyLink> l
         PartyLink now = link.get();
         Optional<WalletNode> node = wallet.node();
         List<String> warnings = wallet.service().map(WalletService::warnings).orElse(List.of());
-        boolean hasList = node.map(one -> one.state().contracts().status().isPresent()).orElse(true);
+        boolean hasList =
+                node.map(one -> one.state().contracts().status().isPresent()).orElse(true);
         return new Overview(
                 node.map(WalletStatus::chainOf),
                 now.describe(parties, heads()),

@@ -29,7 +29,10 @@ class DashboardAccessTest {
 
     private static Gateway start() {
         return FakeServices.start(
-                (method, _) -> TextNode.valueOf(method), Optional.of("rpc"), Set.of(new WebOrigin(ALLOWED)), "backing off");
+                (method, _) -> TextNode.valueOf(method),
+                Optional.of("rpc"),
+                Set.of(new WebOrigin(ALLOWED)),
+                "backing off");
     }
 
     @AfterEach
@@ -50,7 +53,8 @@ class DashboardAccessTest {
         }
         assertThat(post(gateway.dashboardUrl(), own, FORGET).body()).contains("not pending any more");
         try (Gateway next = start()) {
-            assertThat(get(next.url().resolve(gateway.dashboardUrl().getPath()), "Accept", "*/*").body())
+            assertThat(get(next.url().resolve(gateway.dashboardUrl().getPath()), "Accept", "*/*")
+                            .body())
                     .contains("changes with each start");
         }
     }
@@ -69,12 +73,14 @@ class DashboardAccessTest {
     @ParameterizedTest
     @CsvSource({"none, empty, 403", "same-site, iframe, 403", "none, document, 200", "same-origin, empty, 200"})
     void withoutAnOriginOnlyATabAndItsOwnScriptRead(String site, String destination, int status) throws Exception {
-        assertThat(get(gateway.url(), "Sec-Fetch-Site", site, "Sec-Fetch-Dest", destination).statusCode())
+        assertThat(get(gateway.url(), "Sec-Fetch-Site", site, "Sec-Fetch-Dest", destination)
+                        .statusCode())
                 .isEqualTo(status);
     }
 
     @ParameterizedTest
-    @CsvSource({"address=%zz, malformed", "other=1, no such form", "address=, 40 hex digits", "forget=1, 64 hex digits"})
+    @CsvSource({"address=%zz, malformed", "other=1, no such form", "address=, 40 hex digits", "forget=1, 64 hex digits"
+    })
     void aBadFormIsExplainedAndChangesNothing(String form, String words) throws Exception {
         assertThat(post(gateway.dashboardUrl(), own, form).body()).contains(words);
         assertThat(get(gateway.url(), "Accept", "*/*").body()).contains("Go on now", "No call yet");

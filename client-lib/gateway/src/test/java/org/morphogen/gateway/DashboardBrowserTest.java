@@ -85,6 +85,9 @@ class DashboardBrowserTest {
     }
 
     private static void add(ObjectNode state, String digits, String code, long balance) {
-        state.putObject("0x" + digits.repeat(20)).put("code", code).putObject("slots").put(Long.toString(HOLDER), balance);
+        state.putObject("0x" + digits.repeat(20))
+                .put("code", code)
+                .putObject("slots")
+                .put(Long.toString(HOLDER), balance);
     }
 }

@@ -30,7 +30,8 @@ final class FakeServices {
 
         @Override
         public Overview overview() {
-            return new Overview(Optional.empty(), List.of(), 0, 0, List.of(), problems.contains("backing off"), List.of());
+            return new Overview(
+                    Optional.empty(), List.of(), 0, 0, List.of(), problems.contains("backing off"), List.of());
         }
 
         @Override
@@ -58,7 +59,8 @@ final class FakeServices {
             throw RpcError.refused("eth_subscribe", "no");
         };
         return Gateway.start(
-                new Gateway.Services(methods, feeds, new Status(new CopyOnWriteArrayList<>(List.of(problems))), () -> {}),
+                new Gateway.Services(
+                        methods, feeds, new Status(new CopyOnWriteArrayList<>(List.of(problems))), () -> {}),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 Endpoint.parse("127.0.0.1:0"),
                 secret,

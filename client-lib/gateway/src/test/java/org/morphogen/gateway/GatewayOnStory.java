@@ -63,7 +63,12 @@ final class GatewayOnStory implements AutoCloseable {
                 origins,
                 OptionalLong.empty(),
                 new GatewaySettings.Peers(
-                        Optional.empty(), Optional.of(URI.create("http://127.0.0.1:" + relay.getAddress().getPort())), Optional.empty(), Optional.empty(), NodeProxy.NONE),
+                        Optional.empty(),
+                        Optional.of(URI.create(
+                                "http://127.0.0.1:" + relay.getAddress().getPort())),
+                        Optional.empty(),
+                        Optional.empty(),
+                        NodeProxy.NONE),
                 Optional.of(new GatewaySettings.Evm(installEvm(folder), Optional.empty())),
                 folder,
                 true,
@@ -105,13 +110,18 @@ final class GatewayOnStory implements AutoCloseable {
     }
 
     void connect(long sentBytes, long receivedBytes, Optional<String> proxyWarning) {
-        link = new PartyLink(List.of(NAMES.party1(), NAMES.party0()), true, List.of(), sentBytes, receivedBytes, proxyWarning);
-        parties.behaviour = JSON.objectNode().set("chainIds", JSON.arrayNode().add(1).add(1));
+        link = new PartyLink(
+                List.of(NAMES.party1(), NAMES.party0()), true, List.of(), sentBytes, receivedBytes, proxyWarning);
+        parties.behaviour =
+                JSON.objectNode().set("chainIds", JSON.arrayNode().add(1).add(1));
     }
 
     void goOffline() {
-        link = new PartyLink(link.parties(), true, List.of(0, 1), link.sentBytes(), link.receivedBytes(), link.proxyWarning());
-        parties.behaviour = JSON.objectNode().put("away", true).set("unreachable", JSON.arrayNode().add(0).add(1));
+        link = new PartyLink(
+                link.parties(), true, List.of(0, 1), link.sentBytes(), link.receivedBytes(), link.proxyWarning());
+        parties.behaviour = JSON.objectNode()
+                .put("away", true)
+                .set("unreachable", JSON.arrayNode().add(0).add(1));
     }
 
     /** Returns the code of a token that keeps each balance in the slot whose number is the holder's address. */

@@ -335,7 +335,8 @@ class GatewayTest {
     void thePageCannotBeFramed() throws Exception {
         HttpResponse<String> page = page(gateway, "/");
 
-        assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow()).contains("frame-ancestors 'none'", "default-src 'none'");
+        assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
+                .contains("frame-ancestors 'none'", "default-src 'none'");
         assertThat(page.headers().firstValue("X-Frame-Options")).contains("DENY");
     }
 
@@ -343,8 +344,7 @@ class GatewayTest {
     void thePageSaysWhatWalletsTellTheirMakersBeforeHowToConnect() throws Exception {
         assertThat(page(gateway, "/").body())
                 .containsSubsequence(
-                        "MetaMask",
-"Rabby", "makers", gateway.url().toString())
+                        "MetaMask", "Rabby", "makers", gateway.url().toString())
                 .doesNotContain("Nobody learns");
     }
 

@@ -23,7 +23,8 @@ import org.morphogen.transport.SocksProxy;
 class ObserversTest {
     private static final String IP_ADDRESS = "Your IP address";
     private static final String TIMES = "When you read, and roughly how much";
-    private static final Optional<URI> KEYED = Optional.of(URI.create("http://me:KEY@" + "KEY".repeat(8) + ".rpc.example/KEY"));
+    private static final Optional<URI> KEYED =
+            Optional.of(URI.create("http://me:KEY@" + "KEY".repeat(8) + ".rpc.example/KEY"));
 
     @Test
     void withoutProtectionsEachLeakHasItsRemedy() {
@@ -56,12 +57,15 @@ class ObserversTest {
         assertThat(rows.toString()).doesNotContain("All that goes");
         assertThat(rows)
                 .doesNotContainKey("Upstream")
-                .hasEntrySatisfying("Each party", row -> assertThat(row.hidden()).contains(IP_ADDRESS, TIMES))
+                .hasEntrySatisfying(
+                        "Each party", row -> assertThat(row.hidden()).contains(IP_ADDRESS, TIMES))
                 .hasEntrySatisfying("Relay", row -> assertThat(row.hidden()).contains(IP_ADDRESS))
-                .hasEntrySatisfying("Source of headers", row -> assertThat(row.sees()).contains(IP_ADDRESS));
+                .hasEntrySatisfying(
+                        "Source of headers", row -> assertThat(row.sees()).contains(IP_ADDRESS));
     }
 
-    private static Map<String, Overview.Observer> rows(GatewaySettings.Peers peers, Optional<Duration> cover, String host) {
+    private static Map<String, Overview.Observer> rows(
+            GatewaySettings.Peers peers, Optional<Duration> cover, String host) {
         GatewaySettings settings = new GatewaySettings(
                 new Endpoint(host, 8545),
                 Optional.empty(),

@@ -35,7 +35,9 @@ final class HoldingsSection {
     }
 
     private static String summary(Holdings holdings) {
-        long held = holdings.balances().stream().filter(one -> one.units().isPresent()).count();
+        long held = holdings.balances().stream()
+                .filter(one -> one.units().isPresent())
+                .count();
         return holdings.tokenCount() == 0
                 ? "has this ether. For tokens, list them with --public-contracts, and leave out --no-evm."
                 : "holds " + Figures.number(held) + " of " + Figures.count(holdings.tokenCount(), "listed token")
@@ -50,6 +52,8 @@ final class HoldingsSection {
                 .orElse("Unknown: its balanceOf fails");
         return Html.of(
                 "<li><bdi>{}</bdi><span>{}</span><code>{}</code></li>",
-                token.symbol().orElse("No symbol"), amount, Hex.of(token.contract()));
+                token.symbol().orElse("No symbol"),
+                amount,
+                Hex.of(token.contract()));
     }
 }

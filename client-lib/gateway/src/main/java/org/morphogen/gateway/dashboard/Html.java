@@ -31,7 +31,9 @@ final class Html {
     }
 
     private static String markupOf(Object value) {
-        return value instanceof Html html ? html.markup : HtmlEscapers.htmlEscaper().escape(value.toString());
+        return value instanceof Html html
+                ? html.markup
+                : HtmlEscapers.htmlEscaper().escape(value.toString());
     }
 
     Html onlyIf(boolean isShown) {

@@ -23,7 +23,9 @@ final class PendingSection {
         return section(
                 Html.of(
                         "{}{}",
-                        all.isEmpty() ? quiet(hasLatest ? "None." : "Unknown until there is a latest block.") : list(all),
+                        all.isEmpty()
+                                ? quiet(hasLatest ? "None." : "Unknown until there is a latest block.")
+                                : list(all),
                         Html.each(notices, notice -> Html.of("<p class=\"box warning\">{}</p>", notice))),
                 failure);
     }
@@ -34,7 +36,8 @@ final class PendingSection {
                 quiet("Forgetting one frees its nonce for your next transaction. It cancels nothing. One that was mined"
                         + " while your wallet was closed stays here until the wallet asks for it."),
                 Html.each(all.stream().limit(MAX_ROWS).toList(), PendingSection::row),
-                quiet("And " + Figures.number((long) all.size() - MAX_ROWS) + " more.").onlyIf(all.size() > MAX_ROWS));
+                quiet("And " + Figures.number((long) all.size() - MAX_ROWS) + " more.")
+                        .onlyIf(all.size() > MAX_ROWS));
     }
 
     private static Html row(PendingTransaction one) {

@@ -7,8 +7,7 @@ final class SettingsSection {
     private SettingsSection() {}
 
     static Html of(List<Overview.Observer> observers, List<String> description) {
-        return Html.of(
-                """
+        return Html.of("""
                 <section id="observers" data-live>
                 <h2>Who sees what, with these settings</h2>
                 <table>
@@ -20,9 +19,7 @@ final class SettingsSection {
                 <summary>Trust and limits</summary>
                 <div id="description" data-live>{}</div>
                 </details>
-                """,
-                Html.each(observers, SettingsSection::row),
-                list(description));
+                """, Html.each(observers, SettingsSection::row), list(description));
     }
 
     private static Html row(Overview.Observer observer) {

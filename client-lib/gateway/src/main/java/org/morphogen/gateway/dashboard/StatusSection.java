@@ -25,7 +25,9 @@ final class StatusSection {
                 state(problems, overview),
                 url,
                 Html.each(overview.parties(), StatusSection::party),
-                overview.chain().map(StatusSection::chain).orElse(card("Chain", "Unknown", "Until both parties answer")),
+                overview.chain()
+                        .map(StatusSection::chain)
+                        .orElse(card("Chain", "Unknown", "Until both parties answer")),
                 wallet(calls),
                 data(overview),
                 Html.each(overview.warnings(), warning -> Html.of("<p class=\"box warning\">{}</p>", warning)));
@@ -56,7 +58,8 @@ final class StatusSection {
     }
 
     private static Html chain(Overview.Chain chain) {
-        String block = chain.latest().map(number -> "block " + Figures.number(number)).orElse("no block");
+        String block =
+                chain.latest().map(number -> "block " + Figures.number(number)).orElse("no block");
         return card("Chain", chain.name(), "Id " + chain.id() + ", " + block);
     }
 
@@ -70,8 +73,7 @@ final class StatusSection {
         return card(
                 "Data used with the parties",
                 Figures.bytes(overview.sentBytes() + overview.receivedBytes()),
-                Figures.bytes(overview.receivedBytes()) + " down, " + Figures.bytes(overview.sentBytes())
-                        + " up");
+                Figures.bytes(overview.receivedBytes()) + " down, " + Figures.bytes(overview.sentBytes()) + " up");
     }
 
     private static Html card(String title, String value, String detail) {

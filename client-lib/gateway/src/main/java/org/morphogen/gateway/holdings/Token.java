@@ -30,7 +30,10 @@ public record Token(Address contract, Optional<String> symbol, Optional<Integer>
         if (result.length < 3 * WORD) {
             return result.length == WORD ? result : new byte[0];
         }
-        int length = ViewCalls.word(result, 1).orElseThrow().min(BigInteger.valueOf(WORD)).intValue();
+        int length = ViewCalls.word(result, 1)
+                .orElseThrow()
+                .min(BigInteger.valueOf(WORD))
+                .intValue();
         return Arrays.copyOfRange(result, 2 * WORD, 2 * WORD + length);
     }
 }

@@ -87,7 +87,11 @@ public final class HttpHandler extends Handler.Wrapper {
         if (refusal.isPresent()) {
             refuse(request, response, callback, HttpStatus.FORBIDDEN_403, refusal.get());
         } else if (caller == Caller.BUTTON) {
-            answer(request, response, callback, (form, _, cancellation) -> Reply.of(pages.post(path, form, cancellation)));
+            answer(
+                    request,
+                    response,
+                    callback,
+                    (form, _, cancellation) -> Reply.of(pages.post(path, form, cancellation)));
         } else if (isUpgrade(request)) {
             return super.handle(request, response, callback);
         } else if (method.equals("GET")) {

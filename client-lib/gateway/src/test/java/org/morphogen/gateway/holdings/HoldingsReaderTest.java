@@ -32,9 +32,12 @@ class HoldingsReaderTest {
             assertThat(parameters.isOneOff()).isTrue();
             requests.add(parameters.values());
             int calls = parameters.at(0).path("data").asText().length() / 128;
-            return TextNode.valueOf("0x" + word(number) + (word(32) + word(number).repeat(3)).repeat(calls));
+            return TextNode.valueOf(
+                    "0x" + word(number) + (word(32) + word(number).repeat(3)).repeat(calls));
         };
-        List<Address> list = IntStream.range(0, tokens).mapToObj(i -> Address.parse("%040x".formatted(i))).toList();
+        List<Address> list = IntStream.range(0, tokens)
+                .mapToObj(i -> Address.parse("%040x".formatted(i)))
+                .toList();
 
         Holdings holdings = new HoldingsReader(wallet, list).read(HOLDER, new Cancellation());
 
@@ -48,9 +51,12 @@ class HoldingsReaderTest {
         assertThat(token("4d4b52" + "00".repeat(29), word(18)))
                 .isEqualTo(new Token(HOLDER, Optional.of("MKR"), Optional.of(18)));
         assertThat(token("41", word(256))).isEqualTo(new Token(HOLDER, Optional.empty(), Optional.empty()));
-        assertThat(token(word(32) + "ff".repeat(32) + "41".repeat(32), "").symbol()).contains("A".repeat(32));
+        assertThat(token(word(32) + "ff".repeat(32) + "41".repeat(32), "").symbol())
+                .contains("A".repeat(32));
         String rightToLeft = "e280ae";
-        assertThat(token(word(32) + word(6) + "41" + rightToLeft + "0a42" + "43".repeat(26), "").symbol()).contains("AB");
+        assertThat(token(word(32) + word(6) + "41" + rightToLeft + "0a42" + "43".repeat(26), "")
+                        .symbol())
+                .contains("AB");
     }
 
     private static Token token(String symbol, String decimals) {
