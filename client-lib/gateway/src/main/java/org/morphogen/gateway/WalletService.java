@@ -69,7 +69,9 @@ final class WalletService implements AutoCloseable {
                     MonotonicClock.SYSTEM,
                     InstantSource.system()));
             this.holdings = new HoldingsReader(
-                    node.methods(), evm.isPresent() ? ofWallet.publicContracts().addresses() : List.of());
+                    node.methods(),
+                    evm.isPresent() ? ofWallet.publicContracts().addresses() : List.of(),
+                    () -> node.state().bursts().isPresent() && node.state().isAsking());
         } catch (RuntimeException | InterruptedException e) {
             parts.close();
             throw e;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.collect.Lists;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Hex;
@@ -30,16 +32,20 @@ public final class HoldingsReader {
     private static final List<String> BALANCE_OF = List.of("70a08231");
     private static final List<String> SYMBOL_AND_DECIMALS = List.of("95d89b41", "313ce567");
     private static final Address NOBODY = Address.of(new byte[Hex.ADDRESS_DIGITS / 2]);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final int MAX_POLLS = 600;
 
     private final RpcMethods wallet;
     private final List<Address> contracts;
+    private final BooleanSupplier isInBurst;
     private final Semaphore turn = new Semaphore(1, true);
     private List<Token> tokens = List.of();
 
     /** Without contracts, only ether is read, which needs no EVM. */
-    public HoldingsReader(RpcMethods wallet, List<Address> contracts) {
+    public HoldingsReader(RpcMethods wallet, List<Address> contracts, BooleanSupplier isInBurst) {
         this.wallet = wallet;
         this.contracts = contracts;
+        this.isInBurst = isInBurst;
     }
 
     /** Rewords a warning of a suspect contract if it names this reader's own code, which is on no chain. */
@@ -89,6 +95,7 @@ public final class HoldingsReader {
     /** Starts all batches at once. If one followed another's answer, its time would show how deep that one had read. */
     private List<ViewCalls> callAll(List<String> selectors, Address holder, Cancellation cancellation)
             throws InterruptedException {
+        awaitEndOfBurst(cancellation);
         // Batches of an even size travel in waves of the same shape.
         int size = Math.ceilDiv(contracts.size(), Math.ceilDiv(contracts.size(), ViewCalls.MAX_CONTRACTS));
         List<Callable<JsonNode>> calls = Lists.partition(contracts, size).stream()
@@ -103,6 +110,16 @@ public final class HoldingsReader {
             return batches;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Waits for a running burst, within a limit. A call that joins one spends its waves while the EVM still looks for
+     * its slots, and then needs as many more as that time decides.
+     */
+    private void awaitEndOfBurst(Cancellation cancellation) throws InterruptedException {
+        for (int i = 0; i < MAX_POLLS && isInBurst.getAsBoolean() && !cancellation.isCancelled(); i++) {
+            Thread.sleep(POLL);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,11 +40,23 @@ class HoldingsReaderTest {
                 .mapToObj(i -> Address.parse("%040x".formatted(i)))
                 .toList();
 
-        Holdings holdings = new HoldingsReader(wallet, list).read(HOLDER, new Cancellation());
+        Holdings holdings = new HoldingsReader(wallet, list, () -> false).read(HOLDER, new Cancellation());
 
         assertThat(holdings.wei()).isEqualTo(number);
         assertThat(holdings.balances()).hasSize(number == 0 ? 0 : tokens);
         return requests;
+    }
+
+    @Test
+    void theBalancesWaitForTheEndOfTheSymbolsBurst() throws InterruptedException {
+        AtomicInteger pollsLeft = new AtomicInteger();
+        RpcMethods wallet = (_, _) -> {
+            assertThat(pollsLeft.getAndSet(2)).isNotPositive();
+            return TextNode.valueOf("0x" + word(0).repeat(9));
+        };
+        HoldingsReader reader = new HoldingsReader(wallet, List.of(HOLDER), () -> pollsLeft.decrementAndGet() > 0);
+
+        assertThat(reader.read(HOLDER, new Cancellation()).balances()).isEmpty();
     }
 
     @Test
