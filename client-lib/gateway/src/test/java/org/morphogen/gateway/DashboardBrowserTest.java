@@ -23,7 +23,7 @@ import org.morphogen.gateway.http.WebOrigin;
  * Chromium uses the dashboard of a whole gateway. Its script checks what it sees, and names the steps that this side
  * takes. Its pictures stay in {@code target/dashboard}.
  */
-@Tag("slow")
+@Tag("long")
 class DashboardBrowserTest {
     private static final Path SCRIPTS = Path.of("../../deploy/src/test/javascript");
     private static final Path BROWSER = Path.of(System.getenv().getOrDefault("BROWSER_PATH", "/usr/bin/chromium"));
