@@ -141,7 +141,7 @@ async function saysWhatGoesWrong() {
   await tell('lose isolation');
   await shows('#warnings', 'no <i>credentials</i>');
   await tell('go offline');
-  await shows('#state', 'Not ready');
+  await shows('#state', /^Not ready.Neither party can be reached/);
   await shows('#cards', /Does not answer.*Does not answer/s);
   await page.evaluate(() => scrollTo(0, 0));
   await page.emulateMedia({ colorScheme: 'dark' });
