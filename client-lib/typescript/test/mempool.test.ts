@@ -8,6 +8,7 @@ import { PendingTransactions } from '../src/wallet/history/pending-transactions.
 import { Relay } from '../src/wallet/history/relay.js';
 import { SentStore } from '../src/wallet/history/sent-store.js';
 import { word } from '../src/wallet/rpc/parameters.js';
+import { PAYMENT } from './party/payment.js';
 import { vectors } from './vectors.js';
 
 const SENDER = '0x9d8a62f656a8d1615c1294fd71e9cfb3e4855a4f';
@@ -29,7 +30,7 @@ async function sentThroughWallet() {
   const mempool = new Mempool(sent, new PendingTransactions(sent, () => head.last), relay, () => head.last);
   await relay.send('eth_sendTransaction', []);
   await settled();
-  return { answers, nonceAt: (number: number) => mempool.nextNonce(SENDER, 9, blockAt(number)) };
+  return { answers, relay, sent, nonceAt: (number: number) => mempool.nextNonce(SENDER, 9, blockAt(number)) };
 }
 
 test('only the wallet that has signed a transaction can drop it', async () => {
@@ -54,3 +55,20 @@ test('a late answer counts for the next request', async (t) => {
   answer?.(null);
   assert.equal(await nonceAt(26), 9);
 });
+
+const NO_ANSWERS = {
+  'a timeout of fetch': () => Promise.reject(new DOMException('Too late.', 'TimeoutError')),
+  'an aborted fetch': () => Promise.reject(new DOMException('Aborted.', 'AbortError')),
+  'a null result': () => null,
+  'a reply without a result': () => undefined,
+};
+
+for (const [name, get] of Object.entries(NO_ANSWERS)) {
+  test(`${name} neither accepts nor refuses a transaction`, async () => {
+    const { answers, relay, sent } = await sentThroughWallet();
+    Object.defineProperty(answers, 'eth_sendRawTransaction', { get });
+
+    await assert.rejects(relay.sendRaw(PAYMENT.send.params[0]), /may have been sent/);
+    assert.equal(sent.find(PAYMENT.hash)?.isAccepted, false);
+  });
+}

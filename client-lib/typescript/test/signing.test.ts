@@ -42,7 +42,7 @@ class FakeWallet extends EventEmitter {
     if (method === 'eth_accounts' || method === 'eth_getTransactionByHash') {
       return method === 'eth_accounts' ? [from] : this.transaction;
     }
-    this.got.push(params?.[0]);
+    this.got.push(Array.isArray(params) ? params[0] : params);
     return HASH;
   }
 }
@@ -78,6 +78,14 @@ for (const [name, connect] of Object.entries(PROVIDERS)) {
         assert.deepEqual(wallet.got.splice(0), [{ from, chainId: '0x1' }]);
       }
     }
+  });
+
+  test(`${name} forwards parameters that are given by name`, async () => {
+    const wallet = new FakeWallet();
+    const ethereum = await connect(wallet);
+
+    await ethereum.request({ method: 'wallet_sendTransaction', params: { from } });
+    assert.deepEqual(wallet.got, [{ from, chainId: '0x1' }]);
   });
 
   test(`${name} stays on its chain, and lets the wallet come back to it`, async () => {

@@ -238,8 +238,6 @@ export class WalletNode {
     if (method === 'eth_sendRawTransaction') {
       return this.relay.sendRaw(bytesOf('transaction', listOf('params', params)[0]));
     }
-    return SENDING.test(method)
-      ? this.relay.send(method, listOf('params', bound))
-      : fallback.request({ method, params: bound });
+    return SENDING.test(method) ? this.relay.send(method, bound) : fallback.request({ method, params: bound });
   }
 }

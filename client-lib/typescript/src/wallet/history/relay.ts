@@ -5,13 +5,15 @@ import type { Requests } from '../../view/headers.js';
 import type { Hex } from '../../hex.js';
 import type { ChainHead } from '../head/chain-head.js';
 import type { ChainId } from '../head/chain-id.js';
-import { type Fields, quantity } from '../rpc/parameters.js';
+import { type Fields, isAbsent, quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { SentStore } from './sent-store.js';
 import { type SentTransaction, UNDATED } from './sent-transaction.js';
 
 /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
 const IN_POOL = /already ?known|\bknown transaction/i;
+/** The errors of an interrupted fetch(). They have numeric codes, but are no refusals by the relay. */
+const INTERRUPTED = /^(Timeout|Abort)Error$/;
 
 /** Submits the user's transactions, and records them to answer later requests for receipts and pending nonces. */
 export class Relay {
@@ -46,12 +48,14 @@ export class Relay {
       this.sent.add({ ...record, isAccepted: false });
     }
     try {
-      await request();
+      if (isAbsent(await request())) {
+        throw new Error('The reply has no result.');
+      }
     } catch (error) {
-      const { code, message } = (error ?? {}) as { code?: unknown; message?: unknown };
+      const { code, message, name } = (error ?? {}) as Fields;
       if (IN_POOL.test(String(message))) {
         this.accept(record, false);
-      } else if (typeof code !== 'number') {
+      } else if (typeof code !== 'number' || INTERRUPTED.test(String(name))) {
         throw failed('The relay has not answered. The transaction may have been sent all the same.');
       } else if (before === undefined && !this.sent.find(hash)?.isAccepted) {
         this.sent.remove(hash);

@@ -63,7 +63,11 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         // Record the transaction before sending it: it may be mined even if no response arrives.
         boolean isNew = transaction.isPresent() && sent.add(transaction.get(), now);
         JsonNode reply = reply(raw);
-        boolean isAccepted = reply.has("result");
+        // Some RPC providers send "result": null with their error.
+        boolean isAccepted = !reply.path("error").has("message");
+        if (isAccepted && !reply.hasNonNull("result")) {
+            throw unanswered("The reply has no result.");
+        }
         boolean isInPool = IN_POOL.matcher(reply.at("/error/message").asText()).find();
         if (isAccepted || isInPool) {
             transaction.ifPresent(one -> sent.accept(one, isDated ? now : OptionalLong.empty(), node.id()));
@@ -87,8 +91,12 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
                 refusal.putObject("error").put("message", "--relay: " + e.getMessage());
                 return refusal;
             }
-            throw RpcError.failed("--relay: " + e.getMessage() + " The transaction may have been sent all the same.");
+            throw unanswered(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static RpcError unanswered(String why) {
+        return RpcError.failed("--relay: " + why + " The transaction may have been sent all the same.");
     }
 
     /** Another relay would not know the transaction, and would learn whose it is. */

@@ -121,6 +121,24 @@ class RelayTest {
     }
 
     @Test
+    void anErrorBesideANullResultIsARefusal() throws IOException {
+        Relay relay = relay("{\"result\":null,\"error\":{\"code\":-32000,\"message\":\"insufficient funds\"}}");
+
+        assertThatThrownBy(() -> relay.send(RAW))
+                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text()).isEqualTo("insufficient funds"));
+        assertThat(relay.sent().all()).isEmpty();
+    }
+
+    @Test
+    void aNullResultNeitherAcceptsNorRefuses() throws IOException {
+        Relay relay = relay("{\"result\":null}");
+
+        assertThatThrownBy(() -> relay.send(RAW))
+                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text()).contains("may have been sent"));
+        assertThat(relay.sent().all()).extracting(SentTransaction::accepted).containsExactly(false);
+    }
+
+    @Test
     void aRefusalDoesNotUndoWhatWasTakenMeanwhile() throws IOException {
         SentStore sent = new SentStore(folder);
         Relay other = new Relay(relay(TAKEN).node(), sent, () -> Optional.of(block(100)), () -> true);
