@@ -379,7 +379,7 @@ function webSocketsOf(settings: Settings<PartyNames>): readonly WebSocketClass[]
   if (settings.tor && bypassesTor() && classes[0] === classes[1]) {
     throw new MorphogenError(
       'REQUEST_INVALID',
-      "webSocket: with 'tor', Node.js needs two classes that connect through Tor, one for each party. See the README.",
+      "webSocket: with 'tor', Node.js needs two classes that connect through Tor, one for each party. See docs/provider.md.",
     );
   }
   if (classes.length !== 2 || classes.some((one) => typeof one !== 'function')) {

@@ -136,7 +136,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
  * `coverSeconds` and `tor`. Ignoring a misnamed setting would silently leave the user without cover traffic or Tor.
  */
 function requireNoFlagNames(settings: object): void {
-  const advice = { cover: "Use 'coverSeconds'.", proxy: "Use 'tor', as the README shows." };
+  const advice = { cover: "Use 'coverSeconds'.", proxy: "Use 'tor', as docs/provider.md shows." };
   for (const [name, instead] of Object.entries(advice)) {
     if ((settings as Record<string, unknown>)[name] !== undefined) {
       throw new MorphogenError('REQUEST_INVALID', `${name}: is no setting of the provider. ${instead}`);
@@ -167,7 +167,7 @@ function requireUsableThroughTor(name: string, url: string): void {
   if (bypassesTor()) {
     throw new MorphogenError(
       'REQUEST_INVALID',
-      `${name}: in Node.js, a URL would be called without Tor. Give an object with request(), as the README shows.`,
+      `${name}: in Node.js, a URL would be called without Tor. Give an object with request(), as docs/provider.md shows.`,
     );
   }
   if (URL.canParse(url) && isExposed(url, true)) {
