@@ -70,7 +70,7 @@ public record SocksProxy(Endpoint endpoint) {
 
     /** Fails with UNAVAILABLE unless a SOCKS5 proxy answers there, so that its absence is not taken for a slow party. */
     public void requireAnswers() {
-        var _ = chosenMethod();
+        chosenMethod();
     }
 
     /**
