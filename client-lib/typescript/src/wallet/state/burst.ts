@@ -92,7 +92,7 @@ export class Burst {
 
   /** The RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
   get nextCalls(): ScheduledCall[] {
-    const postponed = this.followUp?.postponed ?? [];
+    const postponed = this.followUp?.postponed(this.calls) ?? [];
     return [...this.calls].filter((call) => !postponed.includes(call));
   }
 

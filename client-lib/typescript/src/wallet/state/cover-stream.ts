@@ -141,6 +141,10 @@ export class CoverStream extends WaveStream {
       if ([...this.unanswered].some((wave) => this.supplies(wave.block, read))) {
         return undefined;
       }
+      // The cache has lost its state diffs. Until `follow` moves the lookups, a restart would fail again at once.
+      if (!read.withProofs && isSame(block, latest)) {
+        return undefined;
+      }
       // State diffs carry no proofs, so a request for one waits until lookups name the latest block.
       if (read.withProofs && call.followsLatest && !isSame(waveBlock, latest)) {
         return undefined;

@@ -34,11 +34,13 @@ export class FollowUp {
   }
 
   /**
-   * The RPC calls whose few further slots must wait until the other calls have caught up. Otherwise a holder's
+   * Returns the RPC calls whose few further slots must wait until the other calls have caught up. Otherwise a holder's
    * checkpoint could take the last place in a full wave, and so cause another.
+   *
+   * @param inBurst the calls that the burst still serves. One that has left it for its code would never catch up
    */
-  get postponed(): ScheduledCall[] {
-    const waiting = this.calls.filter((call) => call.isWaiting && readsTokens(call));
+  postponed(inBurst: ReadonlySet<ScheduledCall>): ScheduledCall[] {
+    const waiting = this.calls.filter((call) => call.isWaiting && readsTokens(call) && inBurst.has(call));
     const fewestRounds = Math.min(...waiting.map(({ rounds }) => rounds));
     const further = waiting.filter((call) => call.rounds > fewestRounds && fitsSmallWave([call]));
     return fitsSmallWave(further) ? further : [];

@@ -124,7 +124,8 @@ final class Burst {
 
     /** Returns the RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
     List<ScheduledCall> nextCalls() {
-        List<ScheduledCall> postponed = followUp.map(FollowUp::postponed).orElse(List.of());
+        List<ScheduledCall> postponed =
+                followUp.map(planned -> planned.postponed(calls)).orElse(List.of());
         return calls.stream().filter(call -> !postponed.contains(call)).toList();
     }
 

@@ -272,6 +272,10 @@ public final class CoverStream extends WaveStream {
             if (unanswered.stream().anyMatch(wave -> supplies(wave.block(), read))) {
                 return Optional.empty();
             }
+            // The cache has lost its state diffs. Until `follow` moves the lookups, a restart would fail again at once.
+            if (!read.withProofs && read.block.equals(now.latest())) {
+                return Optional.empty();
+            }
             // State diffs carry no proofs, so a request for one waits until lookups name the latest block.
             if (read.withProofs && read.call.followsLatest && !waveBlock.equals(now.latest())) {
                 return Optional.empty();

@@ -40,10 +40,12 @@ final class FollowUp {
     /**
      * Returns the RPC calls whose few further slots must wait until the other calls have caught up. Otherwise a
      * holder's checkpoint could take the last place in a full wave, and so cause another.
+     *
+     * @param inBurst the calls that the burst still serves. One that has left it for its code would never catch up
      */
-    List<ScheduledCall> postponed() {
+    List<ScheduledCall> postponed(Collection<ScheduledCall> inBurst) {
         List<ScheduledCall> waiting = calls.stream()
-                .filter(call -> call.isWaiting && readsTokens(call))
+                .filter(call -> call.isWaiting && readsTokens(call) && inBurst.contains(call))
                 .toList();
         int fewestRounds = waiting.stream().mapToInt(call -> call.rounds).min().orElse(0);
         List<ScheduledCall> further = waiting.stream()
