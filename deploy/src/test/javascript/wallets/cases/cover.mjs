@@ -86,9 +86,9 @@ function withoutFailovers(asked, served) {
     );
 }
 
-/** Mines up to the block before the next wave block, and returns its number. */
+/** Mines a new wave block, which the parties surely serve, and up to the block before the next. Returns its number. */
 async function alignChain(c) {
-    await c.chain.mine(WAVE_BLOCK_INTERVAL - 1 - ((await c.chain.head()) % WAVE_BLOCK_INTERVAL));
+    await c.chain.mine(2 * WAVE_BLOCK_INTERVAL - 1 - ((await c.chain.head()) % WAVE_BLOCK_INTERVAL));
     await c.settled();
     return c.chain.head();
 }
