@@ -105,7 +105,8 @@ async function readHeaders(zero: string, one: string, address: string): Promise<
   class Counted extends globalThis.WebSocket {
     constructor(url: string, protocols: string[]) {
       super(url, protocols);
-      connections += url.includes('QueryService') ? 0 : 1;
+      // The heartbeat calls Get over a new connection if a busy machine delays a ping.
+      connections += /QueryService|\/Get$/.test(url) ? 0 : 1;
     }
   }
   const client = await library.connect({ parties: [[zero], [one]], webSocket: Counted });

@@ -27,12 +27,12 @@ export const alone = {
     network.change();
     await timed('a read after a change of network', () => c.sameAt(url, ...newRead()));
 
+    const end = performance.now() + MINUTE_MILLIS;
     network.disconnect();
-    const inAMinute = sleep(MINUTE_MILLIS).then(() => network.attempts);
-    for (const end = performance.now() + MINUTE_MILLIS; performance.now() < end; await sleep(2000)) {
+    for (; performance.now() < end; await sleep(2000)) {
       expect('whether a read fails offline', 'error' in (await ask(url, ...newRead())), true);
     }
-    const attempts = await inAMinute;
+    const attempts = network.attempts.filter((at) => at <= end).length;
     console.log(`${c.kind}: ${attempts} connections in a minute offline`);
     expect('connections beyond the limit', Math.max(0, attempts - MAX_CONNECTIONS_A_MINUTE), 0);
 

@@ -6,7 +6,8 @@ import { connect, createServer } from 'node:net';
 /** TCP relays on loopback that fail together, as a laptop's network does. */
 export class Network {
   isOffline = false;
-  attempts = 0;
+  /** @type {number[]} When each connection was tried. */
+  attempts = [];
   /** @type {Set<import('node:net').Socket>} */
   #sockets = new Set();
 
@@ -18,7 +19,7 @@ export class Network {
   /** Ends all connections, and resets new ones until `isOffline` is cleared. */
   disconnect() {
     this.isOffline = true;
-    this.attempts = 0;
+    this.attempts = [];
     this.#sockets.forEach((socket) => socket.destroy());
   }
 
@@ -30,7 +31,7 @@ export class Network {
    */
   async relay(target) {
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-      this.attempts++;
+      this.attempts.push(performance.now());
       if (this.isOffline) return void client.on('error', () => {}).resetAndDestroy();
       const party = connect({ host: '127.0.0.1', port: Number(new URL(target.url).port), noDelay: true });
       for (const socket of [client, party]) {

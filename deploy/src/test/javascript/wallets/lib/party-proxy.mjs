@@ -14,6 +14,7 @@ import { listen } from './util.mjs';
 
 const FRAME_HEAD = 5;
 const MAX_NODES = 4;
+const UNIMPLEMENTED = { 'content-type': 'application/grpc', 'grpc-status': '12' };
 const WIRE = `export * from './generated/morphogen/v1/cluster_view_pb.js';
   export * from './generated/morphogen/v1/block_archive_pb.js';
   export * from './generated/morphogen/v1/plain_read_pb.js';
@@ -46,7 +47,6 @@ function treatment(wire, party, method, request, { asked, served, lies, redirect
     };
     return { message, end: async () => [] };
   }
-  if (method === 'Ping') return { message: (bytes) => [bytes], end: async () => [] };
   if (method === 'ReadPlain') {
     asked.push({ party, method, request: bytesToHex(request) });
     const message = (bytes) => {
@@ -118,6 +118,11 @@ async function passGrpc(target, stream, headers, treat) {
       stream.on('data', (data) => pieces.push(data)),
       'end',
     );
+  }
+  // Answered here, so that a starved coordinator cannot make a client send a recorded query twice.
+  if (method === 'Ping') {
+    stream.respond(UNIMPLEMENTED, { endStream: true });
+    return;
   }
   const request = Buffer.concat(pieces);
   const { message, end } = treat(method, request.subarray(FRAME_HEAD));

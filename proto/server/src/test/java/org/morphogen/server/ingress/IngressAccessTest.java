@@ -38,6 +38,7 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.server.ingress.IngressSettings.Upstream;
 import org.morphogen.server.web.WebPage;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
 /** No method for which the protocol names callers can be reached through the ingress, not even from this machine. */
@@ -74,6 +75,18 @@ class IngressAccessTest {
                                             .isEqualTo(404));
                     assertThat(reached.getAndSet(0)).as(name).isOne();
                 }
+            }
+        }
+    }
+
+    /** Clients ping with a method that does not exist. */
+    @Test
+    void pingsUseUpNoStreams() {
+        try (FakeParty party = new FakeParty(List.of())) {
+            Channel outside = party.channel(party.openPlain().endpoint(), TlsSettings.NONE);
+            for (int i = 0; i < 3 * Limits.MAX_CALLS_PER_CONNECTION; i++) {
+                assertThat(call(outside, "morphogen.v1.ClusterViewService/Ping"))
+                        .isEqualTo(Status.Code.UNIMPLEMENTED);
             }
         }
     }
