@@ -101,6 +101,29 @@ for (const [servers, isOld] of [
   });
 }
 
+test('a read beyond the allowance of connections says why the last one failed', async (t) => {
+  const { network, read } = await connected(t, false);
+  network.state = 'refusing';
+  network.reset();
+  await assert.rejects(network.time(read()));
+  await network.pass(1000);
+
+  await assert.rejects(network.time(read()), /was lost.*there is no connection \(ECONNRESET\)/);
+});
+
+test('headers come at the first request after an outage', async (t) => {
+  const { network, party, parts } = await connected(t, false);
+  network.state = 'refusing';
+  network.reset();
+  await network.pass(7000);
+  await network.time(party.view());
+  assert.ok(party.isCutOff);
+  network.state = 'online';
+  await network.pass(7000);
+
+  await network.time(parts.headers([HEADER]).then(({ size }) => assert.equal(size, 1)));
+});
+
 test('a clock that is set back does not keep a lost view', async (t) => {
   const { network, party } = await connected(t, false);
   network.wallOffset = -3_600_000;

@@ -145,6 +145,10 @@ export class BlockPartFetcher {
   private async inTurn(kind: 'parts' | 'blocks', isComplete: Task): Promise<void> {
     this.parties.filter(({ isCutOff }) => isCutOff).forEach((party) => party.refresh());
     const doors = (): Source[] => this.parties.flatMap((party) => party.doors());
+    if (doors().length === 0) {
+      // The outage may be long over, if nothing has asked for a view since.
+      await Promise.allSettled(this.parties.map((party) => party.view()));
+    }
     // A party names the coordinator first that has just sent its view.
     const url = this.preferred[kind] ?? this.parties[Math.floor(Math.random() * this.parties.length)].doors()[0]?.url;
     const sources = doors();

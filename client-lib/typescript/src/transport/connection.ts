@@ -88,6 +88,9 @@ export class Connection implements NodeConnection {
 
   /** Closes the connection, and tells the listener. */
   end(failure?: MorphogenError): void {
+    if (this.state === 'opening' && this.socket && failure) {
+      this.options.reachability?.handshakeFailed(failure);
+    }
     if (this.state !== 'ended') {
       this.close();
       this.listener.ended(failure);

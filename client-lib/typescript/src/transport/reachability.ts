@@ -24,9 +24,15 @@ export class Reachability {
   /** When the allowance of attempts is whole again. */
   private refilledAt = 0;
   private firstCause: string | undefined;
+  /** Why the last handshake has failed, which says more than a broken watch: that the proxy is gone, for example. */
+  private lastAttempt = '';
 
   watchFailed({ message }: MorphogenError): void {
     this.firstCause ??= message;
+  }
+
+  handshakeFailed({ message }: MorphogenError): void {
+    this.lastAttempt = ` (Last attempt: ${message})`;
   }
 
   viewArrived(): void {
@@ -78,7 +84,7 @@ export class Reachability {
         started.set(next, { isOpen: false, at: performance.now(), awaitedSteps: 0 });
         next.start();
       } else if (started.size === 0) {
-        queueMicrotask(() => next.end(new MorphogenError('UNAVAILABLE', firstCause)));
+        queueMicrotask(() => next.end(new MorphogenError('UNAVAILABLE', firstCause + this.lastAttempt)));
       } else {
         return;
       }

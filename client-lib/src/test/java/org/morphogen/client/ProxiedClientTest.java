@@ -70,6 +70,25 @@ final class ProxiedClientTest {
         }
     }
 
+    /** Most of these lookups are beyond the allowance of connections. */
+    @Test
+    void aProxyThatStopsIsNamedByEveryLookup() throws IOException {
+        try (TwoParties parties = TwoParties.start(STATE.snapshot(), new Layout(1, 1, 1));
+                FakeSocksProxy socks = new FakeSocksProxy();
+                MorphogenClient client =
+                        MorphogenClient.connect(parties.settings().withProxy(socks.proxy()))) {
+            awaitWatches(parties, client);
+
+            socks.stop();
+            await().until(() -> client.unreachableParties().size() == 2);
+
+            for (int i = 0; i < 8; i++) {
+                assertThatThrownBy(() -> client.account(STATE.smallContract()))
+                        .hasMessageContaining("the proxy " + socks.proxy() + " cannot be reached");
+            }
+        }
+    }
+
     @Test
     void anotherProgramAtTheProxysPortIsNamed() {
         try (TwoParties parties = TwoParties.start(STATE.snapshot(), new Layout(1, 1, 1))) {
@@ -88,12 +107,7 @@ final class ProxiedClientTest {
                 MorphogenClient client =
                         MorphogenClient.connect(parties.settings().withProxy(socks.proxy()))) {
             BigInteger balance = client.account(STATE.smallContract()).balance();
-            for (FakeParty party : parties.both()) {
-                FakeCoordinator coordinator = party.coordinators().getFirst();
-                coordinator.publish(coordinator.view().toBuilder().setChainId(5).build());
-            }
-            // Only a watch that has begun brings that view.
-            await().until(() -> client.statedChainIds().stream().allMatch(OptionalLong.of(5)::equals));
+            awaitWatches(parties, client);
 
             socks.silence();
 
@@ -122,6 +136,15 @@ final class ProxiedClientTest {
                     .hasMessageContaining("UNAVAILABLE: the proxy " + socks.proxy() + " did not connect to it")
                     .hasMessageContaining(meaning);
         }
+    }
+
+    private static void awaitWatches(TwoParties parties, MorphogenClient client) {
+        for (FakeParty party : parties.both()) {
+            FakeCoordinator coordinator = party.coordinators().getFirst();
+            coordinator.publish(coordinator.view().toBuilder().setChainId(5).build());
+        }
+        // Only a watch that has begun brings that view.
+        await().until(() -> client.statedChainIds().stream().allMatch(OptionalLong.of(5)::equals));
     }
 
     private static void readView(SocksProxy proxy, Endpoint coordinator) {

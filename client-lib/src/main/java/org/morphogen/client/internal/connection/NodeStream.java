@@ -226,7 +226,7 @@ final class NodeStream implements Reachability.Connection {
         }
         channel.shutdownNow();
         admitted.complete(true);
-        reachability.remove(this);
+        reachability.remove(this, why);
         failed.forEach(answer -> answer.completeExceptionally(why));
     }
 

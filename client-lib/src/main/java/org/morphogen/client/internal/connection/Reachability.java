@@ -37,6 +37,9 @@ public final class Reachability {
     private Optional<String> firstCause = Optional.empty();
     private int failedWatches;
 
+    /** Why the last handshake has failed, which says more than a broken watch: that the proxy is gone, for example. */
+    private String lastAttempt = "";
+
     /** When the allowance of attempts is whole again. */
     private long refilledNanos;
 
@@ -111,10 +114,12 @@ public final class Reachability {
         admit();
     }
 
-    void remove(Connection connection) {
+    void remove(Connection connection, MorphogenException why) {
         synchronized (this) {
             waiting.remove(connection);
-            opening.remove(connection);
+            if (opening.remove(connection) != null) {
+                lastAttempt = " (Last attempt: " + why.getMessage() + ")";
+            }
             open.remove(connection);
         }
         admit();
@@ -131,7 +136,7 @@ public final class Reachability {
                 opening.put(next, clock.getAsLong());
                 steps.add(next::start);
             } else if (opening.isEmpty()) {
-                MorphogenException why = FailureReason.UNAVAILABLE.because(firstCause.get());
+                MorphogenException why = FailureReason.UNAVAILABLE.because(firstCause.get() + lastAttempt);
                 steps.add(() -> next.end(why));
             } else {
                 break;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 final class ReachabilityTest {
@@ -27,7 +28,7 @@ final class ReachabilityTest {
         @Override
         public void end(MorphogenException why) {
             failure = Optional.of(why);
-            party.remove(this);
+            party.remove(this, why);
         }
     }
 
@@ -44,11 +45,11 @@ final class ReachabilityTest {
         List<FakeConnection> all = new ArrayList<>();
         for (; seconds <= 60; seconds++) {
             all.addAll(connect(16));
-            all.stream().filter(one -> one.isStarted).forEach(party::remove);
+            all.stream().filter(one -> one.isStarted).forEach(one -> one.end(FailureReason.UNAVAILABLE.because("no route")));
         }
 
         assertThat(all).filteredOn(one -> one.isStarted).hasSize(5);
-        assertThat(all.getLast().failure.orElseThrow()).hasMessage("reset");
+        assertThat(all.getLast().failure.orElseThrow()).hasMessage("reset (Last attempt: no route)");
         party.viewArrived();
         assertThat(connect(16)).allMatch(one -> one.isStarted);
     }
