@@ -17,7 +17,9 @@ const { balance, nonce } = STATE.accounts.get(HOLDER)!;
 const { code, slots } = STATE.accounts.get(CONTRACT)!;
 const WORD = slots.get('0'.repeat(64))!;
 
-const EXAMPLES = [...readFileSync('../../docs/provider.md', 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, text]) => text);
+const EXAMPLES = [...readFileSync('../../docs/provider.md', 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(
+  ([, text]) => text,
+);
 const FOLDER = 'build/readme';
 /** What the examples leave to the reader. */
 const GIVEN = `declare const parties: string[][];

@@ -233,7 +233,9 @@ public final class MorphogenClient implements AutoCloseable {
     /** Returns the settings of party 0 and of party 1, in whichever order they were given. Asks nobody. */
     public List<PartySettings> parties() {
         List<PartySettings> given = List.of(settings.party0(), settings.party1());
-        return views.parties().getFirst().endpoints().equals(settings.party0().coordinators()) ? given : given.reversed();
+        return views.parties().getFirst().endpoints().equals(settings.party0().coordinators())
+                ? given
+                : given.reversed();
     }
 
     /** Returns the state that lookups use unless a block is chosen: the newest that both parties can answer. */
@@ -266,7 +268,9 @@ public final class MorphogenClient implements AutoCloseable {
 
     /** Returns the bytes of all messages that were sent to both parties, without those of HTTP/2, TLS and TCP. */
     public long bytesSent() {
-        return streams.stream().mapToLong(party -> party.dialer().bytes().sent()).sum();
+        return streams.stream()
+                .mapToLong(party -> party.dialer().bytes().sent())
+                .sum();
     }
 
     /** Returns the bytes that were received from both parties, counted like {@link #bytesSent}. */

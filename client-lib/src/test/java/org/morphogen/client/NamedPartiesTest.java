@@ -43,8 +43,10 @@ final class NamedPartiesTest {
     @Test
     void namesThePartiesInTheOrderOfTheirNumbers() {
         for (int first : new int[] {0, 1}) {
-            try (MorphogenClient client = MorphogenClient.connectInAnyOrder(ClientSettings.named(name(first), name(1 - first)))) {
-                assertThat(client.parties()).containsExactly(PartySettings.named(name(0)), PartySettings.named(name(1)));
+            try (MorphogenClient client =
+                    MorphogenClient.connectInAnyOrder(ClientSettings.named(name(first), name(1 - first)))) {
+                assertThat(client.parties())
+                        .containsExactly(PartySettings.named(name(0)), PartySettings.named(name(1)));
             }
         }
     }

@@ -80,8 +80,9 @@ public record SocksProxy(Endpoint endpoint) {
     public Optional<String> checkIsolation() {
         return chosenMethod() == BY_PASSWORD
                 ? Optional.empty()
-                : Optional.of("The proxy " + this + " takes no SOCKS credentials, so both parties and the relay may"
-                        + " share one Tor circuit and see the same exit. In Tor, remove PreferSOCKSNoAuth from SocksPort.");
+                : Optional.of(
+                        "The proxy " + this + " takes no SOCKS credentials, so both parties and the relay may"
+                                + " share one Tor circuit and see the same exit. In Tor, remove PreferSOCKSNoAuth from SocksPort.");
     }
 
     private int chosenMethod() {

@@ -184,7 +184,9 @@ final class WalletService implements AutoCloseable {
                         node.chainId().warning().stream().toList(),
                         node.trust().caveats(),
                         node.state().lagWarning().stream().toList(),
-                        node.state().suspectContracts().stream().map(HoldingsReader::reworded).toList())
+                        node.state().suspectContracts().stream()
+                                .map(HoldingsReader::reworded)
+                                .toList())
                 .flatMap(List::stream)
                 .toList();
     }

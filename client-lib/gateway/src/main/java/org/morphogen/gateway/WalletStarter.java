@@ -67,7 +67,10 @@ final class WalletStarter implements AutoCloseable {
             tasks.add(PeriodicTask.start("wallet-start", MonotonicClock.SYSTEM, POLL, this::retry));
         }
         tasks.add(PeriodicTask.start(
-                "wake-up", MonotonicClock.SYSTEM, POLL, () -> node().ifPresent(node -> node.wakeUp().tick())));
+                "wake-up",
+                MonotonicClock.SYSTEM,
+                POLL,
+                () -> node().ifPresent(node -> node.wakeUp().tick())));
         ProblemLog log = new ProblemLog(MonotonicClock.SYSTEM);
         tasks.add(PeriodicTask.start("health", MonotonicClock.SYSTEM, POLL, () -> log.update(problems())));
     }

@@ -83,7 +83,8 @@ final class StoryEvm implements Evm {
                 result = get(tokens.stream().map(one -> one + Story.word(slot)).toList());
                 List<String> checkpoints = tokens.stream()
                         .map(one -> one + found.path(one + Story.word(slot)).asText())
-                        .filter(leaf -> to.endsWith("cd") && !leaf.endsWith(Story.word(0).toString()))
+                        .filter(leaf -> to.endsWith("cd")
+                                && !leaf.endsWith(Story.word(0).toString()))
                         .toList();
                 if (!checkpoints.isEmpty()) {
                     get(checkpoints);

@@ -225,7 +225,8 @@ final class StoryParties implements Parties {
     public List<PartyHead> heads() {
         return Stream.of(0, 1)
                 .map(party -> {
-                    BlockInfo head = party == behaviour.path("ahead").asInt(-1) ? stated(chain.tip()) : blocks().getLast();
+                    BlockInfo head =
+                            party == behaviour.path("ahead").asInt(-1) ? stated(chain.tip()) : blocks().getLast();
                     Epoch epoch = new Epoch(0, Bytes32.ZERO, head, Bytes32.ZERO);
                     return new PartyHead(party, epoch, clock.instant(), Optional.empty());
                 })
@@ -254,7 +255,10 @@ final class StoryParties implements Parties {
         sent.add(wave);
         WaveShape shape = wave.shape();
         waves.add("%d,%d,%d at %s".formatted(shape.accounts(), shape.slots(), shape.codes(), block.label));
-        receive("wave " + shape + " to replica " + (wave.replica() - sent.getFirst().replica()), List.of(at));
+        receive(
+                "wave " + shape + " to replica "
+                        + (wave.replica() - sent.getFirst().replica()),
+                List.of(at));
         times.add(clock.millis());
         event.path("steps").forEach(play);
         if (event.has("hangs")) {

@@ -38,7 +38,9 @@ final class Worlds {
         if (node.has("secret")) {
             JsonNode options = node.path("secret");
             int[] chosen = twoBelow(options.size());
-            return new Pair(draw(options.path(chosen[0])).first(), draw(options.path(chosen[1])).second());
+            return new Pair(
+                    draw(options.path(chosen[0])).first(),
+                    draw(options.path(chosen[1])).second());
         }
         if (node.has("somewhere")) {
             int[] places = twoBelow(node.path("among").size() + 1);

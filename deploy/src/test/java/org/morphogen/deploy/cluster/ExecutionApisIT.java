@@ -74,7 +74,8 @@ class ExecutionApisIT {
                             file.getName(file.getNameCount() - 2).toString().matches(METHODS))
                     .toList();
             try (Gateway gateway = Gateway.start(
-                            SettingsFile.load(cluster.clientSettings(), ClientSettings.class), MorphogenClient::connect,
+                            SettingsFile.load(cluster.clientSettings(), ClientSettings.class),
+                            MorphogenClient::connect,
                             GatewaySettings.forTestChain(
                                     Endpoint.parse("127.0.0.1:0"),
                                     CHAIN_ID,

@@ -109,7 +109,8 @@ class GatewayIT {
         upstream = parts.add(new RecordingNode(chain.url()));
         Optional<URI> node = Optional.of(chain.url());
         gateway = parts.add(Gateway.start(
-                SettingsFile.load(cluster.clientSettings(), ClientSettings.class), named -> MorphogenClient.connect(named, headers, seen),
+                SettingsFile.load(cluster.clientSettings(), ClientSettings.class),
+                named -> MorphogenClient.connect(named, headers, seen),
                 GatewaySettings.forTestChain(
                         Endpoint.parse("127.0.0.1:0"),
                         1,

@@ -183,13 +183,15 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /** Returns the canonical blocks of a range that are cached with their receipts. Makes no network request. */
     public List<BlockReceipts> cachedIn(BlockInfo latest, BlockRange range) {
-        Map<Bytes32, BlockReceipts> ofParties = Maps.uniqueIndex(cached(), one -> one.block().hash());
+        Map<Bytes32, BlockReceipts> ofParties =
+                Maps.uniqueIndex(cached(), one -> one.block().hash());
         return chain.cachedAncestry(latest.hash())
                 .takeWhile(header -> header.block().number() >= range.first())
                 .filter(header -> header.block().number() <= range.last())
-                .flatMap(header -> Optional.ofNullable(ofParties.get(header.block().hash()))
-                        .or(() -> upstream.flatMap(store -> store.cached(header)))
-                        .stream())
+                .flatMap(header ->
+                        Optional.ofNullable(ofParties.get(header.block().hash()))
+                                .or(() -> upstream.flatMap(store -> store.cached(header)))
+                                .stream())
                 .toList();
     }
 

@@ -225,7 +225,8 @@ public final class HeaderChain {
      */
     public static RpcError notCachedError(String what) {
         return RpcError.failed(
-                what + " With --cover, no block is fetched for a request: the cached ones are those since shortly before the"
+                what
+                        + " With --cover, no block is fetched for a request: the cached ones are those since shortly before the"
                         + " start, and the last 128 at most. A gateway without --cover has more, and shows the parties when you ask.");
     }
 

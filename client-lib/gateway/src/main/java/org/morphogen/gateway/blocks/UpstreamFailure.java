@@ -71,7 +71,9 @@ public enum UpstreamFailure {
         String code = facts.getOrDefault(CODE, "");
         String words = facts.getOrDefault(MESSAGE, "");
         boolean isSearch = method.equals("eth_getLogs");
-        if (status.equals("402") || code.equals("402") || QUOTA_WORDS.matcher(words).find()) {
+        if (status.equals("402")
+                || code.equals("402")
+                || QUOTA_WORDS.matcher(words).find()) {
             return QUOTA;
         } else if (status.equals("429")
                 || code.equals("429")

@@ -30,7 +30,8 @@ final class JsonList {
         JsonNode list = parse(text, entries);
         List<Map.Entry<String, JsonNode>> chains = contentOf(list)
                 .propertyStream()
-                .filter(one -> ListEntries.isChainId(one.getKey()) && one.getValue().isContainerNode())
+                .filter(one ->
+                        ListEntries.isChainId(one.getKey()) && one.getValue().isContainerNode())
                 .toList();
         if (chains.isEmpty()) {
             addTokens(list, "", entries);

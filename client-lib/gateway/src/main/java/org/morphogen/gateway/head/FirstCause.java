@@ -40,8 +40,10 @@ public final class FirstCause {
 
     /** Names the network in the failure of a first connection, unless the failure has more specific advice. */
     static MorphogenException atStart(MorphogenException failure) {
-        return isUnanswered(failure) && failure.explain().endsWith(failure.reason().advice())
-                ? failure.advising("Check this machine's network connection, the party's name, and that the party runs.")
+        return isUnanswered(failure)
+                        && failure.explain().endsWith(failure.reason().advice())
+                ? failure.advising(
+                        "Check this machine's network connection, the party's name, and that the party runs.")
                 : failure;
     }
 

@@ -194,7 +194,9 @@ final class HeadPoller {
     private boolean revalidate(Head before, Head newest) throws InterruptedException {
         if (!monotonic.instant().isBefore(refreshDue)
                 || !newest.window().contains(before.latest())
-                || freshness.staleness(before, wallClock.instant().plus(RECHECK)).isPresent()) {
+                || freshness
+                        .staleness(before, wallClock.instant().plus(RECHECK))
+                        .isPresent()) {
             return false;
         }
         try {

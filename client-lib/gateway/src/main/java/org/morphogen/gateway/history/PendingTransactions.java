@@ -75,7 +75,8 @@ public final class PendingTransactions {
     private String laterThan(Transaction dropped) {
         List<String> later = unmined()
                 .map(SentTransaction::transaction)
-                .filter(one -> one.sender().equals(dropped.sender()) && one.nonce().compareTo(dropped.nonce()) > 0)
+                .filter(one ->
+                        one.sender().equals(dropped.sender()) && one.nonce().compareTo(dropped.nonce()) > 0)
                 .map(PendingTransactions::name)
                 .toList();
         String named = String.join(", ", later.subList(0, Math.min(later.size(), MAX_NAMED)));
@@ -86,7 +87,8 @@ public final class PendingTransactions {
     private Stream<SentTransaction> unmined() {
         return sent.all().stream()
                 .filter(one -> one.outcome().isEmpty())
-                .sorted(Comparator.comparing((SentTransaction one) -> one.transaction().nonce())
+                .sorted(Comparator.comparing(
+                                (SentTransaction one) -> one.transaction().nonce())
                         .thenComparingLong(SentTransaction::sequence));
     }
 

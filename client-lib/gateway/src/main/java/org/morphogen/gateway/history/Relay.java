@@ -108,7 +108,8 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
     Optional<JsonNode> lookUp(SentTransaction one, ChainId chainId) {
         try {
             chainId.requireMaySend(() -> node.reply("eth_chainId"));
-            JsonNode reply = node.reply("eth_getTransactionByHash", one.transaction().hash().toString());
+            JsonNode reply = node.reply(
+                    "eth_getTransactionByHash", one.transaction().hash().toString());
             return reply.optional("result").filter(_ -> !reply.hasNonNull("error"));
         } catch (MorphogenException | RpcError e) {
             return Optional.empty();

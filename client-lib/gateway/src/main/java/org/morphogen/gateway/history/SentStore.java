@@ -108,7 +108,8 @@ public final class SentStore {
 
     /** Unless the store remembers, deletes the files of the transactions that are over at this block. */
     synchronized void prune(BlockInfo block) {
-        List<SentTransaction> stored = all.values().stream().filter(this::isStored).toList();
+        List<SentTransaction> stored =
+                all.values().stream().filter(this::isStored).toList();
         latest = Optional.of(block);
         stored.forEach(this::deleteUnlessStored);
     }
@@ -145,7 +146,8 @@ public final class SentStore {
     /** Returns whether an unmined transaction is probably still in the mempool. */
     boolean isPending(SentTransaction one, BlockInfo block) {
         return withNonce(one.transaction().sender(), one.transaction().nonce())
-                .filter(last -> last.transaction().hash().equals(one.transaction().hash()) && last.isLive(block))
+                .filter(last ->
+                        last.transaction().hash().equals(one.transaction().hash()) && last.isLive(block))
                 .isPresent();
     }
 
@@ -199,7 +201,8 @@ public final class SentStore {
      */
     synchronized void addMined(SentTransaction found, Transaction mined) {
         if (withNonce(mined.sender(), mined.nonce())
-                .filter(last -> last.transaction().hash().equals(mined.hash()) && !last.submission().isDropped())
+                .filter(last -> last.transaction().hash().equals(mined.hash())
+                        && !last.submission().isDropped())
                 .isEmpty()) {
             put(found.minedAs(mined, nextSequence()), true);
             forgetOldBlocks();

@@ -157,7 +157,8 @@ public final class StateMethods implements RpcMethods {
         record Found(BlockInfo block, Value value) {}
         Found found = read(
                 List.of(Leaf.account(address)), parameters, 1, false, (block, all) -> new Found(block, all.getFirst()));
-        BigInteger nonce = UnsignedLong.fromLongBits(found.value().account().nonce()).bigIntegerValue();
+        BigInteger nonce =
+                UnsignedLong.fromLongBits(found.value().account().nonce()).bigIntegerValue();
         // Ask the relay only after the read: a burst waits for open reads, so the parties would see the delay.
         boolean isPending = parameters.at(1).asText().equals("pending");
         return JSON.textNode(Hex.of(isPending ? mempool.nextNonce(Hex.of(address), nonce, found.block()) : nonce));

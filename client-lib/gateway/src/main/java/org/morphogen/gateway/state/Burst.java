@@ -198,7 +198,8 @@ final class Burst {
      * state after the last planned batch, raises the planned batch count by one step of a fixed scale (1, 2, 4, ...).
      */
     void advance(long now) {
-        if (sent == length && (isFollowUpDue() || followUp.filter(FollowUp::suffices).isPresent())) {
+        if (sent == length
+                && (isFollowUpDue() || followUp.filter(FollowUp::suffices).isPresent())) {
             lingerOrFollowUp(followUp.orElseThrow());
             return;
         }

@@ -54,7 +54,8 @@ final class CoverBlocks {
     /** Returns the aligned block, unless lookups have already had to move past it. */
     private BlockInfo wanted(Head head, Optional<BlockInfo> aligned) {
         return last.map(CoverHead::waveBlock)
-                .filter(before -> before.number() > aligned.map(BlockInfo::number).orElse(-1L))
+                .filter(before ->
+                        before.number() > aligned.map(BlockInfo::number).orElse(-1L))
                 .filter(head.window()::contains)
                 .or(() -> aligned)
                 .orElse(head.latest());

@@ -215,7 +215,8 @@ final class Track {
         List<ScheduledCall> accountReads =
                 later.stream().filter(call -> call.size.targets() == 0).toList();
         List<ScheduledCall> exempt = Stream.of(later, accountReads)
-                .filter(calls -> kind == Kind.ORDINARY && Demand.of(calls).shape().isSmall())
+                .filter(calls ->
+                        kind == Kind.ORDINARY && Demand.of(calls).shape().isSmall())
                 .findFirst()
                 .orElse(List.of());
         return queue.stream().filter(isLater.negate().or(exempt::contains)).toList();

@@ -214,7 +214,8 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     long waitingCalls() {
-        return locked(() -> reads.keySet().stream().filter(call -> call.isWaiting).count());
+        return locked(
+                () -> reads.keySet().stream().filter(call -> call.isWaiting).count());
     }
 
     @Override

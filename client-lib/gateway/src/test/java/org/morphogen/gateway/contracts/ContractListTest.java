@@ -109,7 +109,8 @@ class ContractListTest {
         String full = file("full", numbered(ContractList.MAX_CONTRACTS));
 
         assertThat(read(full, full).addresses()).hasSize(ContractList.MAX_CONTRACTS);
-        assertThat(read(full, "default").addresses()).hasSize(10_000 + read().addresses().size());
+        assertThat(read(full, "default").addresses())
+                .hasSize(10_000 + read().addresses().size());
         refusalOf(full, file("one", ONE)).withMessageContaining("10001 contracts together");
         refusalOf(file("long", numbered(ContractList.MAX_CONTRACTS + 1)))
                 .withMessageContaining("long, line 10001: is beyond");

@@ -125,7 +125,8 @@ class RelayTest {
         Relay relay = relay("{\"result\":null,\"error\":{\"code\":-32000,\"message\":\"insufficient funds\"}}");
 
         assertThatThrownBy(() -> relay.send(RAW))
-                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text()).isEqualTo("insufficient funds"));
+                .isInstanceOfSatisfying(
+                        RpcError.class, e -> assertThat(e.text()).isEqualTo("insufficient funds"));
         assertThat(relay.sent().all()).isEmpty();
     }
 
@@ -134,7 +135,8 @@ class RelayTest {
         Relay relay = relay("{\"result\":null}");
 
         assertThatThrownBy(() -> relay.send(RAW))
-                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text()).contains("may have been sent"));
+                .isInstanceOfSatisfying(
+                        RpcError.class, e -> assertThat(e.text()).contains("may have been sent"));
         assertThat(relay.sent().all()).extracting(SentTransaction::accepted).containsExactly(false);
     }
 
@@ -171,7 +173,8 @@ class RelayTest {
                     throw FailureReason.UNAVAILABLE.because("No answer.");
                 },
                 new SentStore(folder),
-                () -> Optional.of(block(100)), () -> true);
+                () -> Optional.of(block(100)),
+                () -> true);
 
         assertThatThrownBy(() -> relay.send(RAW))
                 .isInstanceOfSatisfying(

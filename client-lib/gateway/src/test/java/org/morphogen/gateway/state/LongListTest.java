@@ -21,9 +21,11 @@ class LongListTest {
         CodeStore store = new CodeStore(Optional.empty());
         int defaults = ContractList.load(List.of()).apply(1).addresses().size();
         List<Bytes32> hashes = IntStream.range(0, ContractList.MAX_CONTRACTS + defaults)
-                .mapToObj(i -> store.add(ByteBuffer.allocate(CODE_BYTES).putInt(i).array()))
+                .mapToObj(
+                        i -> store.add(ByteBuffer.allocate(CODE_BYTES).putInt(i).array()))
                 .toList();
 
-        assertThat(hashes.stream().filter(hash -> store.find(hash).isEmpty()).count()).isZero();
+        assertThat(hashes.stream().filter(hash -> store.find(hash).isEmpty()).count())
+                .isZero();
     }
 }

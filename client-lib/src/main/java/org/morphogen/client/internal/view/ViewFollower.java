@@ -70,7 +70,6 @@ final class ViewFollower implements AutoCloseable {
     /** The party's last view, if that serves nothing and an older one was kept in its place. */
     private volatile Optional<PartyView> empty = Optional.empty();
 
-
     private volatile boolean closed;
     // Only the follower's own thread uses the next two fields.
     private int attempt;

@@ -60,7 +60,9 @@ final class ViewWatch {
             if (silence.isPresent()) {
                 throw new DeadConnectionException(silence.get());
             }
-            throw isHung ? Status.UNAVAILABLE.withDescription("it sends no view").asRuntimeException() : e;
+            throw isHung
+                    ? Status.UNAVAILABLE.withDescription("it sends no view").asRuntimeException()
+                    : e;
         } finally {
             guard.interrupt();
         }

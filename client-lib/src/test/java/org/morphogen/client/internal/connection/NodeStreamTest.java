@@ -51,7 +51,10 @@ final class NodeStreamTest {
                         executor)
                 .start();
         Endpoint endpoint = new Endpoint("127.0.0.1", server.getPort());
-        stream = NodeStream.open(0, "Party 0, node n", GrpcChannels.channel(endpoint, TlsSettings.NONE, executor),
+        stream = NodeStream.open(
+                0,
+                "Party 0, node n",
+                GrpcChannels.channel(endpoint, TlsSettings.NONE, executor),
                 new Reachability(() -> 0));
     }
 
@@ -280,9 +283,11 @@ final class NodeStreamTest {
                 .start();
         try {
             Endpoint endpoint = new Endpoint("127.0.0.1", other.getPort());
-            NodeStream toSilent =
-                    NodeStream.open(0, "Party 0, node s", GrpcChannels.channel(endpoint, TlsSettings.NONE, executor),
-                new Reachability(() -> 0));
+            NodeStream toSilent = NodeStream.open(
+                    0,
+                    "Party 0, node s",
+                    GrpcChannels.channel(endpoint, TlsSettings.NONE, executor),
+                    new Reachability(() -> 0));
             CompletableFuture<AnswerRows> answer = toSilent.ask(QUERY);
             silent.take(10);
             silent.answer(1);

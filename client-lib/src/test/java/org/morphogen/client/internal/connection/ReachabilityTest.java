@@ -33,7 +33,8 @@ final class ReachabilityTest {
     }
 
     private List<FakeConnection> connect(int count) {
-        List<FakeConnection> all = Stream.generate(FakeConnection::new).limit(count).toList();
+        List<FakeConnection> all =
+                Stream.generate(FakeConnection::new).limit(count).toList();
         all.forEach(party::add);
         return all;
     }
@@ -45,7 +46,9 @@ final class ReachabilityTest {
         List<FakeConnection> all = new ArrayList<>();
         for (; seconds <= 60; seconds++) {
             all.addAll(connect(16));
-            all.stream().filter(one -> one.isStarted).forEach(one -> one.end(FailureReason.UNAVAILABLE.because("no route")));
+            all.stream()
+                    .filter(one -> one.isStarted)
+                    .forEach(one -> one.end(FailureReason.UNAVAILABLE.because("no route")));
         }
 
         assertThat(all).filteredOn(one -> one.isStarted).hasSize(5);

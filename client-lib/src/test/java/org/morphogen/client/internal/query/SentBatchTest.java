@@ -39,8 +39,12 @@ final class SentBatchTest {
                 AutoCloseable _ = busy::countDown;
                 ExecutorService callbacks = Executors.newVirtualThreadPerTaskExecutor();
                 NodeStreams nodes = new NodeStreams(
-                        0, PartyDialer.LOOPBACK, new Reachability(() -> 0),
-                        callbacks, QueryObserver.NONE, new Hedging(Duration.ofHours(1)))) {
+                        0,
+                        PartyDialer.LOOPBACK,
+                        new Reachability(() -> 0),
+                        callbacks,
+                        QueryObserver.NONE,
+                        new Hedging(Duration.ofHours(1)))) {
             List<FakeNode> asked = parties.party0().nodes();
             asked.forEach(node -> node.react(Reaction.HANG));
             occupied.execute(() -> {

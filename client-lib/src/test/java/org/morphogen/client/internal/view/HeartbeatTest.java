@@ -44,7 +44,10 @@ final class HeartbeatTest {
     @ValueSource(ints = {1, 3})
     void aPartyThatIsCutOffIsTriedFifteenTimesAMinuteAtMost(int coordinators) {
         Coordinators party = new Coordinators(
-                0, Collections.nCopies(coordinators, new Endpoint("127.0.0.1", 1)), PartyDialer.LOOPBACK, Runnable::run);
+                0,
+                Collections.nCopies(coordinators, new Endpoint("127.0.0.1", 1)),
+                PartyDialer.LOOPBACK,
+                Runnable::run);
         int attempts = -1;
         while (millis < 60_000) {
             party.reachability().watchFailed("reset");

@@ -195,9 +195,8 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
             Optional<Failure> failure = status.isOk()
                     ? Optional.empty()
                     : Optional.of(FailureCodec.toMessage(status.asRuntimeException(trailers)));
-            var ignored = transport
-                    .end(failure)
-                    .addListener(sent -> finish(sent.isSuccess() ? Status.OK : Status.CANCELLED));
+            var ignored =
+                    transport.end(failure).addListener(sent -> finish(sent.isSuccess() ? Status.OK : Status.CANCELLED));
         }
     }
 
