@@ -59,7 +59,9 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
     }
 
     private Row relay(URI url) {
-        return node("Relay", url, "Your transactions, and so your accounts");
+        Row row = node("Relay", url, "Your transactions, and so your accounts");
+        row.sees("When your wallet asks about a transaction that is stuck");
+        return row;
     }
 
     private Row upstream(URI url) {
