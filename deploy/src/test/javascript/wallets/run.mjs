@@ -22,7 +22,7 @@ const SHORT = {
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
     reorg upstream-forges gateway-helios carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
-    cover-ticks-on-the-system-clock two-names-tell-the-chain`.split(/\s+/),
+    cover-ticks-on-the-system-clock two-names-tell-the-chain gateway-dashboard`.split(/\s+/),
   provider:
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades

@@ -34,6 +34,7 @@ import org.morphogen.protocol.v1.HoldRequest;
 import org.morphogen.protocol.v1.HoldRoundRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.protocol.v1.SharedRequest;
 
 /**
  * Processes of earlier releases and of this version work together. So whatever a release could say is still there, with
@@ -82,6 +83,7 @@ class EarlierReleaseTest {
                         ClusterView.getDescriptor(),
                         PartyStatus.getDescriptor(),
                         HoldRequest.getDescriptor(),
+                        SharedRequest.getDescriptor(),
                         FetchRequest.getDescriptor(),
                         FetchBlockRequest.getDescriptor(),
                         HoldRoundRequest.getDescriptor())
