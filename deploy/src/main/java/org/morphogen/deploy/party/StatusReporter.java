@@ -86,7 +86,7 @@ final class StatusReporter {
             default ->
                 condition.getProblemsList().stream()
                                 .allMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)
-                        ? "Ready at block " + block + ", and waiting for the other party."
+                        ? "At block " + block + ", and waiting for the other party: lookups fail without it."
                         : "DOWN at block " + block + ": lookups fail.";
         };
     }

@@ -63,6 +63,17 @@ class StatusReporterTest {
         assertThat(out.toString()).contains("SHARD_DOWN");
     }
 
+    @Test
+    void aPartyWithoutItsPartnerSaysThatLookupsFail() {
+        report(
+                1,
+                PartyCondition.newBuilder()
+                        .setState(PartyCondition.State.DOWN)
+                        .addProblems(Problem.newBuilder().setKind(Problem.Kind.OTHER_PARTY_AWAY)));
+
+        assertThat(progress.frontPage()).contains("lookups fail").doesNotContain("Ready");
+    }
+
     private void report(int block, PartyCondition.Builder condition) {
         nanos.set(Duration.ofSeconds(12L * block).toNanos());
         PartyStatus.Builder status = PartyStatus.newBuilder().setCondition(condition);
