@@ -215,7 +215,11 @@ final class ViewFollower implements AutoCloseable {
 
     private void lost(String why) {
         coordinators.reachability().watchFailed(why);
-        LOG.warn("Lost the view of party {}: {}", coordinators.party(), why);
+        // Each coordinator is named once, or a night without a network would fill the log.
+        int failures = coordinators.reachability().failedWatches();
+        if (failures <= coordinators.endpoints().size()) {
+            LOG.warn("Lost the view of party {}: {}", coordinators.party(), why);
+        }
     }
 
     /**
