@@ -2,7 +2,7 @@
 import { decodeFunctionResult, formatEther } from 'viem';
 import { expect } from '../lib/context.mjs';
 import { HOLDER, portfolioWorld } from '../lib/portfolio-world.mjs';
-import { rpc } from '../lib/util.mjs';
+import { rpc, until } from '../lib/util.mjs';
 import { addressOf } from '../lib/world.mjs';
 
 export const alone = {
@@ -16,6 +16,8 @@ export const alone = {
       const before = await gateway.waves();
       const form = { method: 'POST', headers: { origin: gateway.url }, body: new URLSearchParams({ address }) };
       const page = (await (await fetch(url, form)).text()).replaceAll(',', '');
+      // A cached address is answered before its burst begins.
+      await until('the burst', async () => (await gateway.waves()) > before);
       return { page, waves: (await gateway.waves()) - before };
     };
 
