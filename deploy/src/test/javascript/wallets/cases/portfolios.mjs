@@ -126,9 +126,10 @@ export const alone = {
     const world = portfolioWorld(c);
     const tokens = world.tokens.slice(0, 70);
     const overrides = { [tokens[3]]: { code: CHECKPOINTS_CODE } };
-    const { url, waves } = await c.another({ publicContracts: [world.checker, ...tokens] });
-    await c.settled(url);
     for (const holder of [HOLDER, GUESSED]) {
+      // Each has a wallet of its own, since a known call takes another shape than a new one.
+      const { url, waves } = await c.another({ publicContracts: [world.checker, ...tokens] });
+      await c.settled(url);
       const before = await waves();
       await c.sameAt(url, 'eth_call', world.balances(holder, tokens), 'latest', overrides);
       expect("the portfolio's wave and its follow-up", (await waves()) - before, 2);
