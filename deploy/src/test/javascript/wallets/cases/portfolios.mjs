@@ -157,7 +157,8 @@ export const alone = {
     const right = world.tokens.filter((_, i) => held[i] > 0n);
     expect('held tokens', right.length, Math.ceil(world.tokens.length / 3));
     expect('tokens by itself', await detected(c, url, world, false), []);
-    expect('tokens', await detected(c, url, world, true), [...right, MUSD]);
+    // MetaMask asks for 1,000 tokens a call, and adds each call's as they come.
+    expect('tokens', (await detected(c, url, world, true)).toSorted(), [...right, MUSD].toSorted());
   },
 
   async 'long-list-loads-and-spares-all-code'(c) {
