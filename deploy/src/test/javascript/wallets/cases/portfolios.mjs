@@ -158,7 +158,8 @@ export const alone = {
     expect('held tokens', right.length, Math.ceil(world.tokens.length / 3));
     expect('tokens by itself', await detected(c, url, world, false), []);
     // MetaMask asks for 1,000 tokens a call, and adds each call's as they come.
-    expect('tokens', (await detected(c, url, world, true)).toSorted(), [...right, MUSD].toSorted());
+    const sorted = (tokens) => tokens.toSorted((a, b) => a.localeCompare(b));
+    expect('tokens', sorted(await detected(c, url, world, true)), sorted([...right, MUSD]));
   },
 
   async 'long-list-loads-and-spares-all-code'(c) {
