@@ -18,6 +18,7 @@ const SLOW = [
   'readme',
   'runner',
   'size',
+  'sleep',
 ];
 /** These depend on the platform's sockets, streams, timers or test runner. */
 const PLATFORM = ['client', 'earlier-release', 'node-requests', 'provider', 'runner', 'upstream'];
