@@ -105,11 +105,13 @@ export class StoryParties implements Parties {
     return { safe: finalized, finalized, servesBlocks: this.serve };
   }
 
-  async fetchBlocks(headers: readonly BlockHeader[], accepts: Parameters<Parties['fetchBlocks']>[1]) {
+  async fetchBlocks(headers: readonly BlockHeader[], accepts: Parameters<Parties['fetchBlocks']>[1], isApart: boolean) {
     const numbers = headers.map(({ number }) => number);
     this.receive('blocks', ...headers);
     if (numbers.length > 0) {
-      this.fetched.push(`${numbers.length} of ${Math.min(...numbers)} to ${Math.max(...numbers)}`);
+      this.fetched.push(
+        `${numbers.length} of ${Math.min(...numbers)} to ${Math.max(...numbers)}${isApart ? ' apart' : ''}`,
+      );
     }
     for (const header of headers) {
       const block = this.blocks.byHash.get(header.hash)!;

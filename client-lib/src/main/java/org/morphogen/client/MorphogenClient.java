@@ -339,7 +339,15 @@ public final class MorphogenClient implements AutoCloseable {
      *     threads call it
      */
     public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
-        blockParts.blocks(List.copyOf(headers), accepts);
+        blockParts.blocks(List.copyOf(headers), BlockPartFetcher.Connection.APART, accepts);
+    }
+
+    /**
+     * Fetches blocks like {@link #fetchBlocks}, but over the lasting connection that headers and state diffs take. That spares a
+     * handshake, and ties the blocks to those calls: use it for blocks that every wallet wants.
+     */
+    public void fetchRecentBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+        blockParts.blocks(List.copyOf(headers), BlockPartFetcher.Connection.SHARED, accepts);
     }
 
     /** Returns the digest that party 0 states for the change list of one of the {@link #blocks}, and party 1's. Asks nobody. */

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -24,6 +25,7 @@ import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
+import org.morphogen.client.party.FakeCoordinator;
 import org.morphogen.client.party.FakeParty;
 import org.morphogen.client.party.FakeState;
 import org.morphogen.client.party.ForgedRow;
@@ -272,11 +274,7 @@ final class WaveTest {
     @Test
     void aListThatBothPartiesFalsifyAlikeIsRefused() throws IOException {
         byte[] list = Rlp.list(Rlp.list(Rlp.string(new byte[20])));
-        byte[][] fields = new byte[23][];
-        Arrays.setAll(
-                fields,
-                i -> Rlp.string(i == 21 ? Keccak256.of(list).bytes() : i == 0 || i == 3 ? new byte[32] : new byte[0]));
-        BlockHeader header = BlockHeader.parse(Rlp.list(fields)).orElseThrow();
+        BlockHeader header = headerWith(list);
 
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
             for (ByteString wrong :
@@ -287,6 +285,43 @@ final class WaveTest {
             parties.party1().coordinators().getLast().serveAccessList(gzip(list));
             assertThat(client.accessList(header)).contains(list);
         }
+    }
+
+    @Test
+    void listsAndRecentBlocksShareAConnectionAndSearchesDoNot() throws IOException {
+        byte[] list = Rlp.list();
+        BlockHeader header = headerWith(list);
+        List<FakeCoordinator> coordinators = parties.both().stream()
+                .flatMap(party -> party.coordinators().stream())
+                .toList();
+        for (FakeCoordinator coordinator : coordinators) {
+            coordinator.serveAccessList(gzip(list));
+        }
+        LongSupplier connections = () -> coordinators.stream()
+                .flatMap(coordinator -> coordinator.calls().stream())
+                .filter(call -> List.of("GetAccessList", "GetBlock").contains(call.method()))
+                .map(FakeCoordinator.Call::connection)
+                .distinct()
+                .count();
+
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+            for (int block = 0; block < 3; block++) {
+                assertThat(client.accessList(header)).contains(list);
+                client.fetchRecentBlocks(List.of(header), (unused, rlp) -> true);
+            }
+            assertThat(connections.getAsLong()).isEqualTo(1);
+
+            client.fetchBlocks(List.of(header), (unused, rlp) -> true);
+            assertThat(connections.getAsLong()).isEqualTo(2);
+        }
+    }
+
+    private static BlockHeader headerWith(byte[] list) {
+        byte[][] fields = new byte[23][];
+        Arrays.setAll(
+                fields,
+                i -> Rlp.string(i == 21 ? Keccak256.of(list).bytes() : i == 0 || i == 3 ? new byte[32] : new byte[0]));
+        return BlockHeader.parse(Rlp.list(fields)).orElseThrow();
     }
 
     private static ByteString gzip(byte[] bytes) throws IOException {

@@ -174,12 +174,13 @@ final class StoryParties implements Parties {
     }
 
     @Override
-    public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+    public void fetchBlocks(List<BlockHeader> headers, boolean isApart, BiPredicate<BlockHeader, byte[]> accepts) {
         LongSummaryStatistics numbers =
                 headers.stream().mapToLong(one -> one.block().number()).summaryStatistics();
         receive("blocks", headers.stream().map(BlockHeader::block).toList());
         if (!headers.isEmpty()) {
-            fetched.add(headers.size() + " of " + numbers.getMin() + " to " + numbers.getMax());
+            fetched.add(
+                    headers.size() + " of " + numbers.getMin() + " to " + numbers.getMax() + (isApart ? " apart" : ""));
         }
         for (BlockHeader header : headers) {
             StoryChain.Block block = block(header.block().hash());

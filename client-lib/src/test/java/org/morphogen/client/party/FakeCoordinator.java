@@ -1,23 +1,33 @@
 package org.morphogen.client.party;
 
 import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc.ClusterViewServiceImplBase;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.protocol.v1.GetAccessListRequest;
+import org.morphogen.protocol.v1.GetBlockRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.PackedAccessList;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc.SnapshotServiceImplBase;
@@ -43,6 +53,10 @@ public final class FakeCoordinator implements AutoCloseable {
     private boolean endsWatches;
     private boolean refusesWatches;
     private final AtomicInteger watches = new AtomicInteger();
+    private final List<Call> calls = new CopyOnWriteArrayList<>();
+
+    /** A method's name, and the connection over which it was called. */
+    public record Call(String method, SocketAddress connection) {}
 
     FakeCoordinator(ClusterView view, Map<String, byte[]> files) {
         this.view = view;
@@ -112,6 +126,11 @@ public final class FakeCoordinator implements AutoCloseable {
         return List.copyOf(fetches);
     }
 
+    /** Returns all calls so far. */
+    public List<Call> calls() {
+        return List.copyOf(calls);
+    }
+
     /** Refuses new watches, like a coordinator with too many watchers. */
     public synchronized void refuseWatches() {
         refusesWatches = true;
@@ -133,13 +152,17 @@ public final class FakeCoordinator implements AutoCloseable {
             return GrpcServers.server(
                             new Endpoint("127.0.0.1", port),
                             TlsSettings.NONE,
-                            List.of(new Views(), new Files()),
+                            List.of(logged(new Views()), new Files()),
                             List.of(),
                             Executors.newVirtualThreadPerTaskExecutor())
                     .start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private BindableService logged(BindableService service) {
+        return () -> ServerInterceptors.intercept(service, new CallLog());
     }
 
     /** Breaks all watches. */
@@ -157,6 +180,17 @@ public final class FakeCoordinator implements AutoCloseable {
         return silent;
     }
 
+    private final class CallLog implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            calls.add(new Call(
+                    call.getMethodDescriptor().getBareMethodName(),
+                    call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+            return next.startCall(call, headers);
+        }
+    }
+
     private final class Views extends ClusterViewServiceImplBase {
         @Override
         public void get(GetViewRequest request, StreamObserver<ClusterView> answer) {
@@ -169,6 +203,12 @@ public final class FakeCoordinator implements AutoCloseable {
         @Override
         public void getAccessList(GetAccessListRequest request, StreamObserver<PackedAccessList> answer) {
             answer.onNext(PackedAccessList.newBuilder().setGzip(accessList).build());
+            answer.onCompleted();
+        }
+
+        @Override
+        public void getBlock(GetBlockRequest request, StreamObserver<BlockPart> answer) {
+            answer.onNext(BlockPart.newBuilder().setData(accessList).build());
             answer.onCompleted();
         }
 
@@ -191,7 +231,7 @@ public final class FakeCoordinator implements AutoCloseable {
         }
     }
 
-    /** Sends these bytes for any block's access list. */
+    /** Sends these bytes for any block, and for its access list. */
     public void serveAccessList(ByteString gzip) {
         accessList = gzip;
     }

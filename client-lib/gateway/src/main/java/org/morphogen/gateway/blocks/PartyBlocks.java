@@ -263,7 +263,7 @@ public final class PartyBlocks {
         }
         Thread.ofVirtual().name("party-blocks").start(() -> {
             try {
-                fetch(due, this::keep);
+                fetch(due, /* isApart= */ false, this::keep);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -278,9 +278,10 @@ public final class PartyBlocks {
         attempts.remove(block.block().hash());
     }
 
-    private void fetch(List<BlockHeader> headers, Consumer<BlockReceipts> keep) throws InterruptedException {
+    private void fetch(List<BlockHeader> headers, boolean isApart, Consumer<BlockReceipts> keep)
+            throws InterruptedException {
         List<BlockHeader> missing = new CopyOnWriteArrayList<>(headers);
-        parties.fetchBlocks(headers, (header, rlp) -> {
+        parties.fetchBlocks(headers, isApart, (header, rlp) -> {
             try {
                 keep.accept(BlockReceipts.ofRlp(header, rlp, blobPrices));
                 return missing.remove(header);
@@ -312,6 +313,7 @@ public final class PartyBlocks {
                 .toList();
         fetch(
                 missing,
+                /* isApart= */ true,
                 block -> found.put(
                         block.block().hash(), searched.add(block.block().hash(), block)));
         return headers.stream()

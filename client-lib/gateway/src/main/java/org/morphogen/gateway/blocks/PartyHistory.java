@@ -27,6 +27,8 @@ public interface PartyHistory {
     /**
      * Downloads each block with its receipts as RLP, and passes the RLP to {@code tryAccept}. If {@code tryAccept}
      * returns false, asks the other PIR server for that block.
+     *
+     * @param isApart whether to use connections of their own, as the search for an old transaction of the user does
      */
-    void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> tryAccept);
+    void fetchBlocks(List<BlockHeader> headers, boolean isApart, BiPredicate<BlockHeader, byte[]> tryAccept);
 }

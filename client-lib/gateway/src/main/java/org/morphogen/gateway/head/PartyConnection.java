@@ -82,8 +82,12 @@ public final class PartyConnection implements Parties, AutoCloseable {
     }
 
     @Override
-    public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> tryAccept) {
-        client().fetchBlocks(headers, tryAccept);
+    public void fetchBlocks(List<BlockHeader> headers, boolean isApart, BiPredicate<BlockHeader, byte[]> tryAccept) {
+        if (isApart) {
+            client().fetchBlocks(headers, tryAccept);
+        } else {
+            client().fetchRecentBlocks(headers, tryAccept);
+        }
     }
 
     @Override

@@ -164,7 +164,7 @@ class BlockVectorsTest {
         }
 
         @Override
-        public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+        public void fetchBlocks(List<BlockHeader> headers, boolean isApart, BiPredicate<BlockHeader, byte[]> accepts) {
             headers.forEach(one -> assertThat(accepts.test(
                             one, Hex.bytes(blocks.path((int) one.block().number()))))
                     .isTrue());

@@ -67,6 +67,14 @@ public final class BlockPartFetcher {
     /** The same for blocks, which a party may lack although it has headers and lists. */
     private volatile int preferredForBlocks;
 
+    /** Which connection to a coordinator calls take. */
+    public enum Connection {
+        /** The lasting one. */
+        SHARED,
+        /** One of their own, which nothing ties to the client's other calls. */
+        APART
+    }
+
     private record Source(Coordinators party, Endpoint coordinator) {
         ClusterViewServiceBlockingStub stub(ManagedChannel channel, Duration deadline) {
             return ClusterViewServiceGrpc.newBlockingStub(channel)
@@ -110,7 +118,7 @@ public final class BlockPartFetcher {
 
     /**
      * Returns up to {@code count} headers before this one, newest first, as far as coordinators have them without a
-     * gap.
+     * gap. They may be for the search of an old transaction, so they come over connections of their own.
      */
     public List<BlockHeader> ancestors(BlockHeader child, int count) {
         List<BlockHeader> found = new ArrayList<>();
@@ -123,7 +131,7 @@ public final class BlockPartFetcher {
                     .boxed()
                     .toList();
             Map<Bytes32, BlockHeader> sent = new HashMap<>();
-            askForHeaders(sources.get(source), numbers)
+            askForHeaders(sources.get(source), Connection.APART, numbers)
                     .forEach(one -> sent.put(one.block().hash(), one));
             while (oldest.block().number() > first && sent.containsKey(oldest.parentHash())) {
                 oldest = Objects.requireNonNull(sent.remove(oldest.parentHash()));
@@ -144,7 +152,8 @@ public final class BlockPartFetcher {
         int first = preferred;
         for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
             int source = (first + i) % sources.size();
-            for (BlockHeader header : askForHeaders(sources.get(source), Lists.transform(lacking, BlockInfo::number))) {
+            List<Long> numbers = Lists.transform(lacking, BlockInfo::number);
+            for (BlockHeader header : askForHeaders(sources.get(source), Connection.SHARED, numbers)) {
                 if (lacking.removeIf(block -> block.hash().equals(header.block().hash()))) {
                     found.put(header.block().hash(), header);
                     preferred = source;
@@ -176,6 +185,7 @@ public final class BlockPartFetcher {
             int source = (first + i) % sources.size();
             Optional<byte[]> list = ask(
                             sources.get(source),
+                            Connection.SHARED,
                             channel -> call.apply(sources.get(source).stub(channel, DEADLINE)))
                     .flatMap(gzip -> unpacked(gzip, MAX_LIST_BYTES));
             if (list.map(Keccak256::of).equals(Optional.of(digest))) {
@@ -187,13 +197,13 @@ public final class BlockPartFetcher {
     }
 
     /** Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them. */
-    public void blocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+    public void blocks(List<BlockHeader> headers, Connection connection, BiPredicate<BlockHeader, byte[]> accepts) {
         List<BlockHeader> lacking = new CopyOnWriteArrayList<>(headers);
         int first = preferredForBlocks;
         for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
             int source = (first + i) % sources.size();
             Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
-            ask(sources.get(source), channel -> {
+            ask(sources.get(source), connection, channel -> {
                 Runnable worker = () -> {
                     for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
                         Optional<byte[]> rlp = block(sources.get(source).stub(channel, BLOCK_DEADLINE), header);
@@ -258,11 +268,12 @@ public final class BlockPartFetcher {
         }
     }
 
-    private static List<BlockHeader> askForHeaders(Source source, List<Long> numbers) {
+    private static List<BlockHeader> askForHeaders(Source source, Connection connection, List<Long> numbers) {
         GetHeadersRequest request =
                 GetHeadersRequest.newBuilder().addAllBlockNumbers(numbers).build();
         return ask(
                         source,
+                        connection,
                         channel -> source.stub(channel, DEADLINE)
                                 .getHeaders(request)
                                 .getHeadersList())
@@ -272,14 +283,17 @@ public final class BlockPartFetcher {
                 .toList();
     }
 
-    /** Makes calls over a connection of their own. */
-    private static <T> Optional<T> ask(Source source, Function<ManagedChannel, T> calls) {
+    private static <T> Optional<T> ask(Source source, Connection connection, Function<ManagedChannel, T> calls) {
         if (source.party().isCutOff()) {
             // The watch finds out when the party is back.
             return Optional.empty();
         }
         try {
-            return Optional.of(source.party().ask(source.coordinator(), calls));
+            return Optional.of(
+                    switch (connection) {
+                        case SHARED -> source.party().askShared(source.coordinator(), calls);
+                        case APART -> source.party().ask(source.coordinator(), calls);
+                    });
         } catch (MorphogenException e) {
             // Earlier releases lack the methods.
             LOG.debug("{} sent nothing of a block: {}", source.party().name(source.coordinator()), e.getMessage());

@@ -40,6 +40,7 @@ public final class Coordinators {
     private final List<Endpoint> endpoints;
     private final PartyDialer dialer;
     private final Executor executor;
+    private final SharedChannels shared;
     private final Reachability reachability = new Reachability(System::nanoTime);
     /** The coordinator that answered first when they were last asked side by side. Turns begin with it. */
     private volatile int quickest;
@@ -61,6 +62,7 @@ public final class Coordinators {
         this.endpoints = List.copyOf(endpoints);
         this.dialer = dialer;
         this.executor = executor;
+        this.shared = new SharedChannels(coordinator -> dialer.channel(coordinator, executor), System::nanoTime);
     }
 
     /** Returns the same coordinators as those of this party. */
@@ -99,6 +101,10 @@ public final class Coordinators {
         return executor;
     }
 
+    SharedChannels shared() {
+        return shared;
+    }
+
     /** The calls that one attempt makes to a coordinator. */
     public interface Exchange<T> {
         /**
@@ -121,6 +127,15 @@ public final class Coordinators {
             throw FailureCodec.fromStatus(name(coordinator), e);
         } finally {
             channel.shutdownNow();
+        }
+    }
+
+    /** Asks like {@link #ask}, but over the lasting channel that such calls share. */
+    <T> T askShared(Endpoint coordinator, Function<ManagedChannel, T> exchange) {
+        try {
+            return shared.ask(coordinator, exchange);
+        } catch (StatusRuntimeException e) {
+            throw FailureCodec.fromStatus(name(coordinator), e);
         }
     }
 

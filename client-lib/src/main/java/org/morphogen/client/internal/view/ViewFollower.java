@@ -163,6 +163,7 @@ final class ViewFollower implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
+        coordinators.shared().close();
     }
 
     private void follow() {
@@ -215,6 +216,7 @@ final class ViewFollower implements AutoCloseable {
 
     private void lost(String why) {
         coordinators.reachability().watchFailed(why);
+        coordinators.shared().retireAll();
         // Each coordinator is named once, or a night without a network would fill the log.
         int failures = coordinators.reachability().failedWatches();
         if (failures <= coordinators.endpoints().size()) {
