@@ -3,6 +3,9 @@ import { hasCode, isSmall, type Shape, SMALL } from './shape.js';
 
 const readsTokens = ({ isFirstRun, size }: ScheduledCall): boolean => isFirstRun && size.listed > 0;
 
+/** A small burst has a wave to spare for a checkpoint while its calls name no more listed tokens than this. */
+const MAX_TOKENS_WITH_SPARE_WAVE = (SMALL.minLength - 1) * SMALL.capacity.slots;
+
 const fitsSmallWave = (calls: readonly ScheduledCall[]): boolean =>
   calls.reduce((sum, { roundSize }) => sum + roundSize, 0) <= SMALL.capacity.slots;
 
@@ -20,7 +23,11 @@ export class FollowUp {
 
   /** Returns whether RPC calls that are served in this shape get a follow-up. That follows from their parameters. */
   static isRequired(calls: readonly ScheduledCall[], shape: Shape): boolean {
-    return !hasCode(shape) && calls.some((call) => readsTokens(call) && (call.isInPortfolio || !isSmall(shape)));
+    const reading = calls.filter(readsTokens);
+    const tokens = reading.reduce((sum, { size }) => sum + size.listed, 0);
+    const hasSpareWave =
+      isSmall(shape) && tokens <= MAX_TOKENS_WITH_SPARE_WAVE && !reading.some((call) => call.isInPortfolio);
+    return !hasCode(shape) && reading.length > 0 && !hasSpareWave;
   }
 
   get hasExecutingCall(): boolean {

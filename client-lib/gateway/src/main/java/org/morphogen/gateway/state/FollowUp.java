@@ -9,6 +9,9 @@ import java.util.List;
  * Not thread-safe.
  */
 final class FollowUp {
+    /** A small burst has a wave to spare for a checkpoint while its calls name no more listed tokens than this. */
+    private static final int MAX_TOKENS_WITH_SPARE_WAVE = (Shape.SMALL.minLength - 1) * Shape.SMALL.capacity.slots();
+
     /** Whether the follow-up is the next wave to be sent. */
     boolean isDue;
     /** The waves reserved by RPC calls that joined later. They come after the follow-up, whenever those calls came. */
@@ -22,8 +25,13 @@ final class FollowUp {
 
     /** Returns whether RPC calls that are served in this shape get a follow-up. That follows from their parameters. */
     static boolean isRequired(Collection<ScheduledCall> calls, Shape shape) {
-        return !shape.hasCode()
-                && calls.stream().anyMatch(call -> readsTokens(call) && (call.isInPortfolio || !shape.isSmall()));
+        List<ScheduledCall> reading =
+                calls.stream().filter(FollowUp::readsTokens).toList();
+        long tokens = reading.stream().mapToLong(call -> call.size.listed()).sum();
+        boolean hasSpareWave = shape.isSmall()
+                && tokens <= MAX_TOKENS_WITH_SPARE_WAVE
+                && reading.stream().noneMatch(call -> call.isInPortfolio);
+        return !shape.hasCode() && !reading.isEmpty() && !hasSpareWave;
     }
 
     boolean hasExecutingCall() {
