@@ -106,7 +106,7 @@ export class StateDiffFollower {
     const isUsual = outcome === 'unstated';
     if (!isUsual && number >= (this.reportedAt.get(outcome) ?? -Infinity) + QUIET_BLOCKS) {
       this.reportedAt.set(outcome, number);
-      this.report(missedList(outcome, number));
+      this.report(missedList(outcome, number, this.chain.hasCoverTraffic));
     }
   }
 

@@ -30,10 +30,11 @@ export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): 
 }
 
 /** Returns the warning for the user about a block whose state diff could not be applied. */
-export function missedList(outcome: StateDiffOutcome, block: number): MorphogenError {
+export function missedList(outcome: StateDiffOutcome, block: number, hasCoverTraffic: boolean): MorphogenError {
   return new MorphogenError(
     outcome === 'digests differ' ? 'PARTIES_DISAGREE' : 'UNAVAILABLE',
-    `${CAUSES[outcome]} of block ${block}, so values are looked up anew, which costs time and traffic. If that lasts, ` +
+    `${CAUSES[outcome]} of block ${block}, so values are looked up anew, which costs time and traffic.` +
+      `${hasCoverTraffic ? ' Under cover traffic, that can also mark your transaction by its fees.' : ''} If that lasts, ` +
       `inform both operators${outcome === 'unreadable' ? ', or upgrade Morphogen' : ''}.`,
   );
 }

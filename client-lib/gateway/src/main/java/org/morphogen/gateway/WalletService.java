@@ -184,11 +184,19 @@ final class WalletService implements AutoCloseable {
                         node.chainId().warning().stream().toList(),
                         node.trust().caveats(),
                         node.state().lagWarning().stream().toList(),
+                        missedStateDiff(/* underCover= */ true),
                         node.state().suspectContracts().stream()
                                 .map(HoldingsReader::reworded)
                                 .toList())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** A missed state diff costs only time, except under cover traffic, where a party can mark the user's fees by it. */
+    private List<String> missedStateDiff(boolean underCover) {
+        return node.state().cover().isPresent() == underCover
+                ? node.state().stateDiffs().miss().stream().toList()
+                : List.of();
     }
 
     List<String> description() {
@@ -199,7 +207,7 @@ final class WalletService implements AutoCloseable {
                         warnings(),
                         List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
-                        node.state().stateDiffs().miss().stream().toList(),
+                        missedStateDiff(/* underCover= */ false),
                         LogContract.caveats(settings.limits()),
                         settings.limitations(parties.chain().servesBlocks()))
                 .flatMap(List::stream)

@@ -140,7 +140,7 @@ public final class StateDiffFollower {
      * Returns a warning for the user if a recent block's state diff was unavailable, which forces fresh PIR lookups.
      */
     public Optional<String> miss() {
-        return lastMiss.map(miss -> miss.outcome().sentence(miss.block()));
+        return lastMiss.map(miss -> miss.outcome().sentence(miss.block(), chain.hasCoverTraffic()));
     }
 
     /** Returns a warning for the user if a Merkle proof has contradicted a state diff that the PIR servers computed. */
