@@ -33,7 +33,10 @@ export class Mempool {
   async nextNonce(sender: Hex, nonce: number, block: Block): Promise<number> {
     await this.complete(this.sent.all());
     await awaitRelay(this.checkFrom(sender, nonce, block));
-    return this.sent.nextNonce(sender, nonce, block);
+    const next = this.sent.nextNonce(sender, nonce, block);
+    // The questions end at the first that fails, so they may not have reached the transaction with this nonce.
+    this.dropIfExpired(this.sent.withNonce(sender, next), block);
+    return next;
   }
 
   /** Answers eth_getTransactionByHash with what `find` returns, unless that is a transaction which was dropped. */
@@ -65,11 +68,8 @@ export class Mempool {
   /** Drops a transaction if that is due. Returns whether to go on with the sender's next one. */
   private async check(one: SentTransaction, block: Block): Promise<boolean> {
     const age = ageOf(one, block);
-    if (one.isDropped || one.isSettled) {
-      return false;
-    }
-    if (age > MAX_PENDING_BLOCKS) {
-      this.pending.drop(one, `was not mined in ${MAX_PENDING_BLOCKS} blocks`);
+    this.dropIfExpired(one, block);
+    if (one.isDropped || one.isSettled || age > MAX_PENDING_BLOCKS) {
       return false;
     }
     if (age <= GRACE_BLOCKS || !this.relay?.hasGot(one)) {
@@ -79,6 +79,12 @@ export class Mempool {
     const answer = this.answers.get(key) ?? this.ask(this.relay, one);
     this.answers.set(key, answer);
     return answer;
+  }
+
+  private dropIfExpired(one: SentTransaction | undefined, block: Block): void {
+    if (one && !one.isDropped && !one.isSettled && ageOf(one, block) > MAX_PENDING_BLOCKS) {
+      this.pending.drop(one, `was not mined in ${MAX_PENDING_BLOCKS} blocks`);
+    }
   }
 
   private async ask(relay: Relay, one: SentTransaction): Promise<boolean> {

@@ -49,7 +49,10 @@ public final class Mempool {
                 next = next.add(BigInteger.ONE);
             }
         });
-        return sent.nextNonce(sender, nonce, block);
+        BigInteger free = sent.nextNonce(sender, nonce, block);
+        // The questions end at the first that fails, so they may not have reached the transaction with this nonce.
+        sent.withNonce(sender, free).ifPresent(one -> dropIfExpired(one, block));
+        return free;
     }
 
     /** Returns a result of eth_getTransactionByHash, or null if it is a transaction which was dropped. */
@@ -68,16 +71,19 @@ public final class Mempool {
     /** Drops a transaction if that is due. Returns whether to go on with the sender's next one. */
     private boolean check(SentTransaction one, BlockInfo block) {
         long age = one.age(block);
-        if (one.submission().isDropped() || one.isSettled()) {
-            return false;
-        }
-        if (age > SentTransaction.MAX_PENDING_BLOCKS) {
-            var _ = pending.drop(one, "was not mined in " + SentTransaction.MAX_PENDING_BLOCKS + " blocks");
+        dropIfExpired(one, block);
+        if (one.submission().isDropped() || one.isSettled() || age > SentTransaction.MAX_PENDING_BLOCKS) {
             return false;
         }
         return age <= GRACE_BLOCKS
                 || relay.filter(node -> node.hasGot(one)).isEmpty()
                 || sharedAnswer(one, block).get();
+    }
+
+    private void dropIfExpired(SentTransaction one, BlockInfo block) {
+        if (!one.submission().isDropped() && !one.isSettled() && one.age(block) > SentTransaction.MAX_PENDING_BLOCKS) {
+            var _ = pending.drop(one, "was not mined in " + SentTransaction.MAX_PENDING_BLOCKS + " blocks");
+        }
     }
 
     private synchronized Supplier<Boolean> sharedAnswer(SentTransaction one, BlockInfo block) {

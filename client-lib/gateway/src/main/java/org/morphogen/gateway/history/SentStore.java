@@ -298,7 +298,7 @@ public final class SentStore {
         all.put(sent.transaction().hash(), sent);
         sizes.computeIfAbsent(
                 sent.transaction().hash(), _ -> 2L * sent.transaction().raw().length);
-        if (shouldPersist && sent.sentAt().isPresent()) {
+        if (shouldPersist) {
             byte[] json = sent.json().toString().getBytes(StandardCharsets.UTF_8);
             sizes.put(sent.transaction().hash(), (long) json.length);
             if (isStored(sent)) {

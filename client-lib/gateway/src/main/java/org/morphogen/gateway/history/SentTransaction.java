@@ -155,11 +155,11 @@ record SentTransaction(
                 .put("raw", Hex.of(transaction.raw()))
                 .put("sequence", sequence())
                 .put("accepted", accepted())
-                .put("sentAt", sentAt.orElseThrow())
                 .put("resentAt", submission.height())
                 .put("relay", submission.relay())
                 .put("dropped", submission.isDropped())
                 .put("settled", isSettled);
+        sentAt.ifPresent(height -> json.put("sentAt", height));
         searched.ifPresent(block -> json.putObject("searched")
                 .put("number", block.number())
                 .put("hash", block.hash().toString())
@@ -186,7 +186,7 @@ record SentTransaction(
                         json.path("resentAt").asLong(),
                         json.path("relay").asText(),
                         json.path("dropped").asBoolean()),
-                OptionalLong.of(json.required("sentAt").asLong()),
+                json.has("sentAt") ? OptionalLong.of(json.get("sentAt").asLong()) : OptionalLong.empty(),
                 searched,
                 searched.map(_ -> json.get("outcome"))
                         .map(found -> new Outcome(
