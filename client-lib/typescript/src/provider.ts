@@ -1,16 +1,16 @@
 import type { Client, Reader } from './client.js';
 import { asFailure } from './failure.js';
-import type { Requests } from './view/headers.js';
+import type { Events, Requests } from './view/headers.js';
 import { HeaderChain } from './wallet/blocks/header-chain.js';
 import { SYSTEM_CLOCK } from './wallet/clock.js';
 import { ChainHead } from './wallet/head/chain-head.js';
 import { ChainId } from './wallet/head/chain-id.js';
 import { HeaderTrust } from './wallet/head/header-trust.js';
 import { partiesOf } from './wallet/head/party-connection.js';
-import { withFirstCause } from './wallet/head/first-cause.js';
+import { outageOf, withFirstCause } from './wallet/head/first-cause.js';
 import { blockNameOf } from './wallet/rpc/block-name.js';
 import { asProviderError, CODE, failed, invalid, ProviderError } from './wallet/rpc/rpc-error.js';
-import { boundToChain, isChainEvent } from './wallet/methods/chain-guard.js';
+import { boundToChain, eventsOnChain } from './wallet/methods/chain-guard.js';
 import { isHarmless } from './wallet/methods/forwarding.js';
 import { accountMethods } from './wallet/methods/account-methods.js';
 import { type Method, quantity, word } from './wallet/rpc/parameters.js';
@@ -29,11 +29,7 @@ export interface ProviderSettings {
   readonly fallback?: (Requests & Partial<Events>) | undefined;
 }
 
-/** The events of EIP-1193. */
-export interface Events {
-  on(event: string, listener: (...args: any[]) => void): unknown;
-  removeListener(event: string, listener: (...args: any[]) => void): unknown;
-}
+export type { Events };
 
 /**
  * Returns an EIP-1193 provider for state, which libraries such as viem and ethers take as they take a wallet's. What it
@@ -103,6 +99,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
       warnOnce(chainId.warning());
       return quantity(chainId.value);
     },
+    net_version: async () => `${chainId.value}`,
     eth_blockNumber: async () => {
       chainId.requireSameChain();
       return quantity((await head.latest()).number);
@@ -112,6 +109,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     // Helios asks for this before it runs a contract. It then reads one by one what is not in the list.
     eth_createAccessList: async () => ({ gasUsed: '0x0', accessList: [] }),
   };
+  const events = eventsOnChain(chainId, fallback, () => outageOf(parties) === undefined);
   const ethereum: Requests & Events = {
     async request({ method, params = [] }) {
       if (Object.hasOwn(methods, method)) {
@@ -138,13 +136,11 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     },
     // Accounts are the wallet's, and so are the events about them.
     on(event, listener) {
-      if (!isChainEvent(event)) {
-        fallback?.on?.(event, listener);
-      }
+      events.on(event, listener);
       return ethereum;
     },
     removeListener(event, listener) {
-      fallback?.removeListener?.(event, listener);
+      events.removeListener(event, listener);
       return ethereum;
     },
   };

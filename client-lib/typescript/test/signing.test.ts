@@ -96,6 +96,10 @@ for (const [name, connect] of Object.entries(PROVIDERS)) {
 
     ethereum.on('chainChanged', () => assert.fail('The chain has not changed.'));
     wallet.emit('chainChanged', '0x89');
+    const announced: string[] = [];
+    ethereum.on('connect', ({ chainId }) => announced.push(chainId));
+    wallet.emit('connect', { chainId: '0x89' });
+    assert.deepEqual([...new Set(announced), await ethereum.request({ method: 'net_version' })], ['0x1', '1']);
     await ethereum.request({ method: 'eth_requestAccounts' });
     await assert.rejects(switchTo('0xa'), /must be 0x1/);
     await switchTo('0x1');

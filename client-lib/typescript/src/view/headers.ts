@@ -16,6 +16,12 @@ export interface Requests {
   request(args: { method: string; params?: any }): Promise<any>;
 }
 
+/** The events of EIP-1193. */
+export interface Events {
+  on(event: string, listener: (...args: any[]) => void): unknown;
+  removeListener(event: string, listener: (...args: any[]) => void): unknown;
+}
+
 /**
  * Tells the state roots with which proofs must begin: one block that is known, or a light client such as Helios, or a
  * function that returns the state root in a block's header, or nothing unless its chain has that very hash. The

@@ -1,15 +1,14 @@
 import type { Client } from '../client.js';
 import { Connector } from '../connector.js';
 import type { PartyNames } from '../transport/party-name.js';
-import type { Events } from '../provider.js';
 import { type AnyNotes, openNotes } from '../read/note-cache.js';
 import { stretched } from '../transport/tor.js';
-import type { Requests } from '../view/headers.js';
+import type { Events, Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
 import { ChainId } from './head/chain-id.js';
 import type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';
-import { isChainEvent } from './methods/chain-guard.js';
+import { eventsOnChain } from './methods/chain-guard.js';
 import { PartyLink } from './party-link.js';
 import { requestsOf } from './rpc/node-requests.js';
 import { quantity } from './rpc/parameters.js';
@@ -91,7 +90,7 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
 }
 
 class Provider implements WalletProvider {
-  private readonly fallback: (Requests & Partial<Events>) | undefined;
+  private readonly walletEvents: Events;
   private readonly node: WalletNode;
   private readonly evm: ProviderEvm;
   /**
@@ -116,7 +115,8 @@ class Provider implements WalletProvider {
     private readonly kept: WalletNotes,
     settings: WalletSettings<PartyNames, AnyNotes>,
   ) {
-    this.fallback = requestsOf(settings.fallback);
+    const fallback: (Requests & Partial<Events>) | undefined = requestsOf(settings.fallback);
+    this.walletEvents = eventsOnChain(chainId, fallback, () => link.isConnected);
     const rules = { chainId: chainId.value, fork: settings.fork, sendsCover: settings.coverSeconds !== undefined };
     this.evm = new ProviderEvm(rules, settings.evmWorker, SYSTEM_CLOCK);
     const peers: Peers = {
@@ -125,8 +125,8 @@ class Provider implements WalletProvider {
       headers: settings.headers,
       // Cover traffic hides when the wallet is active. An upstream RPC provider would learn those times from requests
       // for old blocks, so cover traffic disables the upstream.
-      upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
-      fallback: this.fallback && kept.storingBefore(this.fallback),
+      upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? fallback),
+      fallback: fallback && kept.storingBefore(fallback),
       evm: this.evm,
       notes: kept.notes,
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
@@ -182,7 +182,7 @@ class Provider implements WalletProvider {
   readonly on = (event: string, listener: Listener): this => {
     this.listeners.get(event)?.add(listener);
     if (this.isOfWallet(event)) {
-      this.fallback?.on?.(event, listener);
+      this.walletEvents.on(event, listener);
     }
     return this;
   };
@@ -190,7 +190,7 @@ class Provider implements WalletProvider {
   readonly removeListener = (event: string, listener: Listener): this => {
     this.listeners.get(event)?.delete(listener);
     if (this.isOfWallet(event)) {
-      this.fallback?.removeListener?.(event, listener);
+      this.walletEvents.removeListener(event, listener);
     }
     return this;
   };
@@ -216,7 +216,7 @@ class Provider implements WalletProvider {
   }
 
   private isOfWallet(event: string): boolean {
-    return SHARED_EVENTS.includes(event) || !(this.listeners.has(event) || isChainEvent(event));
+    return SHARED_EVENTS.includes(event) || !this.listeners.has(event);
   }
 
   /** Emits `connect` or `disconnect` if the connection to the parties has changed. */

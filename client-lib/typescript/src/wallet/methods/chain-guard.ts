@@ -1,6 +1,6 @@
 // Libraries compare eth_chainId with the chain that they mean before they sign. Both providers answer that method
 // themselves, so they must make the same check of the wallet behind `fallback`.
-import type { Requests } from '../../view/headers.js';
+import type { Events, Requests } from '../../view/headers.js';
 import type { ChainId } from '../head/chain-id.js';
 import { type Fields, quantity } from '../rpc/parameters.js';
 import { invalid } from '../rpc/rpc-error.js';
@@ -16,9 +16,29 @@ const ONLY_SENDS = /_send(Raw|Private|Bundle|UserOperation)/;
 /** The methods whose first parameter names a chain. Without the id, a wallet takes the one that it is on by then. */
 const NAMES_CHAIN = /_((send|sign)Transaction|sendCalls|switchEthereumChain)$/;
 
-/** Returns whether an event of the wallet would announce another chain. A provider's chain never changes. */
-export function isChainEvent(event: string): boolean {
-  return event === 'chainChanged' || event === 'networkChanged';
+type Listener = Parameters<Events['on']>[1];
+
+/**
+ * Returns the wallet's events without any that would announce another chain, since a provider's chain never changes.
+ *
+ * @param isConnected whether the provider can read; only then is the wallet's `connect` passed on
+ */
+export function eventsOnChain(
+  chainId: ChainId,
+  wallet: Partial<Events> | undefined,
+  isConnected: () => boolean,
+): Events {
+  const ofConnect = new WeakMap<Listener, Listener>();
+  const bound = (event: string, listener: Listener): Listener => {
+    if (event === 'connect' && !ofConnect.has(listener)) {
+      ofConnect.set(listener, () => void (isConnected() && listener({ chainId: quantity(chainId.value) })));
+    }
+    return event === 'connect' ? ofConnect.get(listener)! : listener;
+  };
+  return {
+    on: (event, listener) => /^(chain|network)Changed$/.test(event) || wallet?.on?.(event, bound(event, listener)),
+    removeListener: (event, listener) => wallet?.removeListener?.(event, bound(event, listener)),
+  };
 }
 
 /** Returns the parameters to forward, with the chain's id. Rejects if the request could act on another chain. */
