@@ -177,6 +177,15 @@ export class Client implements Reader {
     return [0, 1].filter((party) => this.parties[party].isCutOff);
   }
 
+  /**
+   * Asks those parties again in the background whose back-off is over.
+   *
+   * @internal
+   */
+  retryUnreachable(): void {
+    this.parties.filter(({ isCutOff }) => isCutOff).forEach((party) => party.refresh());
+  }
+
   /** Finds out what both parties serve, and connects to the nodes that answer for it. `connect` does this. */
   async prepare(): Promise<void> {
     const view = await this.views.current();

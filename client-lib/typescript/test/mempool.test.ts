@@ -26,7 +26,7 @@ async function sentThroughWallet() {
   const sent = new SentStore({ getItem: () => text, setItem: (_, value) => void (text = value) }, 'sent');
   const head = { last: blockAt(0), isFresh: true };
   const chainId = new ChainId(1, { chainIds: () => [1, 1] } as any);
-  const relay = new Relay({ request: async ({ method }) => answers[method] }, '', chainId, sent, head);
+  const relay = new Relay({ request: async ({ method }) => answers[method] }, '', chainId, sent, head, Error);
   const mempool = new Mempool(sent, new PendingTransactions(sent, () => head.last), relay, () => head.last);
   await relay.send('eth_sendTransaction', []);
   await settled();

@@ -85,6 +85,20 @@ for (const order of [
   });
 }
 
+test('a provider that started offline is back within 10 s, at whatever point of its back-offs', async (t) => {
+  const network = new VirtualNetwork(t);
+  for (let millis = 30_000; millis < 42_000; millis += 500) {
+    network.state = 'refusing';
+    const { ethereum, events } = await start(t, network, { startOffline: true, chainId: 5 }, [1, 0]);
+    await network.pass(millis);
+    network.state = 'online';
+    await network.pass(10_000);
+    ethereum.close();
+
+    assert.deepEqual(events, [1013, '0x5'], `after ${millis} ms offline`);
+  }
+});
+
 test('a provider that started offline names parties that do not fit, and stops trying when it is closed', async (t) => {
   const network = new VirtualNetwork(t);
   const { ethereum, events } = await start(t, network, { startOffline: true, chainId: 1 }, [0, 0]);
@@ -113,4 +127,21 @@ test("the wallet's own disconnection is still passed on", async (t) => {
   fallback.emit('disconnect', { code: 1000 });
 
   assert.deepEqual(events, ['0x1', 1000]);
+});
+
+test("the wallet's own connection is passed on with the provider's chain, and not while it is offline", async (t) => {
+  const network = new VirtualNetwork(t);
+  const fallback = Object.assign(new EventEmitter(), { request: async (): Promise<null> => null });
+  const { ethereum, events } = await start(t, network, { fallback });
+  const removed = (): void => assert.fail('This listener was removed.');
+  ethereum.on('connect', removed);
+  ethereum.removeListener('connect', removed);
+
+  fallback.emit('connect', { chainId: '0xa' });
+  network.state = 'refusing';
+  network.reset();
+  await network.pass(7000);
+  fallback.emit('connect', { chainId: '0xa' });
+
+  assert.deepEqual(events, ['0x1', '0x1', 1013]);
 });

@@ -4,7 +4,7 @@ import { asFailure, MorphogenError } from '../failure.js';
 import { plainReader } from '../read/plain-reader.js';
 import type { PartiesWithPlainReads } from './head/parties.js';
 import { partiesOf } from './head/party-connection.js';
-import { outageOf } from './head/first-cause.js';
+import { isOffline, outageOf } from './head/first-cause.js';
 
 /** The pause after a failed attempt in which a party has answered. The transport paces all other attempts. */
 const RETRY_MILLIS = 4000;
@@ -15,6 +15,8 @@ export class PartyLink {
   private hasConnected = false;
   private failure: MorphogenError | undefined;
   private retryAt = -Infinity;
+  /** How many parties could not be reached in the last attempt that failed. */
+  private unreachableCount = 0;
 
   constructor(private readonly connector: Connector) {
     this.parties = {
@@ -53,18 +55,24 @@ export class PartyLink {
 
   private async connect(): Promise<void> {
     if (this.failure !== undefined && performance.now() < this.retryAt) {
-      throw this.failure;
+      // The parties come back one after the other, and the pause must not add to the back-off of the second.
+      this.client.retryUnreachable();
+      if (this.parties.unreachable().length >= this.unreachableCount) {
+        throw this.failure;
+      }
     }
     try {
       await this.connector.connect();
     } catch (error) {
       this.failure = asFailure(error);
-      this.retryAt = performance.now() + (this.parties.unreachable().length === 2 ? 0 : RETRY_MILLIS);
+      this.unreachableCount = this.parties.unreachable().length;
+      this.retryAt = performance.now() + (isOffline(this.parties) ? 0 : RETRY_MILLIS);
       throw error;
     }
     // The connector may have replaced its client.
     Object.assign(this.parties, partiesOf(this.client));
     this.hasConnected = true;
+    this.retryAt = -Infinity;
   }
 
   close(): void {

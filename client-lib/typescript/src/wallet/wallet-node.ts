@@ -12,7 +12,7 @@ import type { ChainId } from './head/chain-id.js';
 import { HeaderTrust } from './head/header-trust.js';
 import { NamedBlocks } from './head/named-blocks.js';
 import type { PartiesWithPlainReads } from './head/parties.js';
-import { withFirstCause } from './head/first-cause.js';
+import { unansweredByRelay, withFirstCause } from './head/first-cause.js';
 import { Usage } from './head/usage.js';
 import { WakeUp } from './head/wake-up.js';
 import { History } from './history/history.js';
@@ -96,7 +96,8 @@ export class WalletNode {
     const usage = (this.usage = new Usage(clock, isCovered));
     const sent = SentStore.ofChain(notes, peers.chainId, remember);
     const relayUrl = typeof settings.fallback === 'string' ? settings.fallback : '';
-    this.relay = fallback && new Relay(fallback, relayUrl, peers.chainId, sent, head);
+    const unanswered = (message: string): Error => unansweredByRelay(message, parties);
+    this.relay = fallback && new Relay(fallback, relayUrl, peers.chainId, sent, head, unanswered);
     this.pending = new PendingTransactions(sent, () => head.last, peers.dropped);
     const mempool = new Mempool(sent, this.pending, this.relay, () => head.last);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };

@@ -2,6 +2,7 @@ import type { TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { WebSocketClass } from '../../src/transport/call.js';
 import type { FakeParty } from './party.js';
+import { Random } from './random.js';
 
 const STEP_MILLIS = 50;
 
@@ -33,6 +34,9 @@ export class VirtualNetwork {
     mock.method(globalThis, 'clearInterval', (timer: never) => this.timers.delete(timer));
     mock.method(performance, 'now', () => this.now);
     mock.method(Date, 'now', () => this.now + this.wallOffset);
+    // Back-offs have jitter.
+    const random = new Random(1);
+    mock.method(Math, 'random', () => random.below(1000) / 1000);
   }
 
   /** Lets the open connections fall silent. */

@@ -35,6 +35,7 @@ export class Story {
   private relayError: unknown;
   private relayChain: unknown = null;
   private relayed = 0;
+  private sourceAsked = 0;
   private chainId!: ChainId;
   private millis = 0;
   /** How far the wall clock has moved without the monotonic one. */
@@ -88,6 +89,7 @@ export class Story {
       },
     };
     const askSource = async ({ method, params }: any) => {
+      this.sourceAsked++;
       assert.notEqual(this.source, 'away');
       return chain.answer(chain.byLabel.get(this.source) ?? chain.tip, method, params);
     };
@@ -134,6 +136,7 @@ export class Story {
       return this.relayChain ?? Promise.reject(new Error('It only sends.'));
     }
     this.relayed++;
+    assert.notEqual(this.relayError, 'away');
     return this.relayError ? Promise.reject(this.relayError) : '0x';
   }
 
@@ -156,6 +159,10 @@ export class Story {
       case 'source':
         this.source = value;
         return this.pass(4);
+      case 'sourceAsked':
+        assert.ok(this.sourceAsked <= value, `${this.sourceAsked} requests`);
+        this.sourceAsked = 0;
+        return;
       case 'relay':
         this.relayError = value;
         return;

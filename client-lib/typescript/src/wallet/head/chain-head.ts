@@ -116,7 +116,7 @@ export class ChainHead {
    * which polling does not recheck. Never rejects.
    */
   async checkSource(): Promise<void> {
-    if (this.clock.now() < this.checkDue) {
+    if (this.clock.now() < this.checkDue || this.poller.isSourcePaused) {
       return;
     }
     this.checkDue = Infinity;

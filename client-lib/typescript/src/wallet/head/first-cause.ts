@@ -1,6 +1,16 @@
 import { MorphogenError } from '../../failure.js';
-import { CODE, Overdue, ProviderError } from '../rpc/rpc-error.js';
+import { CODE, failed, Overdue, ProviderError } from '../rpc/rpc-error.js';
 import type { Parties } from './parties.js';
+
+/** Returns whether the machine seems to have no network, since neither party can be reached. */
+export function isOffline(parties: Parties): boolean {
+  return parties.unreachable().length === 2;
+}
+
+/** Returns the error of a relay that has not answered, with the network as its first cause if that is down. */
+export function unansweredByRelay(message: string, parties: Parties): ProviderError {
+  return isOffline(parties) ? new ProviderError(CODE.disconnected, `${outageOf(parties)} ${message}`) : failed(message);
+}
 
 /** Returns the sentence for the user while a party cannot be reached. */
 export function outageOf(parties: Parties): string | undefined {

@@ -2,6 +2,7 @@ import type { Block } from '../../read/account.js';
 import { contradicted } from '../../view/headers.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
+import { isOffline } from './first-cause.js';
 import { type Head, isSame } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
 import type { Parties } from './parties.js';
@@ -9,6 +10,8 @@ import type { Parties } from './parties.js';
 /** Interval at which the head is revalidated even if the PIR servers report no new block. */
 const RECHECK_MILLIS = 4000;
 const RETRY_MILLIS = 250;
+/** Pause after a source of headers has failed while the machine is offline, where each request is a new connection. */
+const OFFLINE_PAUSE_MILLIS = 30_000;
 /** Maximum number of missed blocks whose state diffs the wallet applies to update its cached accounts and slots. */
 const MAX_GAP = 64;
 
@@ -30,6 +33,7 @@ type Window = Awaited<ReturnType<Parties['window']>>;
 export class HeadPoller {
   private checkedWindow: readonly Block[] = [];
   private due = -Infinity;
+  private sourceFailedAt = -Infinity;
   private headersDue = -Infinity;
   private firstNumber = Infinity;
   /** The head from the last successful poll. A failed poll never clears this field. */
@@ -44,12 +48,17 @@ export class HeadPoller {
     private readonly clock: Clock,
   ) {}
 
+  /** Whether the source of headers is left alone, until the pause is over or a party can be reached again. */
+  get isSourcePaused(): boolean {
+    return isOffline(this.parties) && this.clock.now() - this.sourceFailedAt < OFFLINE_PAUSE_MILLIS;
+  }
+
   /**
    * Polls for the chain head. Returns undefined without a network request if the PIR servers report no new block and no
    * periodic recheck is due. Calls must not overlap.
    */
   async poll(): Promise<PollResult | undefined> {
-    const isDue = this.clock.now() >= this.due;
+    const isDue = this.clock.now() >= this.due && !this.isSourcePaused;
     let window: Window;
     try {
       window = await this.parties.window();
@@ -62,9 +71,13 @@ export class HeadPoller {
       return this.recordFailure([], error);
     }
     this.checkedWindow = window.blocks;
-    return this.confirmHead(window).catch((error: unknown) =>
-      this.recordFailure(isConflict(error) ? [] : window.blocks, error),
-    );
+    return this.confirmHead(window).catch((error: unknown) => {
+      if (isConflict(error)) {
+        return this.recordFailure([], error);
+      }
+      this.sourceFailedAt = this.clock.now();
+      return this.recordFailure(window.blocks, error);
+    });
   }
 
   /**

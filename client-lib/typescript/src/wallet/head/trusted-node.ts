@@ -4,6 +4,8 @@ import type { Requests } from '../../view/headers.js';
 import { within } from '../clock.js';
 
 export const SOURCE_TIMEOUT_MILLIS = 30_000;
+/** After a change of network, a lasting connection is silent. A request that is made beside it opens a new one. */
+const REPEAT_AFTER_MILLIS = 5000;
 
 /** A block as reported by the user's light client or own node, with its timestamp in Unix seconds. */
 type TrustedBlock = Block & { readonly time: number | undefined };
@@ -27,11 +29,7 @@ export class TrustedNode {
 
   private async ask(method: string, name: string): Promise<TrustedBlock | undefined> {
     try {
-      const sent = await within(
-        SOURCE_TIMEOUT_MILLIS,
-        this.node.request({ method, params: [name, false] }),
-        () => new Error(),
-      );
+      const sent = await within(SOURCE_TIMEOUT_MILLIS, this.hedged(method, name), () => new Error());
       const number = Number(sent.number ?? NaN);
       const time = Number(sent.timestamp ?? NaN);
       const block = { number, hash: sent.hash.toLowerCase(), stateRoot: sent.stateRoot.toLowerCase() };
@@ -42,5 +40,13 @@ export class TrustedNode {
       // The Helios light client reports an unknown block with an error instead of null.
       return undefined;
     }
+  }
+
+  private async hedged(method: string, name: string): Promise<any> {
+    const request = (): Promise<any> => this.node.request({ method, params: [name, false] });
+    const [first, late] = [request(), new Error()];
+    return within(REPEAT_AFTER_MILLIS, first, () => late).catch((error: unknown) =>
+      error === late ? Promise.any([first, request()]) : Promise.reject(error),
+    );
   }
 }

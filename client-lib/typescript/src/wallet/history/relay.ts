@@ -6,7 +6,6 @@ import type { Hex } from '../../hex.js';
 import type { ChainHead } from '../head/chain-head.js';
 import type { ChainId } from '../head/chain-id.js';
 import { type Fields, isAbsent, quantity } from '../rpc/parameters.js';
-import { failed } from '../rpc/rpc-error.js';
 import type { SentStore } from './sent-store.js';
 import { type SentTransaction, UNDATED } from './sent-transaction.js';
 
@@ -21,13 +20,17 @@ export class Relay {
   private readonly id: string;
   private readonly completing = new Map<Hex, Promise<void>>();
 
-  /** @param url the node's URL; empty for a provider object, which has no name */
+  /**
+   * @param url the node's URL; empty for a provider object, which has no name
+   * @param unanswered returns the error for a relay that has not answered
+   */
   constructor(
     private readonly node: Requests,
     url: string,
     private readonly chainId: ChainId,
     private readonly sent: SentStore,
     private readonly head: Pick<ChainHead, 'last' | 'isFresh'>,
+    private readonly unanswered: (message: string) => Error,
   ) {
     this.id = hashOfBytes(utf8ToBytes(url));
   }
@@ -56,7 +59,7 @@ export class Relay {
       if (IN_POOL.test(String(message))) {
         this.accept(record, false);
       } else if (typeof code !== 'number' || INTERRUPTED.test(String(name))) {
-        throw failed('The relay has not answered. The transaction may have been sent all the same.');
+        throw this.unanswered('The relay has not answered. The transaction may have been sent all the same.');
       } else if (before === undefined && !this.sent.find(hash)?.isAccepted) {
         this.sent.remove(hash);
       }

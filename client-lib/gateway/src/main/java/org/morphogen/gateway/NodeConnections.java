@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.ethereum.ReconnectingClient;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.helios.HeliosSettings;
@@ -33,9 +34,10 @@ final class NodeConnections implements AutoCloseable {
                     + " client is your own, name it in --proxy-except; else use --headers instead.");
         }
         try {
-            this.upstream = client(peers.upstream()).map(Upstream.Node.class::cast);
+            this.upstream = peers.upstream().map(url -> parts.add(new EthereumNodeClient(url, peers.proxy())));
             this.relay = peers.relay().map(url -> Relay.Node.at(url.toString(), relayAt(url)));
-            this.headers = client(peers.headers()).map(TrustedNode::new);
+            this.headers =
+                    peers.headers().map(url -> new TrustedNode(parts.add(new ReconnectingClient(url, peers.proxy()))));
         } catch (RuntimeException e) {
             parts.close();
             throw e;
@@ -54,18 +56,11 @@ final class NodeConnections implements AutoCloseable {
         return headers;
     }
 
-    private Optional<EthereumNodeClient> client(Optional<URI> url) {
-        return url.map(one -> parts.add(new EthereumNodeClient(one, peers.proxy())));
-    }
-
     /**
-     * Creates the client that broadcasts transactions. Behind a proxy, each call gets a fresh HTTP client, so
-     * that the receiving node cannot link two transactions by their Tor circuit or TLS session.
+     * Creates the client that broadcasts transactions. Each call gets a fresh HTTP client, so that none waits on a
+     * connection of an earlier network, and the relay cannot link two transactions by their Tor circuit.
      */
     private Relay.Node relayAt(URI url) {
-        if (!peers.proxy().covers(url)) {
-            return parts.add(new EthereumNodeClient(url))::reply;
-        }
         // Create a throwaway client, so that a bad URL fails at startup instead of at the first transaction.
         new EthereumNodeClient(url, peers.proxy()).close();
         return (method, parameters) -> {

@@ -88,7 +88,9 @@ final class WalletNode implements AutoCloseable {
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
         this.usage = new Usage(clock, cover.isPresent());
         SentStore sent = SentStore.ofChain(settings.folder(), chainId, settings.remembers());
-        Optional<Relay> relay = peers.relay().map(node -> new Relay(node, sent, head::last, head::isFresh));
+        Optional<Relay> relay = peers.relay()
+                .map(node -> new Relay(
+                        node, sent, head::last, head::isFresh, why -> FirstCause.unansweredByRelay(why, parties)));
         this.pending = new PendingTransactions(sent, head::last);
         Mempool mempool = new Mempool(sent, pending, relay, chainId);
         this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);

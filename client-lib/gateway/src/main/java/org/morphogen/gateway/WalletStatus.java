@@ -1,7 +1,6 @@
 package org.morphogen.gateway;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -20,9 +19,6 @@ import org.morphogen.snapshot.BlockInfo;
 /** Presents a wallet to the dashboard, also while it waits for its parties. Thread-safe. */
 record WalletStatus(WalletStarter wallet, Parties parties, Supplier<PartyLink> link, GatewaySettings settings)
         implements GatewayStatus {
-    private static final Map<Long, String> CHAINS =
-            Map.of(1L, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
-
     @Override
     public List<String> description() {
         return wallet.description();
@@ -62,7 +58,9 @@ record WalletStatus(WalletStarter wallet, Parties parties, Supplier<PartyLink> l
     private static Overview.Chain chainOf(WalletNode node) {
         long id = node.chainId().value();
         return new Overview.Chain(
-                CHAINS.getOrDefault(id, "Chain " + id), id, node.head().last().map(BlockInfo::number));
+                node.chainId().name().orElse("Chain " + id),
+                id,
+                node.head().last().map(BlockInfo::number));
     }
 
     @Override

@@ -77,6 +77,7 @@ final class Story implements AutoCloseable {
     private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get() + wallOffset.get());
     private final StorySending sending = new StorySending();
     private final AtomicInteger relayed = new AtomicInteger();
+    private final AtomicInteger sourceAsked = new AtomicInteger();
     private final AtomicInteger callers = new AtomicInteger();
     private final AtomicInteger addresses = new AtomicInteger();
     private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
@@ -202,6 +203,9 @@ final class Story implements AutoCloseable {
     private JsonNode askRelay(String method) {
         if (!method.equals("eth_chainId")) {
             relayed.incrementAndGet();
+            if (relayReply.path("error").asText().equals("away")) {
+                throw FailureReason.UNAVAILABLE.because("Away.");
+            }
             return relayReply;
         }
         if (relayChain.isNull()) {
@@ -211,6 +215,7 @@ final class Story implements AutoCloseable {
     }
 
     private JsonNode askSource(String method, Object... parameters) {
+        sourceAsked.incrementAndGet();
         if (source.equals("away")) {
             throw FailureReason.UNAVAILABLE.because("Away.");
         }
@@ -238,6 +243,7 @@ final class Story implements AutoCloseable {
                 source = value.asText();
                 pass(4);
             }
+            case "sourceAsked" -> assertThat(sourceAsked.getAndSet(0)).isLessThanOrEqualTo(value.asInt());
             case "relay" -> relayReply = JSON.createObjectNode().set("error", value);
             case "relayChain" -> relayChain = value;
             case "relayed" -> assertThat(relayed).hasValue(value.asInt());

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
@@ -75,6 +76,11 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
      * if no proxy is set, or if the user has exempted this node from the proxy.
      */
     public EthereumNodeClient(URI url, NodeProxy proxy) {
+        this(url, proxy, DEADLINE);
+    }
+
+    /** @param timeout for each call; longer behind the proxy */
+    EthereumNodeClient(URI url, NodeProxy proxy, Duration timeout) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "An execution client must be named by a URL such as http://127.0.0.1:8545.");
@@ -82,7 +88,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         this.url = EthereumNodeUrl.of(url);
         this.secrets = new UrlSecrets(url);
         Route route = proxy.isolatedRoute(url);
-        this.deadline = route.stretched(DEADLINE);
+        this.deadline = route.stretched(timeout);
         HttpTransport transport = route.proxy()
                 .<HttpTransport>map(socks -> new SocksHttp(socks, route.credential(), deadline))
                 .orElseGet(() -> new DirectHttp(deadline));
@@ -127,12 +133,15 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
                     !method.equals(SEND),
                     (status, body) -> new Reply(status, parse(memory, skipped, method, status, body)));
         } catch (HttpConnectTimeoutException e) {
-            throw failed(method, "no connection within " + deadline.toSeconds() + " s", e);
+            throw failed(method, "no connection within " + deadline.toSeconds() + " s", e)
+                    .with(UpstreamFailure.UNSENT, "true");
         } catch (HttpTimeoutException e) {
             throw failed(method, "no answer within " + deadline.toSeconds() + " s", e)
                     .with(UpstreamFailure.KIND, UpstreamFailure.TIMEOUT.name());
         } catch (SocksHttp.NoTunnelException e) {
             throw failed(method, String.valueOf(e.getMessage()), e).with(UpstreamFailure.UNSENT, "true");
+        } catch (ConnectException e) {
+            throw failed(method, "no connection", e).with(UpstreamFailure.UNSENT, "true");
         } catch (ReplyTooLargeException e) {
             throw tooLarge(method, String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -156,7 +165,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
                 return reader.read(status, body);
             });
         } catch (IOException e) {
-            if (!mayRepeat || hasReplied.get() || e instanceof HttpTimeoutException) {
+            if (!mayRepeat || hasReplied.get() || e instanceof HttpTimeoutException || e instanceof ConnectException) {
                 throw e;
             }
             return http.call(json, maxBytes, reader);

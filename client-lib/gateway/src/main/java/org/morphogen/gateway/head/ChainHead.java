@@ -106,6 +106,9 @@ public final class ChainHead {
      * pinned to an older block, which polling does not recheck.
      */
     public void checkSources() throws InterruptedException {
+        if (poller.areSourcesPaused()) {
+            return;
+        }
         Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
         try {
             trust.check(newest, chain);

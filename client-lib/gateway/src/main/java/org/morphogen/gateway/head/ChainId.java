@@ -39,6 +39,11 @@ public final class ChainId {
         return taken.orElse(configured());
     }
 
+    /** Returns the chain's name, if it is a well-known one. */
+    public Optional<String> name() {
+        return Optional.ofNullable(NAMES.get(value()));
+    }
+
     /** Returns the user's id, or else the default. No party has a say in it. */
     public long configured() {
         return given.orElse(MAINNET);
@@ -56,7 +61,7 @@ public final class ChainId {
     public String description() {
         long id = value();
         String source = given.isPresent() ? "--chain-id" : taken.isPresent() ? "the word of both parties" : "default";
-        String chain = NAMES.containsKey(id) ? NAMES.get(id) + " (id " + id + ")" : "the one with id " + id;
+        String chain = name().map(name -> name + " (id " + id + ")").orElse("the one with id " + id);
         return "By " + source + ", the chain is " + chain + ".";
     }
 

@@ -10,6 +10,19 @@ import org.morphogen.gateway.rpc.RpcError;
 public final class FirstCause {
     private FirstCause() {}
 
+    /** Returns whether the machine seems to have no network, since neither party can be reached. */
+    static boolean isOffline(Parties parties) {
+        return parties.unreachable().size() == 2;
+    }
+
+    /** Returns the error of a relay that has not answered, with the network as its first cause if that is down. */
+    public static RpcError unansweredByRelay(String message, Parties parties) {
+        return RpcError.failed(outageOf(parties)
+                .filter(_ -> isOffline(parties))
+                .map(outage -> outage + " " + message)
+                .orElse(message));
+    }
+
     /** Returns the sentence for the user while a party cannot be reached. */
     static Optional<String> outageOf(Parties parties) {
         List<Integer> away = parties.unreachable();

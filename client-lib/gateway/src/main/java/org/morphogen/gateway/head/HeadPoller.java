@@ -23,6 +23,8 @@ final class HeadPoller {
     private static final Duration RECHECK = Duration.ofSeconds(4);
 
     private static final Duration RETRY = Duration.ofMillis(250);
+    /** Pause after a source of headers has failed while the machine is offline, where each request is a new connection. */
+    private static final Duration OFFLINE_PAUSE = Duration.ofSeconds(30);
     /** Maximum number of missed blocks whose state diffs the wallet applies to update its cached accounts and slots. */
     private static final int MAX_GAP = 64;
 
@@ -36,6 +38,7 @@ final class HeadPoller {
 
     private List<BlockInfo> checkedWindow = List.of();
     private Instant due = Instant.MIN;
+    private volatile Instant sourceFailedAt = Instant.MIN;
     private Instant headersDue = Instant.MIN;
     private Instant foundAt = Instant.MIN;
     private long firstNumber = Long.MAX_VALUE;
@@ -77,12 +80,17 @@ final class HeadPoller {
         this.wallClock = wallClock;
     }
 
+    /** Returns whether the sources of headers are left alone, until the pause is over or a party is back. Thread-safe. */
+    boolean areSourcesPaused() {
+        return FirstCause.isOffline(parties) && monotonic.instant().isBefore(sourceFailedAt.plus(OFFLINE_PAUSE));
+    }
+
     /**
      * Polls for the chain head. Returns empty without a network request if the PIR servers report no new block and no
      * periodic recheck is due.
      */
     Optional<Result> poll() throws InterruptedException {
-        boolean isDue = !monotonic.instant().isBefore(due);
+        boolean isDue = !monotonic.instant().isBefore(due) && !areSourcesPaused();
         if (checkedWindow.isEmpty() && !isDue) {
             return Optional.empty();
         }
@@ -96,6 +104,7 @@ final class HeadPoller {
         } catch (HeaderTrust.Conflict e) {
             return Optional.of(recordFailure(List.of(), String.valueOf(e.getMessage())));
         } catch (RpcError e) {
+            sourceFailedAt = monotonic.instant();
             return Optional.of(recordFailure(window, e.text()));
         }
     }

@@ -1,13 +1,12 @@
 package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.morphogen.failure.MorphogenException;
@@ -22,8 +21,15 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * Submits the user's transactions, and records them to answer later requests for receipts and pending nonces.
  * Thread-safe.
+ *
+ * @param unanswered returns the error for a relay that has not answered
  */
-public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest, BooleanSupplier isFresh) {
+public record Relay(
+        Node node,
+        SentStore sent,
+        Supplier<Optional<BlockInfo>> latest,
+        BooleanSupplier isFresh,
+        Function<String, RpcError> unanswered) {
     /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
     private static final Pattern IN_POOL = Pattern.compile("(?i)already ?known|\\bknown transaction");
 
@@ -62,17 +68,18 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         OptionalLong now = latest.get().stream().mapToLong(BlockInfo::number).findFirst();
         // Record the transaction before sending it: it may be mined even if no response arrives.
         boolean isNew = transaction.isPresent() && sent.add(transaction.get(), now);
-        JsonNode reply = reply(raw);
+        Runnable unrecord = () -> transaction.filter(_ -> isNew).ifPresent(one -> sent.refuse(one.hash()));
+        JsonNode reply = reply(raw, unrecord);
         // Some RPC providers send "result": null with their error.
         boolean isAccepted = !reply.path("error").has("message");
         if (isAccepted && !reply.hasNonNull("result")) {
-            throw unanswered("The reply has no result.");
+            throw mayHaveBeenSent("The reply has no result.");
         }
         boolean isInPool = IN_POOL.matcher(reply.at("/error/message").asText()).find();
         if (isAccepted || isInPool) {
             transaction.ifPresent(one -> sent.accept(one, isDated ? now : OptionalLong.empty(), node.id()));
-        } else if (isNew) {
-            transaction.ifPresent(one -> sent.refuse(one.hash()));
+        } else {
+            unrecord.run();
         }
         if (!isAccepted) {
             throw RpcError.of(reply.path("error"));
@@ -82,21 +89,20 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
                 .orElse(reply.path("result"));
     }
 
-    private JsonNode reply(byte[] raw) {
+    private JsonNode reply(byte[] raw, Runnable ifUnsent) {
         try {
             return node.reply("eth_sendRawTransaction", Hex.of(raw));
         } catch (MorphogenException e) {
             if (e.facts().containsKey(UpstreamFailure.UNSENT)) {
-                ObjectNode refusal = JsonNodeFactory.instance.objectNode();
-                refusal.putObject("error").put("message", "--relay: " + e.getMessage());
-                return refusal;
+                ifUnsent.run();
+                throw unanswered.apply("--relay: " + e.getMessage());
             }
-            throw unanswered(String.valueOf(e.getMessage()));
+            throw mayHaveBeenSent(String.valueOf(e.getMessage()));
         }
     }
 
-    private static RpcError unanswered(String why) {
-        return RpcError.failed("--relay: " + why + " The transaction may have been sent all the same.");
+    private RpcError mayHaveBeenSent(String why) {
+        return unanswered.apply("--relay: " + why + " The transaction may have been sent all the same.");
     }
 
     /** Another relay would not know the transaction, and would learn whose it is. */

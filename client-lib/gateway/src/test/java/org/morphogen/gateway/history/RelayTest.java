@@ -51,7 +51,8 @@ class RelayTest {
 
     private Relay relay(String reply) throws IOException {
         JsonNode parsed = new ObjectMapper().readTree(reply);
-        return new Relay((_, _) -> parsed, new SentStore(folder), () -> Optional.of(block(100)), () -> true);
+        return new Relay(
+                (_, _) -> parsed, new SentStore(folder), () -> Optional.of(block(100)), () -> true, RpcError::failed);
     }
 
     @Test
@@ -100,7 +101,8 @@ class RelayTest {
     void aTransactionThatIsSentAgainMuchLaterIsPendingAgain() throws IOException {
         relay(TAKEN).send(RAW);
         JsonNode taken = new ObjectMapper().readTree(TAKEN);
-        new Relay((_, _) -> taken, new SentStore(folder), () -> Optional.of(block(5000)), () -> true).send(RAW);
+        new Relay((_, _) -> taken, new SentStore(folder), () -> Optional.of(block(5000)), () -> true, RpcError::failed)
+                .send(RAW);
 
         assertThat(relay(TAKEN).sent().nextNonce(SENDER, NINE, block(5001))).isEqualTo(10);
         assertThat(new SentStore(folder).all().getFirst().sentAt()).hasValue(100);
@@ -143,14 +145,14 @@ class RelayTest {
     @Test
     void aRefusalDoesNotUndoWhatWasTakenMeanwhile() throws IOException {
         SentStore sent = new SentStore(folder);
-        Relay other = new Relay(relay(TAKEN).node(), sent, () -> Optional.of(block(100)), () -> true);
+        Relay other = new Relay(relay(TAKEN).node(), sent, () -> Optional.of(block(100)), () -> true, RpcError::failed);
         JsonNode refusal = new ObjectMapper().readTree("{\"error\":{\"message\":\"too many requests\"}}");
         Relay.Node slow = (_, _) -> {
             other.send(RAW);
             return refusal;
         };
 
-        assertThatThrownBy(() -> new Relay(slow, sent, other.latest(), () -> true).send(RAW))
+        assertThatThrownBy(() -> new Relay(slow, sent, other.latest(), () -> true, RpcError::failed).send(RAW))
                 .isInstanceOf(RpcError.class);
         assertThat(other.sent().nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
     }
@@ -174,7 +176,8 @@ class RelayTest {
                 },
                 new SentStore(folder),
                 () -> Optional.of(block(100)),
-                () -> true);
+                () -> true,
+                RpcError::failed);
 
         assertThatThrownBy(() -> relay.send(RAW))
                 .isInstanceOfSatisfying(

@@ -1,0 +1,56 @@
+package org.morphogen.gateway.ethereum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.blocks.UpstreamFailure;
+
+class ReconnectingClientTest {
+    private static final InetSocketAddress LOOPBACK = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    @Test
+    void aReadThatGetsNoAnswerIsRepeatedOverANewConnection() throws IOException {
+        HttpServer server = HttpServer.create(LOOPBACK, 0);
+        AtomicInteger requests = new AtomicInteger();
+        server.createContext("/", exchange -> {
+            // The first request is left without an answer.
+            if (requests.incrementAndGet() > 1) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write("{\"result\":\"0x1\"}".getBytes(StandardCharsets.UTF_8));
+                exchange.close();
+            }
+        });
+        server.start();
+        URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        try (ReconnectingClient client = new ReconnectingClient(url, NodeProxy.NONE, Duration.ofSeconds(1))) {
+            assertThat(client.call("eth_blockNumber").asText()).isEqualTo("0x1");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void aRefusedConnectionIsKnownToHaveSentNothing() throws IOException {
+        try (Socket notListening = new Socket()) {
+            notListening.bind(LOOPBACK);
+            URI url = URI.create("http://127.0.0.1:" + notListening.getLocalPort());
+            try (ReconnectingClient client = new ReconnectingClient(url, NodeProxy.NONE)) {
+                assertThatThrownBy(() -> client.call("eth_blockNumber"))
+                        .isInstanceOfSatisfying(
+                                MorphogenException.class,
+                                e -> assertThat(e.facts()).containsKey(UpstreamFailure.UNSENT));
+            }
+        }
+    }
+}
