@@ -7,7 +7,7 @@ import { ChainHead } from './wallet/head/chain-head.js';
 import { ChainId } from './wallet/head/chain-id.js';
 import { HeaderTrust } from './wallet/head/header-trust.js';
 import { partiesOf } from './wallet/head/party-connection.js';
-import { outageOf, withFirstCause } from './wallet/head/first-cause.js';
+import { withFirstCause } from './wallet/head/first-cause.js';
 import { blockNameOf } from './wallet/rpc/block-name.js';
 import { asProviderError, CODE, failed, invalid, ProviderError } from './wallet/rpc/rpc-error.js';
 import { boundToChain, eventsOnChain } from './wallet/methods/chain-guard.js';
@@ -109,7 +109,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     // Helios asks for this before it runs a contract. It then reads one by one what is not in the list.
     eth_createAccessList: async () => ({ gasUsed: '0x0', accessList: [] }),
   };
-  const events = eventsOnChain(chainId, fallback, () => outageOf(parties) === undefined);
+  const events = eventsOnChain(chainId, fallback, () => true);
   const ethereum: Requests & Events = {
     async request({ method, params = [] }) {
       if (Object.hasOwn(methods, method)) {

@@ -6,7 +6,7 @@ import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
 import { FinalityTags } from './finality-tags.js';
 import { Freshness, STATE_WINDOW_BLOCKS } from './freshness.js';
-import { HeadPoller, type PollResult } from './head-poller.js';
+import { HeadPoller, OFFLINE_PAUSE_MILLIS, type PollResult } from './head-poller.js';
 import type { CoverHead } from './cover-head.js';
 import { type Head, isInWindow, isSame, MAX_LAG } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
@@ -53,7 +53,7 @@ export class ChainHead {
   private conflict: { readonly block: Block; readonly why: string } | undefined;
   private polling: Promise<void> | undefined;
   private polledAt = -Infinity;
-  private checkDue = -Infinity;
+  private checkedAt = -Infinity;
 
   constructor(
     parties: Parties,
@@ -116,11 +116,14 @@ export class ChainHead {
    * which polling does not recheck. Never rejects.
    */
   async checkSource(): Promise<void> {
-    if (this.clock.now() < this.checkDue || this.poller.isSourcePaused) {
+    const block = (this.held ?? this.lastGood)?.latest;
+    // Until the parties or the source have answered once, the machine may be offline.
+    const hasHeard = block !== undefined || this.trust.newestNumber > 0;
+    const pause = hasHeard ? SOURCE_POLL_MILLIS : OFFLINE_PAUSE_MILLIS;
+    if (this.clock.now() < this.checkedAt + pause || this.poller.isSourcePaused) {
       return;
     }
-    this.checkDue = Infinity;
-    const block = (this.held ?? this.lastGood)?.latest;
+    this.checkedAt = Infinity;
     try {
       await this.trust.check(block, this.chain);
       this.conflict = undefined;
@@ -130,7 +133,7 @@ export class ChainHead {
         this.recordConflict(block, error as Error);
       }
     }
-    this.checkDue = this.clock.now() + SOURCE_POLL_MILLIS;
+    this.checkedAt = this.clock.now();
   }
 
   /**

@@ -11,7 +11,7 @@ import type { Parties } from './parties.js';
 const RECHECK_MILLIS = 4000;
 const RETRY_MILLIS = 250;
 /** Pause after a source of headers has failed while the machine is offline, where each request is a new connection. */
-const OFFLINE_PAUSE_MILLIS = 30_000;
+export const OFFLINE_PAUSE_MILLIS = 30_000;
 /** Maximum number of missed blocks whose state diffs the wallet applies to update its cached accounts and slots. */
 const MAX_GAP = 64;
 

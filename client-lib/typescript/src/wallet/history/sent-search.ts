@@ -52,7 +52,7 @@ export class SentSearch {
   /** Returns whether the search for a sent transaction needs only prefetched blocks, and so causes no extra traffic. */
   needsNoFetch({ searched, sentAt }: SentTransaction, latest: Block): boolean {
     const { store } = this.blocks;
-    const since = (sentAt ?? latest.number - ALIGNED) - LOOKBACK_BLOCKS;
+    const since = (sentAt ?? this.assumedSentAt(latest)) - LOOKBACK_BLOCKS;
     if (searched === undefined) {
       return store.isFollowed(latest, since);
     }
@@ -60,6 +60,11 @@ export class SentSearch {
     const isOnChain =
       store.chain.cachedAncestry(latest.hash, latest.number - searched.number + 1).at(-1)?.hash === searched.hash;
     return store.isFollowed(latest, isOnChain ? searched.number : Math.max(since, searched.number - ALIGNED));
+  }
+
+  /** A transaction that was sent without a latest block is searched as far back as one that was sent elsewhere. */
+  private assumedSentAt(latest: Block): number {
+    return Math.min(this.blocks.store.firstOfSuffix(latest), latest.number) + LOOKBACK_BLOCKS;
   }
 
   /** Queues a search for this transaction behind any search for it that is already running. */
@@ -84,10 +89,7 @@ export class SentSearch {
       return undefined;
     }
     const { store } = this.blocks;
-    const since = store.chain.hasCoverTraffic
-      ? Math.min(store.firstOfSuffix(latest), latest.number) + LOOKBACK_BLOCKS
-      : Math.max(0, latest.number - ALIGNED);
-    const { searched, sentAt = since } = known;
+    const { searched, sentAt = this.assumedSentAt(latest) } = known;
     let one: SentTransaction = { ...known, sentAt };
     if (store.chain.hasCoverTraffic && one.outcome === undefined && !this.needsNoFetch(one, latest)) {
       return this.searchAfterGap(one, latest);

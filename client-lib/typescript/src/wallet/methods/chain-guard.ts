@@ -21,7 +21,7 @@ type Listener = Parameters<Events['on']>[1];
 /**
  * Returns the wallet's events without any that would announce another chain, since a provider's chain never changes.
  *
- * @param isConnected whether the provider can read; only then is the wallet's `connect` passed on
+ * @param isConnected whether to pass on the wallet's `connect`. A provider that emits its own later says no while offline
  */
 export function eventsOnChain(
   chainId: ChainId,

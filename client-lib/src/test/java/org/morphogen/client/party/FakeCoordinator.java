@@ -18,6 +18,7 @@ import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -185,8 +186,8 @@ public final class FakeCoordinator implements AutoCloseable {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             calls.add(new Call(
-                    call.getMethodDescriptor().getBareMethodName(),
-                    call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+                    String.valueOf(call.getMethodDescriptor().getBareMethodName()),
+                    Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))));
             return next.startCall(call, headers);
         }
     }

@@ -67,6 +67,8 @@ public final class ChainHead {
     private Map<BlockInfo, String> conflict = Map.of();
     /** While no head block is known, JSON-RPC requests wait for one until this deadline, and then fail. */
     private Instant waitUntil;
+    /** Only the thread that checks the sources uses this. */
+    private Instant checkedAt = Instant.MIN;
 
     public ChainHead(
             Parties parties,
@@ -106,10 +108,14 @@ public final class ChainHead {
      * pinned to an older block, which polling does not recheck.
      */
     public void checkSources() throws InterruptedException {
-        if (poller.areSourcesPaused()) {
+        Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
+        // Until the parties or a source have answered once, the machine may be offline.
+        boolean hasHeard = newest.isPresent() || trust.newestNumber() > 0;
+        Instant now = monotonic.instant();
+        if (poller.areSourcesPaused() || (!hasHeard && now.isBefore(checkedAt.plus(HeadPoller.OFFLINE_PAUSE)))) {
             return;
         }
-        Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
+        checkedAt = now;
         try {
             trust.check(newest, chain);
             clearConflict();

@@ -24,7 +24,7 @@ final class HeadPoller {
 
     private static final Duration RETRY = Duration.ofMillis(250);
     /** Pause after a source of headers has failed while the machine is offline, where each request is a new connection. */
-    private static final Duration OFFLINE_PAUSE = Duration.ofSeconds(30);
+    static final Duration OFFLINE_PAUSE = Duration.ofSeconds(30);
     /** Maximum number of missed blocks whose state diffs the wallet applies to update its cached accounts and slots. */
     private static final int MAX_GAP = 64;
 

@@ -67,7 +67,7 @@ final class SentSearch {
      * Returns whether the search for a sent transaction needs only prefetched blocks, and so causes no extra traffic.
      */
     boolean needsNoFetch(SentTransaction one, BlockInfo latest) {
-        long sentAt = one.sentAt().orElse(latest.number() - BlockRange.ALIGNED);
+        long sentAt = one.sentAt().orElseGet(() -> assumedSentAt(latest));
         // If the last searched block was reorged out, the search restarts up to 64 blocks earlier.
         long first = one.searched()
                 .map(last -> store.chain().descendsFrom(latest, last)
@@ -75,6 +75,11 @@ final class SentSearch {
                         : Math.max(sentAt - LOOKBACK_BLOCKS, last.number() - BlockRange.ALIGNED))
                 .orElse(sentAt - LOOKBACK_BLOCKS);
         return store.isFollowed(latest, first);
+    }
+
+    /** A transaction that was sent without a latest block is searched as far back as one that was sent elsewhere. */
+    private long assumedSentAt(BlockInfo latest) {
+        return Math.min(store.firstOfSuffix(latest), latest.number()) + LOOKBACK_BLOCKS;
     }
 
     private static RpcError stillSearching() {
@@ -104,10 +109,7 @@ final class SentSearch {
     private SentTransaction advance(SentTransaction known, BlockInfo latest) throws InterruptedException {
         SentTransaction one = known;
         if (one.sentAt().isEmpty()) {
-            long since = store.chain().hasCoverTraffic()
-                    ? Math.min(store.firstOfSuffix(latest), latest.number()) + LOOKBACK_BLOCKS
-                    : Math.max(0, latest.number() - BlockRange.ALIGNED);
-            one = one.unsearched(since);
+            one = one.unsearched(assumedSentAt(latest));
             sent.update(one, true);
         }
         if (store.chain().hasCoverTraffic() && one.outcome().isEmpty() && !needsNoFetch(one, latest)) {
