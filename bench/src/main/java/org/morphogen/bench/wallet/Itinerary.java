@@ -37,7 +37,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
             nonce();
         }
         unlisted(Journey.UNLISTED, MANY);
-        if (hasAny(Journey.BATCH, Journey.BALANCE, Journey.DISTURBED)) {
+        if (hasAny(Journey.BATCH, Journey.BALANCE, Journey.NEW_NETWORK, Journey.DISTURBED)) {
             plain();
         }
     }
@@ -183,6 +183,12 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
             }
             if (hasAny(Journey.BALANCE)) {
                 costs.add(Journey.BALANCE, visit.ask(balance()));
+            }
+            if (hasAny(Journey.NEW_NETWORK)) {
+                // The first read opens the connections to the nodes.
+                Cost before = visit.ask(balance());
+                stage.meter().changeNetwork();
+                costs.add(Journey.NEW_NETWORK, visit.ask(balance()).orFailed(before.problem()));
             }
             if (hasAny(Journey.DISTURBED)) {
                 costs.add(Journey.DISTURBED, visit.askDisturbed(balance()));

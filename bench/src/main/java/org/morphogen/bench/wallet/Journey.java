@@ -31,6 +31,7 @@ public enum Journey {
     UNLISTED_THOUSAND("unlisted-1000", "unlisted-1000", "1,000 tokens that are not listed, by checker", Goals.NONE),
     BATCH("plain", "batch", "a batch of 60 eth_getStorageAt", Goals.of(12, 0, 0)),
     BALANCE("plain", "balance", "one balance", Goals.of(2.5, 0, 0)),
+    NEW_NETWORK("plain", "network", "one balance right after a silent change of network", Goals.of(0, 0, 15)),
     DISTURBED("plain", "disturbed", "one balance beside 100 bad requests a second", Goals.NONE),
     COVER_MINUTE("cover", "cover", "an idle minute with --cover 6", Goals.NONE),
     COVER_PORTFOLIO("cover", "cover", "3 x 20 tokens by Multicall3 with --cover 6", Goals.NONE),

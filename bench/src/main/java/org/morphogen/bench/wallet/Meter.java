@@ -1,5 +1,6 @@
 package org.morphogen.bench.wallet;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
@@ -27,6 +29,7 @@ final class Meter implements AutoCloseable {
     private final List<ServerSocket> relays = new CopyOnWriteArrayList<>();
     private final List<Endpoint> coordinators = new CopyOnWriteArrayList<>();
     private final List<MeteredNode> nodes = new CopyOnWriteArrayList<>();
+    private final AtomicInteger network = new AtomicInteger();
 
     private volatile Optional<Links> links = Optional.empty();
 
@@ -43,6 +46,11 @@ final class Meter implements AutoCloseable {
     /** Leads the connections that are opened from now on over a line, or over none. */
     void use(Optional<Line> line) {
         links = line.map(Links::of);
+    }
+
+    /** Lets the open connections fall silent. New ones work. */
+    void changeNetwork() {
+        network.incrementAndGet();
     }
 
     /** Puts relays before a party's coordinator and its nodes. */
@@ -102,22 +110,37 @@ final class Meter implements AutoCloseable {
         }
     }
 
-    private static void copy(Socket from, Socket to, Duration roundTrip, Optional<ShapedLink> link, LongAdder bytes) {
+    private void copy(Socket from, Socket to, Duration roundTrip, Optional<ShapedLink> link, LongAdder bytes) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
+            InputStream sent = untilNetworkChanges(from.getInputStream());
             // TCP's handshake.
             Thread.sleep(roundTrip);
             if (link.isPresent()) {
-                link.get().copy(from.getInputStream(), to.getOutputStream(), bytes::add);
+                link.get().copy(sent, to.getOutputStream(), bytes::add);
             } else {
-                copyAtOnce(from.getInputStream(), to.getOutputStream(), bytes);
+                copyAtOnce(sent, to.getOutputStream(), bytes);
             }
         } catch (IOException e) {
             // One side has hung up.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private InputStream untilNetworkChanges(InputStream sent) {
+        int own = network.get();
+        return new FilterInputStream(sent) {
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                int count = in.read(into, offset, length);
+                while (count >= 0 && network.get() != own) {
+                    count = in.read(into, offset, length);
+                }
+                return count;
+            }
+        };
     }
 
     private static void copyAtOnce(InputStream from, OutputStream to, LongAdder bytes) throws IOException {
