@@ -31,7 +31,11 @@ export function eventsOnChain(
   const ofConnect = new WeakMap<Listener, Listener>();
   const bound = (event: string, listener: Listener): Listener => {
     if (event === 'connect' && !ofConnect.has(listener)) {
-      ofConnect.set(listener, () => void (isConnected() && listener({ chainId: quantity(chainId.value) })));
+      ofConnect.set(listener, () => {
+        if (isConnected()) {
+          listener({ chainId: quantity(chainId.value) });
+        }
+      });
     }
     return event === 'connect' ? ofConnect.get(listener)! : listener;
   };

@@ -307,11 +307,11 @@ final class WaveTest {
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
             for (int block = 0; block < 3; block++) {
                 assertThat(client.accessList(header)).contains(list);
-                client.fetchRecentBlocks(List.of(header), (unused, rlp) -> true);
+                client.fetchRecentBlocks(List.of(header), (_, _) -> true);
             }
             assertThat(connections.getAsLong()).isEqualTo(1);
 
-            client.fetchBlocks(List.of(header), (unused, rlp) -> true);
+            client.fetchBlocks(List.of(header), (_, _) -> true);
             assertThat(connections.getAsLong()).isEqualTo(2);
         }
     }

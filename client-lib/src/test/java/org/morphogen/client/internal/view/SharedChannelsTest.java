@@ -42,7 +42,7 @@ final class SharedChannelsTest {
     @Test
     void aFailureEndsTheChannelButNoOtherExchangeOnIt() {
         ManagedChannel first = channels.ask(COORDINATOR, channel -> {
-            assertThatThrownBy(() -> channels.ask(COORDINATOR, unused -> {
+            assertThatThrownBy(() -> channels.ask(COORDINATOR, _ -> {
                         throw Status.DEADLINE_EXCEEDED.asRuntimeException();
                     }))
                     .isInstanceOf(StatusRuntimeException.class);
