@@ -179,9 +179,9 @@ final class DemoPrinter {
                             "Its chain is a test that begins with mainnet's first block: take the URL out of the wallet afterwards.");
                     say("To send from a wallet, install geth or Go, and run the demo with --keep alone.");
                 });
-        say("The gateway's dashboard, with your pending transactions:");
+        say("The secret URL of the gateway's dashboard, with your pending transactions:");
         say("   %s", endpoint.dashboardUrl());
-        say("The TypeScript provider needs no gateway, but the URLs of the two parties:");
+        say("The TypeScript provider needs no gateway, but the URLs of the two parties' WebSocket ports:");
         say("   %s", String.join(" ", webUrls));
         say("Try these commands in another terminal:");
         say("   ./morphogen query --config %s 0x3282791d6fd713f1e94f4bfd565eaa78b3a0599d", clientSettings);

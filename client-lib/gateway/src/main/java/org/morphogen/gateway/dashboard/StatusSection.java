@@ -15,7 +15,7 @@ final class StatusSection {
                 """
                 <div id="state" role="status" data-live>{}</div>
                 <label for="url">RPC URL for your wallet</label>
-                <p class="quiet">On mainnet, MetaMask and Rabby <a href="#observers">still tell their makers</a>.</p>
+                <p class="quiet">On mainnet, MetaMask and Rabby <a href="#observers">still send your addresses to their makers</a>.</p>
                 <div class="field">
                   <input id="url" readonly value="{}"><button id="copy" type="button" aria-live="polite">Copy</button>
                 </div>
@@ -66,7 +66,7 @@ final class StatusSection {
     private static Html wallet(WalletCalls calls) {
         return calls.count() == 0
                 ? card("Wallet", "No call yet", "Give it the RPC URL")
-                : card("Wallet", Figures.count(calls.count(), "call"), "The last " + Figures.ago(calls.sinceLast()));
+                : card("Wallet", Figures.count(calls.count(), "call"), "Last call " + Figures.ago(calls.sinceLast()));
     }
 
     private static Html data(Overview overview) {
