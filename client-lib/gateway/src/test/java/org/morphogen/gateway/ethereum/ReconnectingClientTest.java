@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.UpstreamFailure;
@@ -22,10 +22,11 @@ class ReconnectingClientTest {
     @Test
     void aReadThatGetsNoAnswerIsRepeatedOverANewConnection() throws IOException {
         HttpServer server = HttpServer.create(LOOPBACK, 0);
-        AtomicInteger requests = new AtomicInteger();
+        Duration repeatAfter = Duration.ofSeconds(1);
+        AtomicLong beganNanos = new AtomicLong();
         server.createContext("/", exchange -> {
-            // The first request is left without an answer.
-            if (requests.incrementAndGet() > 1) {
+            // Counting requests would not do: on a busy machine, the first may time out before it is sent.
+            if (System.nanoTime() - beganNanos.get() >= repeatAfter.toNanos() / 2) {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write("{\"result\":\"0x1\"}".getBytes(StandardCharsets.UTF_8));
                 exchange.close();
@@ -33,7 +34,8 @@ class ReconnectingClientTest {
         });
         server.start();
         URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        try (ReconnectingClient client = new ReconnectingClient(url, NodeProxy.NONE, Duration.ofSeconds(1))) {
+        try (ReconnectingClient client = new ReconnectingClient(url, NodeProxy.NONE, repeatAfter)) {
+            beganNanos.set(System.nanoTime());
             assertThat(client.call("eth_blockNumber").asText()).isEqualTo("0x1");
         } finally {
             server.stop(0);
