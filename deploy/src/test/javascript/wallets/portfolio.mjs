@@ -133,7 +133,7 @@ async function quote(pair) {
 await rpc(url, 'anvil_setBlockTimestampInterval', 12);
 await rpc(url, 'anvil_setBalance', owner.address, toHex(parseEther('1000')));
 await rpc(url, 'anvil_setCode', MULTICALL, allocation()[MULTICALL].code);
-const { BalanceChecker, DeploylessBalances } = compile(new URL('lib/Balances.sol', import.meta.url));
+const { BalanceChecker, DeploylessBalances, DeploylessTokens } = compile(new URL('lib/Balances.sol', import.meta.url));
 const pair = [await token(0), await token(1)];
 const transfer = { from: owner.address, ...callOf(pair[0], built.token.abi, 'transfer', PAYEE, 1n) };
 const world = {
@@ -142,6 +142,7 @@ const world = {
     proxy: built.proxy.runtime,
     checker: BalanceChecker.runtime,
     lens: DeploylessBalances.bytecode,
+    namingLens: DeploylessTokens.bytecode,
   },
   implementationSlot: IMPLEMENTATION_SLOT,
   multicall: MULTICALL,

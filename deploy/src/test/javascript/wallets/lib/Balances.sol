@@ -28,3 +28,26 @@ contract DeploylessBalances {
         assembly { return(add(answer, 32), mload(answer)) }
     }
 }
+
+/// Like the lenses by which wallets such as Kohaku read a portfolio: it also asks each token how to display it.
+contract DeploylessTokens {
+    struct Token { uint256 balance; uint256 decimals; string symbol; string name; }
+
+    constructor(address[] memory users, address[] memory tokens) {
+        Token[] memory found = new Token[](users.length * tokens.length);
+        for (uint256 i; i < found.length; i++) {
+            Named token = Named(tokens[i % tokens.length]);
+            if (address(token).code.length == 0) continue;
+            found[i] = Token(balanceIn(address(token), users[i / tokens.length]), token.decimals(), token.symbol(), token.name());
+        }
+        // A constructor may return 24 KiB at most, and 200 such tokens take more.
+        bytes memory answer = abi.encode(found.length, keccak256(abi.encode(found)));
+        assembly { return(add(answer, 32), mload(answer)) }
+    }
+}
+
+interface Named {
+    function decimals() external view returns (uint8);
+    function symbol() external view returns (string memory);
+    function name() external view returns (string memory);
+}

@@ -43,6 +43,7 @@ final class WalletCommand implements Callable<Integer> {
             description = {
                 "Journeys or groups (${DEFAULT-VALUE}):",
                 "listed: list, portfolio, checker, multicall, lens, thousand, nonce, quote;",
+                "libraries: cut, one-other, mixed, reload;",
                 "plain: batch, balance, network, disturbed;",
                 "unlisted; evm; cover; session;",
                 "unlisted-1000, which takes many minutes and is not among all."

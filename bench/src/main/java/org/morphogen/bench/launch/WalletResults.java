@@ -100,6 +100,19 @@ record WalletResults(
     }
 
     private Optional<Result> comparison(Journey journey) {
+        if (!journey.parts().isEmpty()) {
+            List<List<Cost>> parts = journey.parts().stream().map(this::costs).toList();
+            double bytes = parts.stream()
+                    .mapToDouble(part -> median(part, cost -> cost.usage().nodeBytes()))
+                    .sum();
+            return Optional.of(row(
+                    "  its bytes over those of " + (parts.size() == 1 ? "one request" : "its parts"),
+                    costs(journey),
+                    cost -> cost.usage().nodeBytes() / Math.max(1, bytes),
+                    Unit.RATIO,
+                    unlessFailed(parts.stream().flatMap(List::stream).toList(), Optional.of(Goal.atMost(1.1))),
+                    ""));
+        }
         if (journey == Journey.NONCE_BESIDE) {
             List<Cost> alone = costs(Journey.NONCE);
             double nanos = median(alone, cost -> cost.nanos());

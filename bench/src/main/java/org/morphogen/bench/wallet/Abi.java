@@ -31,6 +31,10 @@ final class Abi {
         return word(digits.length() / 2) + digits + "0".repeat(Math.floorMod(-digits.length(), WORD_DIGITS));
     }
 
+    static String string(String text) {
+        return bytes(HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
     /** Encodes an array of values of one word each. */
     static String array(List<String> words) {
         return word(words.size()) + String.join("", words);

@@ -50,7 +50,7 @@ record Contracts(JsonNode printed) {
         }
     }
 
-    /** Returns the code of a {@code token}, a {@code proxy} or a {@code checker}, or the creation code of the {@code lens}. */
+    /** Returns the code of a {@code token}, a {@code proxy} or a {@code checker}, or the creation code of the {@code lens} or {@code namingLens}. */
     byte[] code(String name) {
         return Hex.bytes(printed.path("code").path(name));
     }

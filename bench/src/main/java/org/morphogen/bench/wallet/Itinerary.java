@@ -30,6 +30,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
         if (hasAny(Journey.PORTFOLIO, Journey.CHECKER, Journey.MULTICALL, Journey.LENS, Journey.QUOTE)) {
             portfolios();
         }
+        new LibraryJourneys(stage, build, costs).play(chosen);
         if (hasAny(Journey.THOUSAND)) {
             thousand();
         }
@@ -61,11 +62,8 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
         return stage.portfolio();
     }
 
-    /** Returns a visit whose gateway has read a list with the first {@code listed} tokens. */
     private Visit visit(int listed) throws IOException, InterruptedException {
-        Visit visit = new Visit(stage, build, costs, listed, false);
-        var _ = visit.readList();
-        return visit;
+        return Visit.withListRead(stage, build, costs, listed);
     }
 
     private void starts() throws IOException, InterruptedException {

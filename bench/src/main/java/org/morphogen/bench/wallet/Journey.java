@@ -21,7 +21,16 @@ public enum Journey {
     MULTICALL_AGAIN("listed", "multicall", "200 by Multicall3 again, all changed", Goals.noLookup(0, 0.6)),
     LENS("listed", "lens", "200 tokens, deployless", Goals.of(5, 25, 10)),
     LENS_AGAIN("listed", "lens", "200 deployless again, all changed", Goals.noLookup(0, 0.6)),
-    THOUSAND("listed", "thousand", "1,000 tokens by checker", Goals.of(16, 85, 35)),
+    UNCUT("libraries", "cut", "200 tokens in one request", Goals.NONE),
+    VIEM("libraries", "cut", "200 tokens by viem's default multicall", Goals.of(6, 0, 7)),
+    NAMING_LENS("libraries", "cut", "200 tokens by a lens with symbols and names", Goals.of(6, 0, 7)),
+    ONE_OTHER("libraries", "one-other", "20 listed tokens and 1 other behind a proxy, by viem", Goals.of(0, 12, 10)),
+    LISTED_PART("libraries", "mixed", "195 listed tokens by Multicall3", Goals.NONE),
+    OTHER_PART("libraries", "mixed", "5 other tokens by Multicall3", Goals.NONE),
+    MIXED("libraries", "mixed", "195 listed and 5 others by Multicall3", Goals.NONE),
+    MIXED_BY_VIEM("libraries", "mixed", "195 listed and 5 others by viem", Goals.NONE),
+    RELOAD("libraries", "reload", "200 tokens after a restart, ten blocks later", Goals.noLookup(0, 0)),
+    THOUSAND("listed", "thousand", "1,000 tokens by checker", Goals.of(14, 85, 18)),
     THOUSAND_AGAIN("listed", "thousand", "1,000 again, all changed", Goals.noLookup(0, 3)),
     NONCE("listed", "nonce", "a nonce and an estimate", Goals.NONE),
     NONCE_BESIDE("listed", "nonce", "the same while 1,000 tokens load", Goals.of(0, 0, 10)),
@@ -102,6 +111,15 @@ public enum Journey {
 
     private boolean isNamed(String name) {
         return name.equals(option) || name.equals(group) || (name.equals(ALL) && this != UNLISTED_THOUSAND);
+    }
+
+    /** Returns the journeys that read the same balances in the kindest way; their bytes together are this one's baseline. */
+    public List<Journey> parts() {
+        return switch (this) {
+            case VIEM, NAMING_LENS -> List.of(UNCUT);
+            case MIXED, MIXED_BY_VIEM -> List.of(LISTED_PART, OTHER_PART);
+            default -> List.of();
+        };
     }
 
     public String text() {

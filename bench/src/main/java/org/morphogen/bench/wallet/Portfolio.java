@@ -1,5 +1,6 @@
 package org.morphogen.bench.wallet;
 
+import com.google.common.collect.Lists;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
 
 /** A wallet's requests, with the results that are right when they are made. Not thread-safe. */
 final class Portfolio {
@@ -16,6 +19,10 @@ final class Portfolio {
     private static final String TRUE = Abi.word(1);
     /** geth's search for an estimate stops within 1.5%, and anvil's addresses have other zero bytes. */
     private static final double ESTIMATE_TOLERANCE = 0.02;
+    /** viem's {@code batchSize} is 1,024 bytes of inner call data, and a {@code balanceOf} has 36. */
+    private static final int BALANCES_IN_VIEMS_BATCH = 1024 / 36;
+
+    private static final int DECIMALS = 18;
 
     private final Contracts contracts;
     private final Tokens tokens = new Tokens();
@@ -44,11 +51,22 @@ final class Portfolio {
     }
 
     Ask byMulticall(Holdings holdings) {
-        List<String> calls = holdings.all().stream()
+        return byMulticall(holdings.all());
+    }
+
+    /** The requests into which viem's {@code multicall} cuts these balances by default. It sends them at once. */
+    List<Ask> byViem(Holdings holdings) {
+        return Lists.partition(holdings.all(), BALANCES_IN_VIEMS_BATCH).stream()
+                .map(this::byMulticall)
+                .toList();
+    }
+
+    private Ask byMulticall(List<Tokens.Holding> holdings) {
+        List<String> calls = holdings.stream()
                 .map(one -> Abi.tuple(
                         List.of(Abi.word(Tokens.token(one.token())), TRUE), List.of(Abi.bytes(balanceOf(one)))))
                 .toList();
-        List<String> results = holdings.all().stream()
+        List<String> results = holdings.stream()
                 .map(one -> Abi.tuple(List.of(TRUE), List.of(Abi.bytes(balance(one)))))
                 .toList();
         return call(
@@ -68,6 +86,18 @@ final class Portfolio {
     Ask byLens(Holdings holdings) {
         String data = "0x" + HexFormat.of().formatHex(contracts.code("lens")) + usersAndTokens(holdings);
         return Ask.of("eth_call", Map.of("data", data), "0x" + balances(holdings));
+    }
+
+    /** A lens that also reads each token's decimals, symbol and name, and returns a hash of all that. */
+    Ask byNamingLens(Holdings holdings) {
+        List<String> found = holdings.all().stream()
+                .map(one -> Abi.tuple(
+                        List.of(balance(one), Abi.word(DECIMALS)),
+                        List.of(Abi.string(Tokens.symbol(one.token())), Abi.string(Tokens.name(one.token())))))
+                .toList();
+        Bytes32 hash = Keccak256.of(HexFormat.of().parseHex(Abi.dynamic(Abi.dynamicArray(found))));
+        String data = "0x" + HexFormat.of().formatHex(contracts.code("namingLens")) + usersAndTokens(holdings);
+        return Ask.of("eth_call", Map.of("data", data), "0x" + Abi.word(found.size()) + hash.hex());
     }
 
     Ask byToken(Tokens.Holding holding) {

@@ -40,6 +40,8 @@ final class Tokens {
 
     private static final int TOKENS_PER_PROXY = 4;
     private static final long LEAST_BALANCE = 1L << 60;
+    private static final Bytes32 NAME_SLOT = Bytes32.parse(Abi.word(3));
+    private static final Bytes32 SYMBOL_SLOT = Bytes32.parse(Abi.word(4));
 
     private final Map<Holding, Integer> changes = new HashMap<>();
 
@@ -56,6 +58,14 @@ final class Tokens {
 
     static AccountAddress checker(int number) {
         return address("checker " + number);
+    }
+
+    static String symbol(int token) {
+        return "T" + token;
+    }
+
+    static String name(int token) {
+        return "Token " + token;
     }
 
     static long nonce(int user) {
@@ -108,6 +118,8 @@ final class Tokens {
         for (int user = 0; user < USERS; user++) {
             words.put(slot(user), Bytes32.parse(Abi.word(firstBalance(new Holding(user, token)))));
         }
+        words.put(NAME_SLOT, stored(name(token)));
+        words.put(SYMBOL_SLOT, stored(symbol(token)));
         byte[] code = numbered(contracts.code("token"), token);
         if (token % TOKENS_PER_PROXY != TOKENS_PER_PROXY - 1) {
             return List.of(withStorage(token(token), code, words, others));
@@ -117,6 +129,13 @@ final class Tokens {
         return List.of(
                 withStorage(token(token), contracts.code("proxy"), words, others),
                 withoutStorage(implementation, 1, BigInteger.ZERO, code));
+    }
+
+    /** Returns a string of up to 31 bytes as Solidity stores it. */
+    private static Bytes32 stored(String text) {
+        byte[] word = Arrays.copyOf(text.getBytes(StandardCharsets.US_ASCII), Bytes32.LENGTH);
+        word[Bytes32.LENGTH - 1] = (byte) (2 * text.length());
+        return Bytes32.of(word);
     }
 
     /** Returns code that does the same, and has a hash of its own. */

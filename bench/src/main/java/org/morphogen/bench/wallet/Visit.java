@@ -58,6 +58,14 @@ final class Visit implements AutoCloseable {
         gateway = start();
     }
 
+    /** Returns a visit under Osaka's rules, whose gateway has read a list with the first {@code listed} tokens. */
+    static Visit withListRead(Stage stage, GatewayBuild build, Costs costs, int listed)
+            throws IOException, InterruptedException {
+        Visit visit = new Visit(stage, build, costs, listed, false);
+        var _ = visit.readList();
+        return visit;
+    }
+
     private GatewayProcess start() throws IOException, InterruptedException {
         long block = stage.addBlock(List.of(), withAccessLists);
         GatewayProcess started = new GatewayProcess(build, stage.settings(), list, folder, stage.timeout(), flags);
@@ -70,6 +78,16 @@ final class Visit implements AutoCloseable {
     /** Starts the gateway anew, with the same folder. */
     void restart() throws IOException, InterruptedException {
         close();
+        gateway = start();
+    }
+
+    /** Stops the gateway for at least two blocks, of which the first has these writes. */
+    void restartAfter(int blocks, List<SlotChange> writes) throws IOException, InterruptedException {
+        close();
+        // A start adds the last block.
+        for (int block = 1; block < blocks; block++) {
+            var _ = stage.addBlock(block == 1 ? writes : List.of(), withAccessLists);
+        }
         gateway = start();
     }
 
