@@ -14,7 +14,7 @@ trap 'rm -f "$image"' EXIT
 set --
 for message in BlockHeaders BlockPart ClusterView FetchRequest FilePiece GetAccessListRequest GetBlockRequest \
     GetChangeListRequest GetHeadersRequest OverflowRequest OverflowResponse PackedAccessList PlainRequest PlainResponse \
-    QueryAnswer QueryRequest SharedReply SharedRequest; do
+    QueryAnswer QueryRequest SharedReply SharedRequest WatchViewRequest; do
     set -- "$@" --type "morphogen.v1.$message"
 done
 buf build ../../proto/src/main/protobuf --exclude-source-info "$@" --output "$image#format=binpb"

@@ -1,6 +1,7 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import { type MorphogenError, reported } from '../failure.js';
+import { WatchViewRequestSchema } from '../generated/morphogen/v1/cluster_view_pb.js';
 import {
   OverflowRequestSchema,
   OverflowResponseSchema,
@@ -52,6 +53,10 @@ export function query(at: EpochName, table: string, ways: readonly WayKeys[], de
 /** Returns a query with its id. Messages may be joined, so the same bytes can go to another node under another id. */
 export function withId(id: number, queryWithoutId: Uint8Array): Uint8Array {
   return concatBytes(toBinary(QueryRequestSchema, create(QueryRequestSchema, { queryId: BigInt(id) })), queryWithoutId);
+}
+
+export function watchRequest(): Uint8Array {
+  return toBinary(WatchViewRequestSchema, create(WatchViewRequestSchema, { differences: true }));
 }
 
 export function cancelRequest(id: number): Uint8Array {

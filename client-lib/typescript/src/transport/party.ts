@@ -5,7 +5,7 @@ import { type PartyView, readView } from '../view/view.js';
 import { type Call, type Door, nameOf } from './call.js';
 import { clientClosed, ConnectionPool } from './connection-pool.js';
 import { Heartbeat } from './heartbeat.js';
-import { fetchRequest, readPiece } from './messages.js';
+import { fetchRequest, readPiece, watchRequest } from './messages.js';
 import { Reachability } from './reachability.js';
 import { firstAnswer } from './side-by-side.js';
 import { stretched } from './tor.js';
@@ -228,8 +228,10 @@ export class Party {
         }
         reject(why);
       };
+      let view: PartyView | undefined;
       const received = (message: Uint8Array): void => {
-        const isNewest = this.accept(readView(this.door.party, message));
+        view = readView(this.door.party, message, view);
+        const isNewest = this.accept(view);
         if (this.watch?.call === call) {
           return this.watch.heartbeat.viewArrived();
         }
@@ -240,7 +242,7 @@ export class Party {
         this.startWatching(url, call);
         resolve();
       };
-      const call = this.pool.start(url, WATCH, EMPTY_REQUEST, { received, ended: end });
+      const call = this.pool.start(url, WATCH, watchRequest(), { received, ended: end });
       const limit = stretched(VIEW_TIMEOUT_MILLIS, this.door);
       const late = () => new MorphogenError('DEADLINE_PASSED', `${name}: no view within ${limit} ms.`);
       const timer = setTimeout(() => end(late()), limit);

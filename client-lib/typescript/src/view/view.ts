@@ -79,8 +79,12 @@ const MOST_SHARDS = 1 << 16;
 const MOST_REPLICAS = 64;
 const MOST_SPANS = 1024;
 
-/** Reads a party's cluster view; fails with PARTY_MISBEHAVES if it is another party's or impossible. */
-export function readView(party: number, encoded: Uint8Array): PartyView {
+/**
+ * Reads a party's cluster view; fails with PARTY_MISBEHAVES if it is another party's or impossible.
+ *
+ * @param previous the last view of the same watch, whose epochs this one may keep
+ */
+export function readView(party: number, encoded: Uint8Array, previous?: PartyView): PartyView {
   try {
     const view = fromBinary(wire.ClusterViewSchema, encoded);
     require(view.party === party, `it speaks for party ${view.party}`);
@@ -94,16 +98,21 @@ export function readView(party: number, encoded: Uint8Array): PartyView {
       maxCodeBytes: view.maxCodeBytes,
       chainId: view.chainId > 0 && view.chainId <= Number.MAX_SAFE_INTEGER ? Number(view.chainId) : undefined,
       chain: statedBy(view),
-      generations: serving === undefined ? [] : [serving, ...earlier].map(readGeneration),
+      generations: serving === undefined ? [] : [serving, ...earlier].map((served) => readGeneration(served, previous)),
     };
   } catch (error) {
     throw misbehaves(party, `its cluster view is invalid: ${(error as Error).message}`);
   }
 }
 
-function readGeneration(served: wire.ServedGeneration): Generation {
+function readGeneration(served: wire.ServedGeneration, previous: PartyView | undefined): Generation {
+  const [number, headSince] = [safeNumber(served.generation), Number(served.headSince)];
   const [base, head] = [served.baseEpoch, served.head].map(readEpoch);
-  const window = served.window.map(readEpoch);
+  const before = previous?.generations.find((known) => known.number === number);
+  const from = Number(served.keptFrom);
+  const kept = before?.window.filter((epoch) => epoch.number >= from && epoch.number < from + served.keptEpochs) ?? [];
+  require(kept.length === served.keptEpochs, 'its window keeps epochs that were not sent');
+  const window = [...kept, ...served.window.map(readEpoch)];
   require(window.length > 0 && window.length <= MOST_EPOCHS, 'its window has no epochs, or too many');
   const oldest = window[0];
   require(oldest.number >= base.number, 'its window begins before the base epoch');
@@ -116,12 +125,13 @@ function readGeneration(served: wire.ServedGeneration): Generation {
   const shards = served.shards.map(readShard);
   require(shards.length <= MOST_SHARDS, 'it has too many shards');
   require(new Set(shards.map((shard) => shard.id)).size === shards.length, 'a shard stands twice');
-  const [number, headSince] = [safeNumber(served.generation), Number(served.headSince)];
   // Digests that do not fit the window cost lookups, and do not make the view invalid.
-  const digests = served.changeLists.length === window.length ? served.changeLists : [];
-  const changeLists = new Map(
-    digests.flatMap((digest, i) => (digest.length === 32 ? [[window[i].block.hash, bytesToHex(digest)] as const] : [])),
-  );
+  const listed = served.changeLists.length === served.window.length ? served.changeLists : [];
+  const digests = [
+    ...kept.map(({ block }) => before?.changeLists.get(block.hash)),
+    ...listed.map((digest) => digest.length === 32 && bytesToHex(digest)),
+  ];
+  const changeLists = new Map(digests.flatMap((digest, i) => (digest ? [[window[i].block.hash, digest] as const] : [])));
   return { number, snapshot: hash(served.snapshotDigest), base, window, headSince, shards, changeLists };
 }
 

@@ -10,6 +10,34 @@ import { ChunkRangeSchema } from './query_pb.js';
 import type { Message } from '@bufbuild/protobuf';
 
 /**
+ * @generated from message morphogen.v1.WatchViewRequest
+ */
+export type WatchViewRequest = Message<'morphogen.v1.WatchViewRequest'> & {
+  /**
+   * @generated from field: bool differences = 1;
+   */
+  differences: boolean;
+};
+
+/**
+ * Describes the message morphogen.v1.WatchViewRequest.
+ * Use `create(WatchViewRequestSchema)` to create a new message.
+ */
+export const WatchViewRequestSchema: GenMessage<WatchViewRequest> =
+  /*@__PURE__*/
+  messageSchema('morphogen.v1.WatchViewRequest', [
+    {
+      name: 'differences',
+      number: 1,
+      scalar: 8,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'differences',
+      fieldKind: 'scalar',
+    },
+  ]);
+
+/**
  * @generated from message morphogen.v1.GetHeadersRequest
  */
 export type GetHeadersRequest = Message<'morphogen.v1.GetHeadersRequest'> & {
@@ -476,6 +504,16 @@ export type ServedGeneration = Message<'morphogen.v1.ServedGeneration'> & {
    * @generated from field: repeated bytes change_lists = 10;
    */
   changeLists: Uint8Array[];
+
+  /**
+   * @generated from field: uint64 kept_from = 11;
+   */
+  keptFrom: bigint;
+
+  /**
+   * @generated from field: uint32 kept_epochs = 12;
+   */
+  keptEpochs: number;
 };
 
 /**
@@ -577,6 +615,24 @@ export const ServedGenerationSchema: GenMessage<ServedGeneration> =
       listKind: 'scalar',
       localName: 'changeLists',
       fieldKind: 'list',
+    },
+    {
+      name: 'kept_from',
+      number: 11,
+      scalar: 4,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'keptFrom',
+      fieldKind: 'scalar',
+    },
+    {
+      name: 'kept_epochs',
+      number: 12,
+      scalar: 13,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'keptEpochs',
+      fieldKind: 'scalar',
     },
   ]);
 

@@ -90,6 +90,9 @@ function treatment(wire, party, method, request, { asked, served, lies, redirect
   return { message: (bytes) => (parts.push(wire.fromBinary(wire.BlockPartSchema, bytes).data), []), end };
 }
 
+/** A lie about a view needs its whole window, so the proxies ask for no differences. */
+const forwarded = (method, request) => (method === 'Watch' ? Buffer.alloc(0) : request);
+
 function framed(message) {
   const head = Buffer.alloc(FRAME_HEAD);
   head.writeUInt32BE(message.length, 1);
@@ -124,8 +127,8 @@ async function passGrpc(target, stream, headers, treat) {
     stream.respond(UNIMPLEMENTED, { endStream: true });
     return;
   }
-  const request = Buffer.concat(pieces);
-  const { message, end } = treat(method, request.subarray(FRAME_HEAD));
+  const request = Buffer.concat(pieces).subarray(FRAME_HEAD);
+  const { message, end } = treat(method, request);
   const session = http2.connect(`http://${target}`).on('error', () => stream.destroy());
   stream.on('close', () => session.destroy());
   if (isStream)
@@ -133,7 +136,7 @@ async function passGrpc(target, stream, headers, treat) {
       'data',
       unframing((query) => treat(method, query)),
     );
-  const call = isStream ? stream.pipe(session.request(headers)) : session.request(headers).end(request);
+  const call = isStream ? stream.pipe(session.request(headers)) : session.request(headers).end(framed(forwarded(method, request)));
   let trailers = {};
   call.on('trailers', (sent) => (trailers = sent));
   call.on('response', (sent) => {
@@ -171,8 +174,9 @@ async function webProxy(target, treat) {
     let treated;
     client.on('error', () => {}).on('close', () => party.terminate());
     client.on('message', (request) => {
-      treated = treat(url.split('/').at(-1), request);
-      party.send(request);
+      const method = url.split('/').at(-1);
+      treated = treat(method, request);
+      party.send(forwarded(method, request));
     });
     party.on('message', (data, isBinary) => {
       if (isBinary) treated.message(data).forEach((one) => client.send(one));

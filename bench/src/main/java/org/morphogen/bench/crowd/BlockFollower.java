@@ -28,7 +28,7 @@ final class BlockFollower implements AutoCloseable {
         this.tally = tally;
         channel = Target.channel(wallet, target.coordinator());
         coordinator = ClusterViewServiceGrpc.newStub(channel);
-        coordinator.watch(WatchViewRequest.getDefaultInstance(), new Call<>() {
+        coordinator.watch(WatchViewRequest.newBuilder().setDifferences(true).build(), new Call<>() {
             @Override
             public void onNext(ClusterView view) {
                 follow(view.getServing().getHead());

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -54,13 +55,22 @@ public final class Broadcast<T> {
      *
      * @throws MorphogenException BUSY if there are {@code maxReaders} readers already
      */
-    public synchronized void subscribe(StreamObserver<T> reader) {
+    public void subscribe(StreamObserver<T> reader) {
+        subscribe(reader, (_, value) -> value);
+    }
+
+    /**
+     * Adds a reader that gets only its first value whole.
+     *
+     * @param difference makes each later message from the last value that this reader got, and the new one
+     */
+    public synchronized void subscribe(StreamObserver<T> reader, BinaryOperator<T> difference) {
         if (feeds.size() >= maxReaders) {
             throw FailureReason.BUSY
                     .because("There are " + maxReaders + " watchers already.")
                     .with("limit", Integer.toString(maxReaders));
         }
-        NewestValueSender<T> feed = new NewestValueSender<>((ServerCallStreamObserver<T>) reader);
+        NewestValueSender<T> feed = new NewestValueSender<>((ServerCallStreamObserver<T>) reader, difference);
         feed.open(() -> remove(feed));
         if (newest != null) {
             feed.offer(newest);

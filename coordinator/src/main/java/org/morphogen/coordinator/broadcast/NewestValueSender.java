@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.broadcast;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.MorphogenException;
@@ -11,6 +12,8 @@ import org.morphogen.failure.MorphogenException;
  */
 final class NewestValueSender<T> {
     private final ServerCallStreamObserver<T> reader;
+    private final BinaryOperator<T> difference;
+    private @Nullable T sent;
     private @Nullable T pending;
     private @Nullable MorphogenException failure;
     private boolean ending;
@@ -20,8 +23,9 @@ final class NewestValueSender<T> {
      * Creates a sender for one streaming call. Call {@link #open} before the gRPC method returns, because gRPC accepts
      * event handlers only until then.
      */
-    NewestValueSender(ServerCallStreamObserver<T> reader) {
+    NewestValueSender(ServerCallStreamObserver<T> reader, BinaryOperator<T> difference) {
         this.reader = reader;
+        this.difference = difference;
     }
 
     /** Starts to handle the events of the streaming call; {@code onCancelled} runs when the caller has cancelled it. */
@@ -58,8 +62,10 @@ final class NewestValueSender<T> {
             return;
         }
         if (pending != null && reader.isReady()) {
-            reader.onNext(pending);
+            T message = sent == null ? pending : difference.apply(sent, pending);
+            sent = pending;
             pending = null;
+            reader.onNext(message);
         }
         if (ending && pending == null) {
             closed = true;

@@ -57,7 +57,7 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
 
     @Override
     public void watch(WatchViewRequest request, StreamObserver<ClusterView> reply) {
-        view.watch(reply);
+        view.watch(reply, request.getDifferences());
     }
 
     @Override

@@ -105,8 +105,8 @@ public final class ServedView implements ViewSource {
     }
 
     /** Sends a client the current cluster view, then newer ones. */
-    public void watch(StreamObserver<ClusterView> watcher) {
-        views.subscribe(watcher);
+    public void watch(StreamObserver<ClusterView> watcher, boolean asDifferences) {
+        views.subscribe(watcher, asDifferences ? ViewDifference::between : (_, view) -> view);
     }
 
     /** Ends the calls of all clients that watch the cluster view. */

@@ -29,6 +29,21 @@ class BroadcastTest {
     }
 
     @Test
+    void aDifferenceIsToWhatTheReaderGotAndNotToWhatItSkipped() {
+        Reader reader = new Reader(true);
+        broadcast.subscribe(reader, (sent, value) -> value - sent);
+        broadcast.publish(100);
+        reader.ready = false;
+        broadcast.publish(110);
+        broadcast.publish(130);
+
+        reader.becomeReady();
+        broadcast.publish(131);
+
+        assertThat(reader.got).containsExactly(100, 30, 1);
+    }
+
+    @Test
     void aSlowReaderSkipsAndEndsWithTheNewestWhileOthersAreNotHeldUp() {
         Reader slow = new Reader(false);
         Reader quick = new Reader(true);

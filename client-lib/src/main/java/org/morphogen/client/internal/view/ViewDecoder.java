@@ -1,6 +1,7 @@
 package org.morphogen.client.internal.view;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,11 @@ final class ViewDecoder {
 
     /** Decodes a cluster view; fails if it is not that of {@code party}. */
     static PartyView decode(int party, ClusterView view) {
+        return decode(party, view, List.of());
+    }
+
+    /** Decodes a view of a watch, which may keep epochs of the generations in that stream's previous view. */
+    static PartyView decode(int party, ClusterView view, List<GenerationView> previous) {
         if (view.getParty() != party) {
             String found = Integer.toUnsignedString(view.getParty());
             throw misbehaves(
@@ -51,8 +57,8 @@ final class ViewDecoder {
                     view.getVersion(),
                     view.getClusterId(),
                     shown(view.getPaused()),
-                    view.hasServing() ? Optional.of(served(view.getServing())) : Optional.empty(),
-                    view.getEarlierList().stream().map(ViewDecoder::served).toList(),
+                    view.hasServing() ? Optional.of(served(view.getServing(), previous)) : Optional.empty(),
+                    view.getEarlierList().stream().map(earlier -> served(earlier, previous)).toList(),
                     view.getMaxCodeBytes(),
                     chainId(view.getChainId()),
                     chain(view));
@@ -82,21 +88,28 @@ final class ViewDecoder {
     }
 
     /** Digests that do not fit the window cost lookups, and do not make the view invalid. */
-    private static Map<Bytes32, Bytes32> changeLists(ServedGeneration served, Window window) {
+    private static Map<Bytes32, Bytes32> changeLists(
+            ServedGeneration served, Window window, Optional<GenerationView> before) {
         Map<Bytes32, Bytes32> digests = new HashMap<>();
-        for (int i = 0; i < window.epochs().size() && served.getChangeListsCount() == served.getWindowCount(); i++) {
-            if (served.getChangeLists(i).size() == Bytes32.LENGTH) {
-                digests.put(
-                        window.epochs().get(i).block().hash(),
-                        Bytes32.of(served.getChangeLists(i).toByteArray()));
+        for (int i = 0; i < window.epochs().size(); i++) {
+            Bytes32 block = window.epochs().get(i).block().hash();
+            int listed = i - served.getKeptEpochs();
+            if (listed < 0) {
+                before.map(known -> known.changeLists().get(block)).ifPresent(digest -> digests.put(block, digest));
+            } else if (served.getChangeListsCount() == served.getWindowCount()
+                    && served.getChangeLists(listed).size() == Bytes32.LENGTH) {
+                digests.put(block, Bytes32.of(served.getChangeLists(listed).toByteArray()));
             }
         }
         return digests;
     }
 
-    private static GenerationView served(ServedGeneration served) {
+    private static GenerationView served(ServedGeneration served, List<GenerationView> previous) {
         requireAtMost(MAX_SHARDS, "shards", served.getShardsCount());
-        Window window = window(served);
+        Optional<GenerationView> before = previous.stream()
+                .filter(known -> known.generation() == served.getGeneration())
+                .findFirst();
+        Window window = window(served, before);
         return new GenerationView(
                 served.getGeneration(),
                 DeltaCodec.snapshotDigest(served.getSnapshotDigest()),
@@ -104,16 +117,21 @@ final class ViewDecoder {
                 window,
                 Instant.ofEpochSecond(Math.clamp(served.getHeadSince(), 0, LATEST_SECOND)),
                 shown(served.getStalled()),
-                changeLists(served, window),
+                changeLists(served, window, before),
                 served.getShardsList().stream().map(ViewDecoder::shard).toList());
     }
 
-    private static Window window(ServedGeneration served) {
+    private static Window window(ServedGeneration served, Optional<GenerationView> before) {
         requireAtMost(Window.MAX_EPOCHS, "window", served.getWindowCount());
         Epoch head = epoch("head", served.getHead());
-        Window window = new Window(served.getWindowList().stream()
-                .map(binding -> epoch("window", binding))
-                .toList());
+        List<Epoch> epochs = new ArrayList<>();
+        for (long i = 0; i < Integer.toUnsignedLong(served.getKeptEpochs()); i++) {
+            long number = served.getKeptFrom() + i;
+            epochs.add(before.flatMap(known -> known.window().numbered(number))
+                    .orElseThrow(() -> new IllegalArgumentException("window: keeps epochs that were not sent")));
+        }
+        served.getWindowList().forEach(binding -> epochs.add(epoch("window", binding)));
+        Window window = new Window(epochs);
         if (!window.head().equals(head)) {
             throw new IllegalArgumentException("window: its last epoch is not the head");
         }

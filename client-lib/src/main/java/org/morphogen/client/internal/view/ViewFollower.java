@@ -231,7 +231,7 @@ final class ViewFollower implements AutoCloseable {
     private boolean read(Endpoint coordinator, ManagedChannel channel) {
         try {
             return new ViewWatch(coordinators, coordinator, channel)
-                    .read(timeouts, view -> accept(ViewDecoder.decode(coordinators.party(), view)));
+                    .read(timeouts, this::accept);
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
                 throw e;

@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -40,15 +41,18 @@ final class ViewWatch {
     }
 
     /** Reads views until the watch ends; returns false as soon as one is not accepted. */
-    boolean read(ViewFollower.Timeouts timeouts, Predicate<ClusterView> accepts) {
+    boolean read(ViewFollower.Timeouts timeouts, Predicate<PartyView> accepts) {
         Thread guard = Thread.startVirtualThread(() -> guard(timeouts.firstView()));
         try {
             Iterator<ClusterView> views = ClusterViewServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(timeouts.watch().toNanos(), TimeUnit.NANOSECONDS)
-                    .watch(WatchViewRequest.getDefaultInstance());
+                    .watch(WatchViewRequest.newBuilder().setDifferences(true).build());
+            List<GenerationView> previous = List.of();
             while (views.hasNext()) {
                 firstView.countDown();
-                if (!accepts.test(views.next())) {
+                PartyView view = ViewDecoder.decode(party.party(), views.next(), previous);
+                previous = view.serving().isPresent() ? view.answered() : List.of();
+                if (!accepts.test(view)) {
                     return false;
                 }
             }
