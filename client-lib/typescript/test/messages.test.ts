@@ -44,8 +44,8 @@ test('answers are read', () => {
   assert.deepEqual(rows, {
     id: 7,
     outcome: [
-      { way: 0, rows: Uint8Array.of(1, 2), lanes: 0 },
-      { way: 2, rows: Uint8Array.of(3), lanes: 0 },
+      { way: 0, rows: Uint8Array.of(1, 2), lanes: 0, folds: 0 },
+      { way: 2, rows: Uint8Array.of(3), lanes: 0, folds: 0 },
     ],
   });
   assert.equal(failure.id, 8);
@@ -88,8 +88,8 @@ test('a cluster view is read', () => {
         },
       ],
       replicas: [
-        { endpoint: '10.0.0.1:7101', web: 'a.example:443', isReady: true, hasLanes: false },
-        { endpoint: '10.0.0.2:7101', web: '', isReady: false, hasLanes: false },
+        { endpoint: '10.0.0.1:7101', web: 'a.example:443', isReady: true, hasLanes: false, hasFolds: false },
+        { endpoint: '10.0.0.2:7101', web: '', isReady: false, hasLanes: false, hasFolds: false },
       ],
     },
   ]);

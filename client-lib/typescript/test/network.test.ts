@@ -13,7 +13,7 @@ import { FakeState } from './party/state.js';
 const STATE = new FakeState(Random.printed());
 const { parties } = new TwoParties(STATE);
 const HEADER = readHeader(`0x${STATE.headers[3]}`)!;
-const QUERY = { message: new Uint8Array(0), shape: { table: '', bytes: 0 }, lanes: 0 };
+const QUERY = { message: new Uint8Array(0), shape: { table: '', bytes: 0 }, lanes: 0, folds: 0 };
 const SHARDS = 8;
 
 interface Scene {

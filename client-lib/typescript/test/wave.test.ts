@@ -41,7 +41,7 @@ async function traffic(client: Client, wave: Wave): Promise<string[]> {
     behaviour.received = (process, method, message) => {
       if (method.endsWith('/Query')) {
         const { table, ways } = fromBinary(QueryRequestSchema, message);
-        seen.push(`${party} ${process} ${table} ${message.length} bytes, ${ways[0].lanes} lanes`);
+        seen.push(`${party} ${process} ${table} ${message.length} bytes, ${ways[0].folds} folds, ${ways[0].lanes} lanes`);
       }
     };
   });
@@ -85,6 +85,31 @@ slowTest('lanes are used only if all nodes of a table have them', async () => {
   // That node holds a part of every table but the code.
   for (const line of await traffic(await withLanes(24), FULL)) {
     assert.match(line, line.includes(' code ') ? / 24 lanes$/ : / 0 lanes$/);
+  }
+});
+
+async function withFolds(): Promise<Client> {
+  const client = await both.connect();
+  Object.assign(client['lookups'], { chooseFolds: (lookups: number) => lookups });
+  return client;
+}
+
+slowTest('folds are used only if all nodes have them, and a node that skips them counts as failed', async () => {
+  const seen = await traffic(await withFolds(), FULL);
+  assert.ok(seen.every((line) => !line.includes(' 0 folds')));
+
+  parties[1].behaviour.skipsLanes = 'node 0';
+  assertWhole(await (await withFolds()).wave(BLOCK, FULL));
+
+  parties[1].behaviour.withoutLanes = 'node 1';
+  assert.ok((await traffic(await withFolds(), FULL)).every((line) => line.includes(' 0 folds')));
+});
+
+slowTest('a change of the padding of a fold spoils a wave', async () => {
+  parties[1].behaviour.lie = (table, _way, rows) => (rows[2048] ^= Number(table === 'code'));
+  const client = await withFolds();
+  for (const wave of [FULL, EMPTY]) {
+    assert.equal((await client.wave(BLOCK, wave)).isIntact, false);
   }
 });
 

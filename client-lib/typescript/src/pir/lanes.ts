@@ -17,9 +17,11 @@ export const LANE_TABLE: readonly (readonly number[])[] = [
   [16, 32, 9, 3],
   [33, 3000, 5, 9],
   [33, 750, 6, 7],
+  [32, 350, 7, 6],
   [33, 64, 10, 4],
   [33, 32, 13, 3],
   [64, 750, 7, 10],
+  [64, 350, 8, 9],
   [64, 53, 14, 5],
   [64, 16, 24, 3],
   [104, 750, 8, 14],
@@ -41,7 +43,7 @@ export const LANE_TABLE: readonly (readonly number[])[] = [
 /** The most lookups that a line has. */
 export const MAX_LOOKUPS_IN_LANES = 264;
 
-function stripeRows(rowBytes: number): number {
+export function stripeRows(rowBytes: number): number {
   return Math.max(1024, 2 ** (31 - Math.clz32((8 << 20) / rowBytes)));
 }
 

@@ -3,6 +3,7 @@ import { type BlockChoice, epochOf } from '../view/agreement.js';
 import { dividedBy, shuffled } from '../read/batch.js';
 import { type CommonView, type CommonViews, statedCodeBytes } from '../view/common.js';
 import { misbehaves, MorphogenError } from '../failure.js';
+import { foldsFor } from './folds.js';
 import { type Found, KeyBatch } from './key-batch.js';
 import { type Lanes, lanesFor, MAX_LOOKUPS_IN_LANES } from './lanes.js';
 import type { Manifest } from '../view/manifest.js';
@@ -48,6 +49,7 @@ export interface TableAnswers {
  */
 export class Lookups {
   private readonly turns = new Turns(MOST_MESSAGES);
+  private readonly chooseFolds = foldsFor;
 
   constructor(
     private readonly views: Pick<CommonViews, 'current'>,
@@ -107,9 +109,16 @@ export class Lookups {
   /** Lookups that are too many for any lanes are divided into messages, each with lanes of its own. */
   private batchesOfWave(plan: TablePlan, targets: readonly Target[]): Promise<KeyBatch[]> {
     const isOneMessage = targets.length <= MAX_LOOKUPS_IN_LANES && this.lanesOf(plan, targets.length) !== undefined;
-    return mapYielding(isOneMessage ? [targets] : dividedBy(plan.keysPerMessage, targets), (some) =>
-      KeyBatch.yielding(plan.table, some, this.lanesOf(plan, some.length)),
-    );
+    return mapYielding(isOneMessage ? [targets] : dividedBy(plan.keysPerMessage, targets), (some) => {
+      const folds = this.foldsOf(plan, some.length);
+      return KeyBatch.yielding(plan.table, some, folds > 0 ? undefined : this.lanesOf(plan, some.length), folds);
+    });
+  }
+
+  /** Returns the folds for so many lookups in one message, if all replicas of both parties have folds, and they pay; else 0. */
+  private foldsOf({ table, shards }: TablePlan, lookups: number): number {
+    const allHaveFolds = shards.every(({ replicas }) => replicas.every(({ hasFolds }) => hasFolds));
+    return allHaveFolds ? this.chooseFolds(lookups, table.rowsPerWay, table.schema.rowBytes) : 0;
   }
 
   /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */
@@ -123,10 +132,10 @@ export class Lookups {
 
   /** Sends keys to all shards of both parties, and returns the sum of their answers. */
   private async send({ table, shards }: TablePlan, batch: KeyBatch, waveReplica?: number): Promise<Sum> {
-    const { pairs, lanes } = batch;
-    const sums = pairs.map((keys) => new Uint32Array((keys.length * table.schema.rowBytes) / 4));
+    const { pairs, code, wayBytes } = batch;
+    const sums = pairs.map(() => new Uint32Array(Math.ceil(wayBytes / 4)));
     // Both parties' answers in lanes have up to 7 MB, which on a slow line would use up a replica's part of the deadline.
-    const transferMillis = lanes === 0 ? 0 : (2 * sums.length * sums[0].byteLength) / SLOW_LINE_BYTES_PER_MILLI;
+    const transferMillis = code.lanes === 0 ? 0 : (2 * sums.length * wayBytes) / SLOW_LINE_BYTES_PER_MILLI;
     await Promise.all(
       shards.map(async (shard) => {
         const nodes = this.nodes[shard.party];
@@ -134,12 +143,12 @@ export class Lookups {
         if (attempts.length === 0) {
           throw new MorphogenError('UNAVAILABLE', `Party ${shard.party} has a shard without a node for browsers.`);
         }
-        const message = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), lanes);
-        const shape = { table: table.name, bytes: message.length + shard.ways.length * sums[0].byteLength };
+        const message = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), code);
+        const shape = { table: table.name, bytes: message.length + shard.ways.length * wayBytes };
         const answer = await nodes
-          .ask(attempts, { message, shape, lanes }, DEADLINE_MILLIS + attempts.length * transferMillis)
+          .ask(attempts, { message, shape, ...code }, DEADLINE_MILLIS + attempts.length * transferMillis)
           .catch((error: unknown) => Promise.reject(explained(shard, error)));
-        requireAsked(shard, sums[0].byteLength, answer);
+        requireAsked(shard, wayBytes, answer);
         answer.forEach(({ way, rows }) => add(rows, sums[way]));
       }),
     );
@@ -159,7 +168,8 @@ function explained({ party, replicas }: ShardPlan, error: unknown): unknown {
 
 /** Adds rows to a sum. Takes four bytes at once, for which the rows have to lie at the beginning of their memory. */
 function add(rows: Uint8Array, sum: Uint32Array): void {
-  const words = new Uint32Array(rows.slice().buffer);
+  const words = new Uint32Array(sum.length);
+  new Uint8Array(words.buffer).set(rows);
   for (let i = 0; i < sum.length; i++) {
     sum[i] ^= words[i];
   }

@@ -1,6 +1,6 @@
 import { keyBytes } from './dpf.js';
 import { MorphogenError } from '../failure.js';
-import { type EpochName, query, type WayKeys } from '../transport/messages.js';
+import { type BatchCode, type EpochName, query, type WayKeys } from '../transport/messages.js';
 import type { CommonView } from '../view/common.js';
 import type { Table } from '../view/manifest.js';
 import type { Epoch, HeldWay, Replica } from '../view/view.js';
@@ -51,8 +51,8 @@ export function planOf({ agreement, manifest }: CommonView, epoch: Epoch, name: 
 }
 
 /** Returns the query to a shard; `keysOf` gives the keys for a way. */
-export function queryTo(shard: ShardPlan, table: string, keysOf: (way: number) => Uint8Array[], lanes = 0): Uint8Array {
-  const ways: WayKeys[] = shard.ways.map(({ way, spans }) => ({ way, chunks: spans, keys: keysOf(way), lanes }));
+export function queryTo(shard: ShardPlan, table: string, keysOf: (way: number) => Uint8Array[], code?: BatchCode): Uint8Array {
+  const ways: WayKeys[] = shard.ways.map(({ way, spans }) => ({ way, chunks: spans, keys: keysOf(way), ...code }));
   return query(shard.at, table, ways, DEADLINE_MILLIS);
 }
 

@@ -19,7 +19,7 @@ let pool = new Uint32Array(0);
 let used = 0;
 
 /** Asking the system for each number would take longer than all else in a large wave. */
-function randomFraction(): number {
+export function randomFraction(): number {
   if (used === pool.length) {
     [pool, used] = [new Uint32Array(randomBytes(4096).buffer), 0];
   }

@@ -24,17 +24,21 @@ export interface EpochName {
   readonly digest: string;
 }
 
-export interface WayKeys {
+/** In how many lanes or folds a way's keys lie. Plain keys have 0 of both. */
+export interface BatchCode {
+  readonly lanes: number;
+  readonly folds: number;
+}
+
+export interface WayKeys extends Partial<BatchCode> {
   readonly way: number;
   readonly chunks: readonly Span[];
   readonly keys: readonly Uint8Array[];
-  readonly lanes?: number;
 }
 
-export interface WayRows {
+export interface WayRows extends BatchCode {
   readonly way: number;
   readonly rows: Uint8Array;
-  readonly lanes: number;
 }
 
 /** Returns a QueryRequest without its id. */
@@ -43,7 +47,7 @@ export function query(at: EpochName, table: string, ways: readonly WayKeys[], de
     generation: BigInt(at.generation),
     epoch: BigInt(at.epoch),
     table,
-    ways: ways.map(({ way, chunks, keys, lanes = 0 }) => ({ way, chunks: [...chunks], keys: [...keys], lanes })),
+    ways: ways.map((way) => ({ ...way, chunks: [...way.chunks], keys: [...way.keys] })),
     deadlineMillis,
     epochMark: markOf(at),
   });
@@ -74,7 +78,7 @@ export function readAnswer(by: string, encoded: Uint8Array): QueryAnswer {
   const id = safeNumber(queryId);
   switch (outcome.case) {
     case 'rows':
-      return { id, outcome: outcome.value.ways.map(({ way, rows, lanes }) => ({ way, rows, lanes })) };
+      return { id, outcome: outcome.value.ways.map(({ way, rows, lanes, folds }) => ({ way, rows, lanes, folds })) };
     case 'failure':
       return { id, outcome: reported(by, outcome.value.reason, outcome.value.message, outcome.value.facts) };
     default:

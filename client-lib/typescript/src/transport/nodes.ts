@@ -29,6 +29,7 @@ export interface Query {
   readonly message: Uint8Array;
   readonly shape: Shape;
   readonly lanes: number;
+  readonly folds: number;
 }
 
 /** The nodes of one party, with a connection to each that was asked within the last minute. */
@@ -109,9 +110,9 @@ export class Nodes {
     const { process, answer, millis, overtaken } = await firstAnswer(nodes, {
       ask: async (node, isOver, left) => {
         const rows = await this.stream(node).ask(query.message, Math.max(0, end - performance.now()) / left, isOver);
-        // A node of an earlier release scans as if there were no lanes.
-        if (rows.some((way) => way.lanes !== query.lanes)) {
-          throw new MorphogenError('UNAVAILABLE', `${node}: answers with other lanes than it was asked for.`);
+        // A node of an earlier release scans as if there were no lanes or folds.
+        if (rows.some((way) => way.lanes !== query.lanes || way.folds !== query.folds)) {
+          throw new MorphogenError('UNAVAILABLE', `${node}: answers with other lanes or folds than it was asked for.`);
         }
         return rows;
       },

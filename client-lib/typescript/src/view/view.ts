@@ -35,6 +35,7 @@ export interface Replica {
   readonly web: string;
   readonly isReady: boolean;
   readonly hasLanes: boolean;
+  readonly hasFolds: boolean;
 }
 
 export interface Shard {
@@ -165,6 +166,7 @@ function readShard(shard: wire.Shard): Shard {
     web: endpointOf(replica.webEndpoint),
     isReady: replica.ready,
     hasLanes: replica.lanes,
+    hasFolds: replica.folds,
   }));
   require(replicas.length <= MOST_REPLICAS, 'a shard has too many replicas');
   require(new Set(ways.map(({ table, way }) => `${table}/${way}`)).size === ways.length, 'a way stands twice');

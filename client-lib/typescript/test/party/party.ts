@@ -22,6 +22,7 @@ import {
   PlainResponseSchema,
 } from '../../src/generated/morphogen/v1/plain_read_pb.js';
 import { FilePieceSchema } from '../../src/generated/morphogen/v1/snapshot_pb.js';
+import { foldedBytes } from '../../src/pir/folds.js';
 import { keysOf } from '../../src/pir/lanes.js';
 import { contentsIn } from '../../src/pir/rows.js';
 import { keccak } from '../../src/trie/keccak.js';
@@ -54,7 +55,7 @@ export interface Behaviour {
   headers?: string[];
   /** Sent for any block's access list. */
   accessList?: Uint8Array;
-  /** Nodes that do not announce lanes; and those that do, and skip them like a node of an earlier release. */
+  /** Nodes that do not announce lanes and folds; and those that do, and skip them like a node of an earlier release. */
   withoutLanes?: string;
   skipsLanes?: string;
   /** Changes the answer to a plain read, which has the items of each key. */
@@ -207,11 +208,12 @@ export class FakeParty {
     }
     const ways = query.ways.map((keys) => {
       keys.lanes = process === this.behaviour.skipsLanes ? 0 : keys.lanes;
+      keys.folds = process === this.behaviour.skipsLanes ? 0 : keys.folds;
       const rows = this.rowsOf(table, keys);
       if (process === 'node 0' || process === 'node 1') {
         this.behaviour.lie?.(table, keys.way, rows);
       }
-      return { way: keys.way, rows, lanes: keys.lanes };
+      return { way: keys.way, rows, lanes: keys.lanes, folds: keys.folds };
     });
     socket.send(encode(QueryAnswerSchema, { queryId, outcome: { case: 'rows', value: { ways } } }));
   }
@@ -240,7 +242,9 @@ export class FakeParty {
       }
       return new Uint8Array(sum.buffer);
     });
-    return concatBytes(...sums);
+    // In one stripe a fold has room for one key, so its answer is that key's padded sum.
+    const padding = new Uint8Array(way.folds > 0 ? foldedBytes(table.rowBytes) - table.rowBytes : 0);
+    return concatBytes(...sums.flatMap((sum) => [sum, padding]));
   }
 
   /** Both parties number their generations differently. Shard 0 has the first chunk of each way, shard 1 the others. */
@@ -298,6 +302,7 @@ export class FakeParty {
       endpoint: `10.${this.party}.${shard}.${i}:7101`,
       ready: true,
       lanes: `node ${2 * shard + i}` !== this.behaviour.withoutLanes,
+      folds: `node ${2 * shard + i}` !== this.behaviour.withoutLanes,
       webEndpoint,
     }));
   }

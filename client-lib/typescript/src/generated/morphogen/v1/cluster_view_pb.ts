@@ -845,6 +845,11 @@ export type Replica = Message<'morphogen.v1.Replica'> & {
    * @generated from field: bool lanes = 5;
    */
   lanes: boolean;
+
+  /**
+   * @generated from field: bool folds = 6;
+   */
+  folds: boolean;
 };
 
 /**
@@ -883,4 +888,5 @@ export const ReplicaSchema: GenMessage<Replica> =
       fieldKind: 'scalar',
     },
     { name: 'lanes', number: 5, scalar: 8, presence: 2, utf8Validation: true, localName: 'lanes', fieldKind: 'scalar' },
+    { name: 'folds', number: 6, scalar: 8, presence: 2, utf8Validation: true, localName: 'folds', fieldKind: 'scalar' },
   ]);

@@ -155,6 +155,11 @@ export type WayKeys = Message<'morphogen.v1.WayKeys'> & {
    * @generated from field: uint32 lanes = 4;
    */
   lanes: number;
+
+  /**
+   * @generated from field: uint32 folds = 5;
+   */
+  folds: number;
 };
 
 /**
@@ -192,6 +197,15 @@ export const WayKeysSchema: GenMessage<WayKeys> =
       presence: 2,
       utf8Validation: true,
       localName: 'lanes',
+      fieldKind: 'scalar',
+    },
+    {
+      name: 'folds',
+      number: 5,
+      scalar: 13,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'folds',
       fieldKind: 'scalar',
     },
   ]);
@@ -353,6 +367,11 @@ export type WayRows = Message<'morphogen.v1.WayRows'> & {
    * @generated from field: uint32 lanes = 3;
    */
   lanes: number;
+
+  /**
+   * @generated from field: uint32 folds = 4;
+   */
+  folds: number;
 };
 
 /**
@@ -371,6 +390,15 @@ export const WayRowsSchema: GenMessage<WayRows> =
       presence: 2,
       utf8Validation: true,
       localName: 'lanes',
+      fieldKind: 'scalar',
+    },
+    {
+      name: 'folds',
+      number: 4,
+      scalar: 13,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'folds',
       fieldKind: 'scalar',
     },
   ]);

@@ -12,10 +12,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
-import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.internal.connection.Hedging;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.plain.PlainReaders;
+import org.morphogen.client.internal.query.BatchCodes;
 import org.morphogen.client.internal.query.LookupLimits;
 import org.morphogen.client.internal.query.Lookups;
 import org.morphogen.client.internal.query.ReplicaOrder;
@@ -100,9 +100,9 @@ public final class MorphogenClient implements AutoCloseable {
      *
      * @param hedgeDeadline the deadline that the times of hedges follow from
      */
-    private record Choices(ReplicaOrder order, LaneChoice.Chooser lanes, Duration hedgeDeadline) {
+    private record Choices(ReplicaOrder order, BatchCodes codes, Duration hedgeDeadline) {
         static Choices usual(ClientSettings settings) {
-            return new Choices(ReplicaOrder.RANDOM, LaneChoice::of, settings.effectiveLookupDeadline());
+            return new Choices(ReplicaOrder.RANDOM, BatchCodes.USUAL, settings.effectiveLookupDeadline());
         }
     }
 
@@ -130,7 +130,7 @@ public final class MorphogenClient implements AutoCloseable {
                 .toList();
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
         this.lookups = new Lookups(
-                views, streams, generator, choices.order(), choices.lanes(), settings.lookupLimits(), executor);
+                views, streams, generator, choices.order(), choices.codes(), settings.lookupLimits(), executor);
         this.state = new StateReader(lookups, headers, settings.stateReaderSettings(), executor);
         this.plain = new PlainReaders(
                 views,
@@ -179,7 +179,7 @@ public final class MorphogenClient implements AutoCloseable {
     /** Connects likewise, and hedges as a client with that deadline does. */
     static MorphogenClient connect(ClientSettings settings, ReplicaOrder order, Duration hedgeDeadline) {
         return connect(
-                settings, Optional.empty(), new Choices(order, LaneChoice::of, hedgeDeadline), QueryObserver.NONE);
+                settings, Optional.empty(), new Choices(order, BatchCodes.USUAL, hedgeDeadline), QueryObserver.NONE);
     }
 
     /**
@@ -195,12 +195,12 @@ public final class MorphogenClient implements AutoCloseable {
         return open(settings, true, Optional.of(headers), Choices.usual(settings), QueryObserver.NONE);
     }
 
-    /** Connects like {@link #connect(ClientSettings)}, with other lanes than the protocol's table has. */
-    static MorphogenClient connectWithLanes(ClientSettings settings, LaneChoice.Chooser lanes) {
+    /** Connects like {@link #connect(ClientSettings)}, with other lanes and folds than the protocol's. */
+    static MorphogenClient connectWithCodes(ClientSettings settings, BatchCodes codes) {
         return connect(
                 settings,
                 Optional.empty(),
-                new Choices(ReplicaOrder.RANDOM, lanes, settings.effectiveLookupDeadline()),
+                new Choices(ReplicaOrder.RANDOM, codes, settings.effectiveLookupDeadline()),
                 QueryObserver.NONE);
     }
 

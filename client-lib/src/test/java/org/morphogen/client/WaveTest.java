@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.LaneChoice;
+import org.morphogen.client.internal.query.BatchCodes;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
@@ -194,8 +196,39 @@ final class WaveTest {
                             .forEach(replica -> replica.setLanes(party == parties.party0()
                                     || !replica.getNodeId().equals("node-" + (nodesWithout - 1))))));
         }
-        return MorphogenClient.connectWithLanes(
-                parties.settings(), (lookups, _, _) -> Optional.of(new LaneChoice(lookups, 1, lanes, 2)));
+        return MorphogenClient.connectWithCodes(
+                parties.settings(),
+                new BatchCodes((lookups, _, _) -> Optional.of(new LaneChoice(lookups, 1, lanes, 2)), Folds::of));
+    }
+
+    /** Only the table of code has rows that are wide enough. */
+    private MorphogenClient withFolds(List<FakeParty> announcing) {
+        announcing.forEach(party -> party.changeServing(serving -> serving.getShardsBuilderList()
+                .forEach(shard -> shard.getReplicasBuilderList().forEach(replica -> replica.setFolds(true)))));
+        BatchCodes.Chooser<Folds> folds = (lookups, _, rowBytes) -> Folds.arePossible(1, lookups, rowBytes)
+                ? Optional.of(new Folds(lookups, lookups, rowBytes))
+                : Optional.empty();
+        return MorphogenClient.connectWithCodes(parties.settings(), new BatchCodes(LaneChoice::of, folds));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void foldsAreUsedOnlyIfBothPartiesHaveThemAndANodeThatSkipsThemCountsAsFailed(int announcing) {
+        parties.party1().nodes().getFirst().react((query, matrix, answers) -> {
+            QueryRequest.Builder old = query.toBuilder();
+            old.getWaysBuilderList().forEach(WayKeys.Builder::clearFolds);
+            Reaction.ANSWER.to(old.build(), matrix, answers);
+        });
+        try (MorphogenClient client = withFolds(parties.both().subList(0, announcing))) {
+            assertWhole(send(
+                    client,
+                    new Wave(SHAPE, full().leaves(), full().codes(), Map.of(), _ -> false, 0, System.nanoTime())));
+        }
+
+        assertThat(parties.party1().nodes().getFirst().received())
+                .filteredOn(one -> one.query().getTable().equals("code"))
+                .extracting(one -> one.query().getWays(0).getFolds() > 0)
+                .containsOnly(announcing == 2);
     }
 
     private Stream<Integer> lanesAsked() {

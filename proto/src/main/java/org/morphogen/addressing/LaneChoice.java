@@ -15,9 +15,11 @@ public record LaneChoice(int lookups, int stripes, int lanes, int keysPerLane) {
             new LaneChoice(16, 32, 9, 3),
             new LaneChoice(33, 3000, 5, 9),
             new LaneChoice(33, 750, 6, 7),
+            new LaneChoice(32, 350, 7, 6),
             new LaneChoice(33, 64, 10, 4),
             new LaneChoice(33, 32, 13, 3),
             new LaneChoice(64, 750, 7, 10),
+            new LaneChoice(64, 350, 8, 9),
             new LaneChoice(64, 53, 14, 5),
             new LaneChoice(64, 16, 24, 3),
             new LaneChoice(104, 750, 8, 14),
@@ -37,11 +39,6 @@ public record LaneChoice(int lookups, int stripes, int lanes, int keysPerLane) {
 
     /** The most lookups that a line has. More are divided into messages, each with lanes of its own. */
     public static final int MAX_LOOKUPS = TABLE.getLast().lookups();
-
-    /** Chooses lanes, as {@link #of} does. */
-    public interface Chooser {
-        Optional<LaneChoice> of(int lookups, long rowsPerWay, int rowBytes);
-    }
 
     /** Returns the first line that is enough and not a quarter too long; empty if plain keys are better. */
     public static Optional<LaneChoice> of(int lookups, long rowsPerWay, int rowBytes) {

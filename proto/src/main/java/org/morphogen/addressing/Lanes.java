@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  *
  * @param seed the way's
  */
-public record Lanes(int lanes, int keysPerLane, HashSeed seed, int rowBytes) {
+public record Lanes(int lanes, int keysPerLane, HashSeed seed, int rowBytes) implements BatchCode {
     public static final int MAX_LANES = 64;
     public static final int MAX_KEYS = 1024;
     public static final int STRIPE_BYTES = 8 << 20;
@@ -29,7 +29,12 @@ public record Lanes(int lanes, int keysPerLane, HashSeed seed, int rowBytes) {
         return Math.max(MIN_STRIPE_ROWS, Integer.highestOneBit(STRIPE_BYTES / rowBytes));
     }
 
-    /** Returns the number of keys in all lanes. */
+    @Override
+    public int keysPerRow() {
+        return lanes;
+    }
+
+    @Override
     public int keys() {
         return lanes * keysPerLane;
     }

@@ -216,6 +216,7 @@ public final class ShardNode implements AutoCloseable {
                 new NodeControlEndpoint.Identity(
                         settings.nodeId(),
                         engine.name(),
+                        engine.scansFolds(),
                         settings.windowEpochs(),
                         endpoints.clients(),
                         endpoints.web(),

@@ -57,7 +57,7 @@ final class GreedyCallers implements AutoCloseable {
         QueryRequest.Builder request = query.request().toBuilder();
         request.getWaysBuilderList().forEach(way -> {
             ByteString key = way.getKeys(0);
-            way.setLanes(0).clearKeys().addAllKeys(Collections.nCopies(keysPerWay, key));
+            way.clearLanes().clearFolds().clearKeys().addAllKeys(Collections.nCopies(keysPerWay, key));
         });
         return new Sent<>(query.node(), request.build());
     }

@@ -62,11 +62,9 @@ record Script(List<Action> actions) {
         SortedMap<String, Integer> keys = new TreeMap<>();
         for (Sent<QueryRequest> query : queries()) {
             WayKeys way = query.request().getWays(0);
+            int coded = Math.max(way.getLanes(), way.getFolds());
             if (way.getWay() == 0 && way.getChunks(0).getFirst() == 0) {
-                keys.merge(
-                        query.request().getTable(),
-                        way.getLanes() > 0 ? way.getLanes() : way.getKeysCount(),
-                        Integer::sum);
+                keys.merge(query.request().getTable(), coded > 0 ? coded : way.getKeysCount(), Integer::sum);
             }
         }
         return keys;

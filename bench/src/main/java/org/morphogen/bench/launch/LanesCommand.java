@@ -5,6 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.morphogen.addressing.BatchCode;
+import org.morphogen.addressing.Folds;
+import org.morphogen.addressing.HashSeed;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
@@ -16,10 +20,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code morphogen bench lanes}: measures what lanes save a node. */
+/** The command {@code morphogen bench lanes}: measures what lanes and folds save a node. */
 @Command(
         name = "lanes",
-        description = "Queries with mainnet's lanes against the same with plain keys: on a saturated node, and alone.",
+        description =
+                "Queries with mainnet's lanes and folds against the same with plain keys: on a saturated node, and alone.",
         mixinStandardHelpOptions = true)
 final class LanesCommand implements Callable<Integer> {
     /** Number of queries that keeps the processors busy with arithmetic, with lanes too. */
@@ -27,17 +32,35 @@ final class LanesCommand implements Callable<Integer> {
 
     private static final int ROUNDS = 3;
 
-    private static final List<Case> CASES =
-            List.of(new Case(32, 4096, 5, 9, 4.5), new Case(128, 4096, 8, 17, 11), new Case(256, 560, 12, 22, 12));
+    private static final List<Case> CASES = List.of(
+            Case.lanes(32, 4096, 5, 9, 4.5),
+            Case.lanes(128, 4096, 8, 17, 11),
+            Case.lanes(256, 560, 12, 22, 12),
+            Case.folds(8, 4096, 3, 1.8),
+            Case.folds(8, 4096, 1, 5));
 
-    private record Case(int rows, int rowBytes, int lanes, int keysPerLane, double goal) {
+    private record Case(int rows, int rowBytes, BatchCode code, String layout, double goal) {
+        static Case lanes(int rows, int rowBytes, int lanes, int keysPerLane, double goal) {
+            Lanes code = new Lanes(lanes, keysPerLane, new HashSeed(1, 2), rowBytes);
+            return new Case(rows, rowBytes, code, "at " + lanes + " x " + keysPerLane, goal);
+        }
+
+        static Case folds(int rows, int rowBytes, int folds, double goal) {
+            return new Case(
+                    rows,
+                    rowBytes,
+                    new Folds(folds, rows, rowBytes),
+                    "in " + folds + (folds == 1 ? " fold" : " folds"),
+                    goal);
+        }
+
         CarouselBench.Load load(long bytes, int rounds) {
             return new CarouselBench.Load(
                     1, rowBytes, rows, bytes, Runtime.getRuntime().availableProcessors(), rounds);
         }
 
         int saturatingQueries() {
-            return SATURATING_KEYS / lanes / 2;
+            return SATURATING_KEYS / code.keysPerRow() / 2;
         }
     }
 
@@ -53,16 +76,15 @@ final class LanesCommand implements Callable<Integer> {
         List<Result> results = new ArrayList<>();
         for (Case one : CASES) {
             CarouselBench.Load load = one.load(ByteSize.parse(memory).bytes(), report.rounds());
-            String name =
-                    one.rows() + " rows of " + one.rowBytes() + " B at " + one.lanes() + " x " + one.keysPerLane();
+            String name = one.rows() + " rows of " + one.rowBytes() + " B " + one.layout();
             int queries = one.saturatingQueries();
-            Iterations many = CarouselBench.lanes(load, queries, one.lanes(), one.keysPerLane(), engine);
+            Iterations many = CarouselBench.coded(load, queries, one.code(), engine);
             results.add(Result.ratio(
                     name + ", throughput",
                     many.ratio(1),
                     Optional.of(Goal.atLeast(one.goal())),
                     queries + " queries: " + detail(many)));
-            Iterations lone = CarouselBench.lanes(load, 1, one.lanes(), one.keysPerLane(), engine);
+            Iterations lone = CarouselBench.coded(load, 1, one.code(), engine);
             results.add(Result.ratio(
                     name + ", time alone", lone.subjectInBaselines(), Optional.of(Goal.atMost(1.05)), detail(lone)));
         }
@@ -74,9 +96,12 @@ final class LanesCommand implements Callable<Integer> {
     static double saturatedWork(long bytes) throws Exception {
         Case one = CASES.getFirst();
         int queries = one.saturatingQueries();
-        Iterations times = CarouselBench.lanes(
-                one.load(bytes, ROUNDS), queries, one.lanes(), one.keysPerLane(), EngineChoice.AUTO.open(0));
-        return 1e3 * bytes * queries * one.lanes() / times.subjectMillis().median();
+        Iterations times = CarouselBench.coded(one.load(bytes, ROUNDS), queries, one.code(), EngineChoice.AUTO.open(0));
+        return 1e3
+                * bytes
+                * queries
+                * one.code().keysPerRow()
+                / times.subjectMillis().median();
     }
 
     private static String detail(Iterations times) {

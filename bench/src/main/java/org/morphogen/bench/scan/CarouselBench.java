@@ -8,8 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.morphogen.addressing.HashSeed;
-import org.morphogen.addressing.Lanes;
+import org.morphogen.addressing.BatchCode;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.MemoryReadBaseline;
 import org.morphogen.dpf.DpfKey;
@@ -81,21 +80,19 @@ public final class CarouselBench {
     }
 
     /**
-     * Measures concurrent queries with their keys in lanes. The baseline is the same with plain keys, one for each of
+     * Measures concurrent queries with their keys in lanes or folds. The baseline is the same with plain keys, one for each of
      * the load's rows.
      */
-    public static Iterations lanes(Load load, int queries, int lanes, int keysPerLane, ScanEngine engine)
-            throws Exception {
-        Lanes layout = new Lanes(lanes, keysPerLane, new HashSeed(1, 2), load.rowBytes());
+    public static Iterations coded(Load load, int queries, BatchCode code, ScanEngine engine) throws Exception {
         try (RandomMatrix matrix = load.matrix(engine);
                 Carousel carousel = new Carousel(load.threads(), engine)) {
             List<List<DpfKey>> plain = matrix.keys(load.keysPerWay());
-            List<List<DpfKey>> inLanes = matrix.keys(layout.keys());
+            List<List<DpfKey>> coded = matrix.keys(code.keys());
             return Iterations.run(
                     1,
                     load.rounds(),
                     () -> scanAll(carousel, queries, () -> matrix.scanRequest(plain)),
-                    () -> scanAll(carousel, queries, () -> matrix.scanRequest(inLanes, Optional.of(layout))));
+                    () -> scanAll(carousel, queries, () -> matrix.scanRequest(coded, Optional.of(code))));
         }
     }
 

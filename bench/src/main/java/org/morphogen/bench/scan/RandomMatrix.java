@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
-import org.morphogen.addressing.Lanes;
+import org.morphogen.addressing.BatchCode;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.node.carousel.ScanRequest;
@@ -127,8 +127,8 @@ public final class RandomMatrix implements AutoCloseable {
         return scanRequest(keys, Optional.empty());
     }
 
-    /** Returns such a request whose keys may lie in lanes. */
-    ScanRequest scanRequest(List<List<DpfKey>> keys, Optional<Lanes> lanes) {
+    /** Returns such a request whose keys may lie in lanes or folds. */
+    ScanRequest scanRequest(List<List<DpfKey>> keys, Optional<BatchCode> code) {
         List<ChunkLease> leases = new ArrayList<>();
         List<WayScan> wayScans = new ArrayList<>();
         for (int way = 0; way < ways.size(); way++) {
@@ -138,7 +138,7 @@ public final class RandomMatrix implements AutoCloseable {
                 leases.add(lease);
                 chunks.add(WayScan.Chunk.of(chunk, segments, lease));
             }
-            wayScans.add(new WayScan(way, keys.get(way), chunks, lanes));
+            wayScans.add(new WayScan(way, keys.get(way), chunks, code));
         }
         return new ScanRequest(wayScans, leases);
     }

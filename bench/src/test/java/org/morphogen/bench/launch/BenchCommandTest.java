@@ -131,7 +131,7 @@ class BenchCommandTest {
         int code = run("lanes", "--memory=16MiB", "--iterations=1");
 
         assertThat(code).as(err.toString()).isZero();
-        assertThat(out.toString()).contains("256 rows of 560 B at 12 x 22, throughput");
+        assertThat(out.toString()).contains("256 rows of 560 B at 12 x 22, throughput", "8 rows of 4096 B in 3 folds");
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.morphogen.client.party;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
+import org.morphogen.addressing.Folds;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
@@ -32,11 +33,14 @@ public record Matrix(int party, FakeSnapshot snapshot) {
                 byte[] row = scans(table, way, key)
                         ? row(table, way, way.getKeys(key))
                         : new byte[table.schema().rowBytes()];
-                rows.write(row, 0, row.length);
+                // In one stripe a fold has room for one key, so its answer is that key's padded sum.
+                int length = way.getFolds() == 0 ? row.length : new Folds(1, 1, row.length).answerBytes();
+                rows.write(Arrays.copyOf(row, length), 0, length);
             }
             answer.addWays(WayRows.newBuilder()
                     .setWay(way.getWay())
                     .setLanes(way.getLanes())
+                    .setFolds(way.getFolds())
                     .setRows(rows.toByteString()));
         }
         return answer.build();

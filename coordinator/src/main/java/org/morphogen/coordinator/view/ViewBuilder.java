@@ -108,12 +108,14 @@ public final class ViewBuilder {
     }
 
     private Replica replica(ReplicaRecord record, ShardRecord shard) {
-        NodeAddress address = addresses.getOrDefault(record.nodeId(), new NodeAddress(record.endpoint(), "", false));
+        NodeAddress address =
+                addresses.getOrDefault(record.nodeId(), new NodeAddress(record.endpoint(), "", false, false));
         return Replica.newBuilder()
                 .setNodeId(record.nodeId())
                 .setEndpoint(address.endpoint())
                 .setWebEndpoint(address.webEndpoint())
                 .setLanes(address.lanes())
+                .setFolds(address.folds())
                 .setReady(ready.test(record.nodeId(), shard))
                 .build();
     }

@@ -12,7 +12,8 @@ import org.morphogen.protocol.v1.ClusterView;
 class ViewDifferenceTest {
     @Test
     void viewsAreSentAsInTheVectors() throws IOException {
-        JsonNode vectors = new ObjectMapper().readTree(new File("../proto/src/test/resources/vectors/view-differences.json"));
+        JsonNode vectors =
+                new ObjectMapper().readTree(new File("../proto/src/test/resources/vectors/view-differences.json"));
         ClusterView sent = ClusterView.getDefaultInstance();
         for (JsonNode step : vectors.required("stream")) {
             ClusterView whole = ClusterView.parseFrom(step.path("whole").binaryValue());

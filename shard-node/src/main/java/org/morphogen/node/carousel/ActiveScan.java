@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.node.engine.Accumulators;
@@ -46,7 +47,8 @@ final class ActiveScan {
         this.startedNanos = startedNanos;
         this.deadlineNanos = deadlineNanos;
         this.sums = request.ways().stream()
-                .map(way -> new Accumulators(way.keys().size(), way.rowBytes()))
+                .map(way ->
+                        new Accumulators(way.keys().size(), Math.ceilDiv(way.answerBytes(), Long.BYTES) * Long.BYTES))
                 .toList();
         this.remainingInBank = new int[banks];
         this.current = new ChunkScan[banks];
@@ -131,15 +133,10 @@ final class ActiveScan {
         return chunkScans;
     }
 
-    /**
-     * XORs the sums from scanning one segment into this query's sums for one way. The batch has keys of several
-     * queries; these {@code keys} of this query and way begin at {@code firstKey}.
-     */
-    void add(int wayIndex, int[] keys, Accumulators batch, int firstKey) {
+    /** Lets one worker at a time XOR a segment's sums into this query's sums for one way. */
+    void addToSums(int wayIndex, Consumer<Accumulators> adding) {
         synchronized (sums) {
-            for (int i = 0; i < keys.length; i++) {
-                sums.get(wayIndex).xor(keys[i], batch, firstKey + i);
-            }
+            adding.accept(sums.get(wayIndex));
         }
     }
 

@@ -37,6 +37,7 @@ public final class Carousel implements AutoCloseable {
     private final Condition scanAdded = lock.newCondition();
     private final LongSupplier nanoTime;
     private final int banks;
+    private final boolean scansFolds;
     private final List<Thread> workers = new ArrayList<>();
     // The carousel's lock guards all fields below.
     private final ScanScheduler scheduler;
@@ -57,6 +58,7 @@ public final class Carousel implements AutoCloseable {
 
     Carousel(int threads, ScanEngine engine, MemoryBanks banks, LongSupplier heldBytes, LongSupplier nanoTime) {
         this.banks = banks.count();
+        this.scansFolds = engine.scansFolds();
         this.scheduler = new ScanScheduler(
                 banks.count(),
                 IntStream.range(0, threads)
@@ -116,6 +118,11 @@ public final class Carousel implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns whether queries may have their keys in folds. */
+    public boolean scansFolds() {
+        return scansFolds;
     }
 
     /** Returns how many queries are active, and what was scanned since the start. */

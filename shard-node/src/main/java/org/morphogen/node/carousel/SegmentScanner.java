@@ -3,10 +3,12 @@ package org.morphogen.node.carousel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.addressing.Folds;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfNodes;
 import org.morphogen.node.engine.Accumulators;
+import org.morphogen.node.engine.FoldEncoder;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.engine.SegmentKeyBatch;
 import org.morphogen.node.engine.SegmentScan;
@@ -20,6 +22,7 @@ import org.morphogen.node.memory.DeltaEntries;
 final class SegmentScanner {
     private final SegmentScan scan;
     private final DpfEvaluator evaluator = new DpfEvaluator();
+    private final FoldEncoder encoder = new FoldEncoder();
     private final SegmentKeyBatch batch = new SegmentKeyBatch();
     private final Accumulators sums = new Accumulators(0, DpfDomain.LEAF_BYTES);
 
@@ -74,8 +77,7 @@ final class SegmentScanner {
         scan.scan(batch, sums);
         int firstKey = 0;
         for (int i = 0; i < keys.length; i++) {
-            ChunkScan chunkScan = riders.get(i).chunkScan();
-            chunkScan.scan().add(chunkScan.wayIndex(), keys[i], sums, firstKey);
+            deliver(riders.get(i).chunkScan(), keys[i], firstKey, firstRow);
             firstKey += keys[i].length;
         }
     }
@@ -86,9 +88,26 @@ final class SegmentScanner {
         int[] keys = way.keysOf(row);
         rider.differences().ifPresent(differences -> batch.correct(differences, keys.length));
         DpfNodes[] nodes = rider.chunkScan().nodes(evaluator);
+        for (int key = keys.length; way.folds().isPresent() && key < nodes.length; key++) {
+            batch.folded().add(batch.count() + key % keys.length, way.keys().get(key), nodes[key]);
+        }
         for (int key : keys) {
             batch.add(way.keys().get(key), nodes[key]);
         }
         return keys;
+    }
+
+    /** Adds the batch's sums from {@code firstSum} on to those of these keys of a query. */
+    private void deliver(ChunkScan chunkScan, int[] keys, int firstSum, long firstRow) {
+        Optional<Folds> folds = chunkScan.way().folds();
+        chunkScan.scan().addToSums(chunkScan.wayIndex(), answers -> {
+            if (folds.isPresent()) {
+                encoder.add(folds.get(), firstRow, sums, firstSum, answers);
+            } else {
+                for (int i = 0; i < keys.length; i++) {
+                    answers.xor(keys[i], sums, firstSum + i);
+                }
+            }
+        });
     }
 }

@@ -3,6 +3,8 @@ package org.morphogen.node.carousel;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.morphogen.addressing.BatchCode;
+import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.node.engine.SegmentKeyBatch;
@@ -23,7 +25,9 @@ public final class WayScan {
     private final List<DpfKey> keys;
     private final List<Chunk> chunks;
     private final Optional<Lanes> lanes;
-    private final int[] allKeys;
+    private final Optional<Folds> folds;
+    private final int answerBytes;
+    private final int[] firstKeys;
 
     /**
      * A chunk to scan.
@@ -57,10 +61,10 @@ public final class WayScan {
         this(way, keys, chunks, Optional.empty());
     }
 
-    /** Creates the scan of a way whose keys may lie in lanes. */
-    public WayScan(int way, List<DpfKey> keys, List<Chunk> chunks, Optional<Lanes> lanes) {
+    /** Creates the scan of a way whose keys may lie in lanes or folds. */
+    public WayScan(int way, List<DpfKey> keys, List<Chunk> chunks, Optional<BatchCode> code) {
         if (keys.isEmpty()
-                || lanes.map(of -> of.keys() != keys.size()).orElse(keys.size() > MAX_KEYS)
+                || code.map(of -> of.keys() != keys.size()).orElse(keys.size() > MAX_KEYS)
                 || chunks.isEmpty()) {
             throw new IllegalArgumentException(
                     "a way needs 1 to " + MAX_KEYS + " keys and a chunk, has " + keys.size() + " and " + chunks.size());
@@ -68,18 +72,29 @@ public final class WayScan {
         this.way = way;
         this.keys = List.copyOf(keys);
         this.chunks = List.copyOf(chunks);
-        this.lanes = lanes;
-        this.allKeys = IntStream.range(0, keys.size()).toArray();
+        this.lanes = code.filter(Lanes.class::isInstance).map(Lanes.class::cast);
+        this.folds = code.filter(Folds.class::isInstance).map(Folds.class::cast);
+        this.answerBytes = folds.map(Folds::answerBytes).orElse(rowBytes());
+        this.firstKeys = IntStream.range(0, code.map(BatchCode::keysPerRow).orElse(keys.size()))
+                .toArray();
     }
 
-    /** Returns the number of lanes; 0 without. */
-    public int lanes() {
-        return lanes.map(Lanes::lanes).orElse(0);
+    public Optional<Lanes> lanes() {
+        return lanes;
+    }
+
+    public Optional<Folds> folds() {
+        return folds;
+    }
+
+    /** Returns the length of each key's answer. */
+    public int answerBytes() {
+        return answerBytes;
     }
 
     /** Returns with how many keys each row is scanned. */
     public int keysPerRow() {
-        return lanes.map(Lanes::lanes).orElse(keys.size());
+        return firstKeys.length;
     }
 
     /** Returns how many consecutive rows are scanned with the same keys. */
@@ -87,9 +102,9 @@ public final class WayScan {
         return lanes.isPresent() ? Lanes.stripeRows(rowBytes()) : Integer.MAX_VALUE;
     }
 
-    /** Returns which keys scan a row. That is public. Nobody may modify the array. */
+    /** Returns which keys scan a row; of a fold, its first one. That is public. Nobody may modify the array. */
     int[] keysOf(long row) {
-        return lanes.map(of -> of.keysOf(row)).orElse(allKeys);
+        return lanes.map(of -> of.keysOf(row)).orElse(firstKeys);
     }
 
     /** Returns the number of the way in its table. */

@@ -65,6 +65,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
      * What the node's status says about the node itself.
      *
      * @param engine name of its scan engine
+     * @param folds whether that engine scans folds
      * @param windowEpochs number of epochs that it keeps
      * @param clientEndpoint where clients reach it, if they have a port of their own
      * @param webEndpoint where web pages reach it, if they do
@@ -73,6 +74,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
     public record Identity(
             String nodeId,
             String engine,
+            boolean folds,
             int windowEpochs,
             Optional<Endpoint> clientEndpoint,
             Optional<Endpoint> webEndpoint,
@@ -198,6 +200,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setState(NodeStatus.State.valueOf(condition.state().name()))
                 .setEngine(identity.engine())
                 .setLanes(true)
+                .setFolds(identity.folds())
                 .setWindowEpochs(identity.windowEpochs())
                 .setMemoryLimitBytes(budget.limitBytes())
                 .setMemoryUsedBytes(budget.usedBytes())

@@ -68,6 +68,19 @@ public final class Accumulators {
         }
     }
 
+    /** Returns the first {@code bytesEach} bytes of each key's sum. */
+    public byte[] toBytes(int bytesEach) {
+        byte[] whole = toBytes();
+        if (bytesEach == rowBytes) {
+            return whole;
+        }
+        byte[] cut = new byte[keys * bytesEach];
+        for (int key = 0; key < keys; key++) {
+            System.arraycopy(whole, key * rowBytes, cut, key * bytesEach, bytesEach);
+        }
+        return cut;
+    }
+
     /** Returns the sums as bytes, one row for each key. */
     public byte[] toBytes() {
         ByteBuffer bytes =

@@ -30,6 +30,11 @@ public interface HostEngine extends ScanEngine {
     default void chunkLoaded(MemorySegment tiles) {}
 
     @Override
+    default boolean scansFolds() {
+        return true;
+    }
+
+    @Override
     default SegmentScan newScan() {
         return new HostSegmentScan(newKernel());
     }

@@ -49,6 +49,7 @@ final class HostSegmentScan implements SegmentScan {
         long firstNode = batch.node() * steps;
         for (int step = 0; step < steps && step * stepBytes < rows.byteSize(); step++) {
             expander.expand(batch.keys(), parents, firstNode + step, selection);
+            batch.folded().xorInto(selection, batch.node(), expander);
             long at = step * stepBytes;
             scanStep(rows.asSlice(at, Math.min(stepBytes, rows.byteSize() - at)), geometry.rowBytes());
             for (EpochCorrection correction : batch.corrections()) {

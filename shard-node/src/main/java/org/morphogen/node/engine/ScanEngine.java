@@ -25,6 +25,11 @@ public interface ScanEngine extends AutoCloseable {
         return Runtime.getRuntime().availableProcessors();
     }
 
+    /** Returns whether its scans take {@link FoldedKeys}. */
+    default boolean scansFolds() {
+        return false;
+    }
+
     /** Creates a scanner with buffers of its own, for one thread. */
     SegmentScan newScan();
 

@@ -22,6 +22,7 @@ public final class SegmentKeyBatch {
 
     private final DpfKey[] keys = new DpfKey[MAX_KEYS];
     private final DpfNodes[] nodes = new DpfNodes[MAX_KEYS];
+    private final FoldedKeys folded = new FoldedKeys();
     private final List<EpochCorrection> corrections = new ArrayList<>();
     private @Nullable SegmentGeometry geometry;
     private @Nullable ChunkRows rows;
@@ -37,12 +38,11 @@ public final class SegmentKeyBatch {
      * @param newNode the segment's node in the DPF tree, at the geometry's level
      */
     public void begin(SegmentGeometry newGeometry, ChunkRows newRows, int newSegment, long newNode) {
+        clear();
         geometry = newGeometry;
         rows = newRows;
         segment = newSegment;
         node = newNode;
-        count = 0;
-        corrections.clear();
     }
 
     /** Whether {@code moreKeys} more keys fit into the batch. */
@@ -71,10 +71,11 @@ public final class SegmentKeyBatch {
     public void clear() {
         geometry = null;
         rows = null;
-        count = 0;
         corrections.clear();
-        Arrays.fill(keys, null);
-        Arrays.fill(nodes, null);
+        folded.clear();
+        Arrays.fill(keys, 0, count, null);
+        Arrays.fill(nodes, 0, count, null);
+        count = 0;
     }
 
     /** Returns how the chunk is divided into segments. */
@@ -119,6 +120,11 @@ public final class SegmentKeyBatch {
     /** Returns for each key its DPF tree nodes for segments of the chunk; the array is longer than needed. */
     public DpfNodes[] nodes() {
         return nodes;
+    }
+
+    /** Returns the further keys of folds. Only an engine that {@link ScanEngine#scansFolds} may get any. */
+    public FoldedKeys folded() {
+        return folded;
     }
 
     /** Returns the corrections for queries that ask for another epoch than the one at which the rows are. */

@@ -1,5 +1,9 @@
 package org.morphogen.node.engine;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * The selection bits of several keys for the same range of rows. The bits of key k begin at byte
  * {@code k * strideBytes}; from there, the bit of row r is bit (r & 7) of byte (r >> 3). As secret as the keys. Grows
@@ -9,6 +13,7 @@ package org.morphogen.node.engine;
  */
 public final class SelectionBits {
     private static final int MIN_STRIDE_BYTES = 16;
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private int keys;
     private int strideBytes;
@@ -57,5 +62,14 @@ public final class SelectionBits {
      */
     public byte[] bits() {
         return bits;
+    }
+
+    /** XORs the bits of a key of {@code other}, which has the same stride, into those of one of these keys. */
+    void xor(int key, SelectionBits other, int otherKey) {
+        int to = offset(key);
+        int from = offset(otherKey);
+        for (int i = 0; i < strideBytes; i += Long.BYTES) {
+            WORDS.set(bits, to + i, (long) WORDS.get(bits, to + i) ^ (long) WORDS.get(other.bits, from + i));
+        }
     }
 }

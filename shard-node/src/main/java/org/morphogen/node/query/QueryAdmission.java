@@ -7,6 +7,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.carousel.ScanRequest;
 import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.fairness.RateLimit;
@@ -49,7 +50,7 @@ final class QueryAdmission {
     /** Admits a query before it is checked. Fails with BUSY, or with REQUEST_TOO_LARGE if the query alone exceeds the limits. */
     Place enter(Peer from, QueryRequest request) {
         int work = request.getWaysList().stream()
-                .mapToInt(way -> way.getLanes() > 0 ? Math.min(way.getLanes(), way.getKeysCount()) : way.getKeysCount())
+                .mapToInt(QueryAdmission::keysPerRow)
                 .sum();
         if (work > keys.limit()) {
             throw FailureReason.REQUEST_TOO_LARGE
@@ -64,6 +65,11 @@ final class QueryAdmission {
         }
         place.asked.charge(work);
         return place;
+    }
+
+    private static int keysPerRow(WayKeys way) {
+        int stated = Math.max(way.getLanes(), way.getFolds());
+        return stated > 0 ? Math.min(stated, way.getKeysCount()) : way.getKeysCount();
     }
 
     private void requireWithinCeiling(Peer from) {
@@ -100,7 +106,7 @@ final class QueryAdmission {
             this.itsKeys = keys.newShare(from, asked.rank(), () -> {});
         }
 
-        /** Counts the query as it was checked: with more keys, if those in its lanes take more memory. Fails with BUSY. */
+        /** Counts the query as it was checked: with more keys, if those in its lanes or folds take more memory. Fails with BUSY. */
         void confirm(ScanRequest request) {
             int counted = request.ways().stream()
                     .mapToInt(way -> Math.max(

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.epoch.Epoch;
@@ -30,11 +31,13 @@ final class QueryCheck {
     private final int party;
     private final HeldGenerations generations;
     private final RoundScans rounds;
+    private final boolean scansFolds;
 
-    QueryCheck(int party, HeldGenerations generations, RoundScans rounds) {
+    QueryCheck(int party, HeldGenerations generations, RoundScans rounds, boolean scansFolds) {
         this.party = party;
         this.generations = generations;
         this.rounds = rounds;
+        this.scansFolds = scansFolds;
     }
 
     /**
@@ -76,8 +79,8 @@ final class QueryCheck {
         List<List<DpfKey>> keys = new ArrayList<>();
         for (int way = 0; way < RoundShape.WAYS; way++) {
             WayKeys asked = request.getWays(way);
-            if (asked.getWay() != way || asked.getChunksCount() > 0 || asked.getLanes() != 0) {
-                throw invalid("ways: a round's are 0 and 1, without chunks or lanes");
+            if (asked.getWay() != way || asked.getChunksCount() > 0 || asked.getLanes() != 0 || asked.getFolds() != 0) {
+                throw invalid("ways: a round's are 0 and 1, without chunks, lanes or folds");
             }
             checkSize("keys of one way", asked.getKeysCount(), Limits.MAX_KEYS_PER_WAY);
             checkSize(
@@ -142,7 +145,7 @@ final class QueryCheck {
         }
     }
 
-    private static void checkSizes(QueryRequest request, int rowBytes) {
+    private void checkSizes(QueryRequest request, int rowBytes) {
         long answerBytes = 0;
         for (WayKeys way : request.getWaysList()) {
             int lanes = way.getLanes();
@@ -151,9 +154,22 @@ final class QueryCheck {
                 throw invalid("lanes: must be at most " + Lanes.MAX_LANES + ", with as many keys in each");
             }
             checkSize("chunk ranges of one way", way.getChunksCount(), Limits.MAX_RANGES_PER_WAY);
-            answerBytes += (long) way.getKeysCount() * rowBytes;
+            answerBytes += (long) way.getKeysCount()
+                    * (way.getFolds() == 0 ? rowBytes : folds(way, rowBytes).answerBytes());
         }
         checkSize("row bytes of the answer", answerBytes, Limits.MAX_ANSWER_ROW_BYTES);
+    }
+
+    private Folds folds(WayKeys way, int rowBytes) {
+        if (way.getLanes() != 0 || !Folds.arePossible(way.getFolds(), way.getKeysCount(), rowBytes)) {
+            throw invalid("folds: need a key each, at most " + Folds.MAX_KEYS
+                    + " keys in all, no lanes, and rows of at least " + Folds.MIN_ROW_BYTES + " bytes");
+        }
+        if (!scansFolds) {
+            // The client's view may be from before this node's restart with another engine.
+            throw FailureReason.UNAVAILABLE.because("folds: this node's engine does not scan them.");
+        }
+        return new Folds(way.getFolds(), way.getKeysCount(), rowBytes);
     }
 
     static void checkSize(String what, long size, long limit) {

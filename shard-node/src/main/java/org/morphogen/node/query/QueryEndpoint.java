@@ -56,7 +56,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         this.generations = generations;
         this.rounds = rounds;
         this.runner = new QueryRunner(
-                new QueryCheck(party, generations, rounds),
+                new QueryCheck(party, generations, rounds, carousel.scansFolds()),
                 new QueryAdmission(limits, MonotonicClock.SYSTEM, () -> retryAfterMillis(carousel)),
                 carousel);
         this.overflows = new OverflowReader(generations);

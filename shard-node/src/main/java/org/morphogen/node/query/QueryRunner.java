@@ -4,6 +4,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.morphogen.addressing.Folds;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -11,6 +13,7 @@ import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.carousel.ScanAbort;
 import org.morphogen.node.carousel.ScanListener;
 import org.morphogen.node.carousel.ScanRequest;
+import org.morphogen.node.carousel.WayScan;
 import org.morphogen.node.engine.Accumulators;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.QueryAnswer;
@@ -130,10 +133,12 @@ final class QueryRunner {
                     rows.subList(1, rows.size()).forEach(way -> rows.getFirst().xor(way, 0));
                 }
                 for (int i = 0; i < (isOfRound ? 1 : rows.size()); i++) {
+                    WayScan way = scanRequest.ways().get(i);
                     ways.addWays(WayRows.newBuilder()
-                            .setWay(scanRequest.ways().get(i).way())
-                            .setLanes(scanRequest.ways().get(i).lanes())
-                            .setRows(UnsafeByteOperations.unsafeWrap(rows.get(i).toBytes())));
+                            .setWay(way.way())
+                            .setLanes(way.lanes().map(Lanes::lanes).orElse(0))
+                            .setFolds(way.folds().map(Folds::folds).orElse(0))
+                            .setRows(UnsafeByteOperations.unsafeWrap(rows.get(i).toBytes(way.answerBytes()))));
                 }
                 return QueryAnswer.newBuilder()
                         .setQueryId(queryId)

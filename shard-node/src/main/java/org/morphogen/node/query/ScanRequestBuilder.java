@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.addressing.Lanes;
+import org.morphogen.addressing.BatchCode;
+import org.morphogen.addressing.Folds;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.failure.FailureReason;
@@ -62,10 +63,13 @@ final class ScanRequestBuilder {
             }
             next = end;
         }
-        ways.add(new WayScan(way.getWay(), keys, chunks, lanes(way)));
+        ways.add(new WayScan(way.getWay(), keys, chunks, code(way)));
     }
 
-    private Optional<Lanes> lanes(WayKeys way) {
+    private Optional<BatchCode> code(WayKeys way) {
+        if (way.getFolds() > 0) {
+            return Optional.of(new Folds(way.getFolds(), way.getKeysCount(), table.rowBytes()));
+        }
         return Optional.of(way.getLanes())
                 .filter(lanes -> lanes > 0)
                 .map(lanes ->

@@ -3,8 +3,10 @@ package org.morphogen.node.constantwork;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.morphogen.addressing.Folds;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
@@ -17,6 +19,8 @@ import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.engine.EpochCorrections;
+import org.morphogen.node.engine.FoldEncoder;
+import org.morphogen.node.engine.FoldedKeys;
 import org.morphogen.node.engine.HostEngine;
 import org.morphogen.node.engine.KeyExpander;
 import org.morphogen.node.engine.RunnableEngines;
@@ -62,6 +66,7 @@ record MeasuredWork(String name, Work work) {
         }
         subjects.add(correction(1));
         subjects.add(correction(5));
+        subjects.add(fold());
         return subjects;
     }
 
@@ -119,6 +124,31 @@ record MeasuredWork(String name, Work work) {
         Accumulators sums = new Accumulators(keys, ROW_BYTES);
         return new MeasuredWork(
                 "epoch correction, keys: " + keys, query -> EpochCorrections.apply(delta, ROWS, bits[query], sums));
+    }
+
+    /** What a fold adds to a scan: it XORs a further key's bits in, and rotates the sum into its answers. */
+    private static MeasuredWork fold() {
+        Folds folds = new Folds(1, 2, Folds.MIN_ROW_BYTES);
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
+        FoldedKeys[] further = {new FoldedKeys(), new FoldedKeys()};
+        Accumulators sums = new Accumulators(2, folds.rowBytes());
+        Random random = new Random(9);
+        Arrays.setAll(sums.words(), _ -> random.nextLong());
+        for (int query = 0; query < 2; query++) {
+            DpfKey key =
+                    generator.generate(new DpfDomain(256), 3 + 200L * query).of(query);
+            DpfNodes root = new DpfNodes();
+            new DpfEvaluator().expand(key, 0, 0, 1, root);
+            further[query].add(0, key, root);
+        }
+        SelectionBits[] bits = {selection(1, 10), selection(1, 11)};
+        KeyExpander expander = KeyExpander.create();
+        FoldEncoder encoder = new FoldEncoder();
+        Accumulators answers = new Accumulators(folds.keys(), folds.rowBytes() + Long.BYTES);
+        return new MeasuredWork("a fold", query -> {
+            further[query].xorInto(bits[query], 0, expander);
+            encoder.add(folds, 1_000_000, sums, query, answers);
+        });
     }
 
     private static SelectionBits selection(int keys, long seed) {

@@ -43,7 +43,7 @@ class PlainReadsTest {
     private Path folder;
 
     @ParameterizedTest
-    @MethodSource("org.morphogen.node.query.LaneQueryTest#engines")
+    @MethodSource("org.morphogen.node.query.BatchCodeQueryTest#engines")
     void withEveryEngine(HostEngine engine) {
         SyntheticSnapshot snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"), 1, PlainReadsTest::plant, new TableSpec("wide", 2048, 3, 256, 128));

@@ -9,7 +9,7 @@ import org.morphogen.row.RowSchema;
  * What the rows of one key hold.
  *
  * @param intact whether all rows of its message had the right seals, those without the key included
- * @param misfit whether one of its rows got no key in the lanes, so that contents may be missing
+ * @param misfit whether one of its rows got no key in the lanes or folds, so that contents may be missing
  * @param contents everything that carries the key's tag. Usually that is nothing or the key's value, but somebody may have
  *     searched for other keys with the same tag
  */

@@ -1,13 +1,17 @@
 package org.morphogen.client.internal.query;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.LaneChoice;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.client.lookup.LookupKey;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyCodec;
@@ -21,23 +25,46 @@ import org.morphogen.dpf.DpfKeyPair;
 final class KeyBatch {
     private final List<Target> targets;
     private final int lanes;
-    /** By way, the key of each lookup. */
-    private final List<int[]> keyOf;
+    private final Optional<Folds> folds;
+    private final int answerBytes;
+    private final List<Assignment> ways;
     /** Encoded DPF keys, indexed by party, way and key. */
     private final List<List<List<ByteString>>> encoded = List.of(new ArrayList<>(), new ArrayList<>());
 
+    /** Which key of a way fetches what. */
+    static final class Assignment {
+        /** The key of each lookup, or {@link RowMatching#MISFIT}. */
+        final int[] keyOf;
+        /** The row that each key selects; -1 for none. */
+        final long[] rowOf;
+
+        private Assignment(int[] keyOf, long[] rowOf) {
+            this.keyOf = keyOf;
+            this.rowOf = rowOf;
+        }
+    }
+
+    /** @param assign is given a way and the lookups' rows in it */
     private KeyBatch(
             TableQueryPlan plan,
-            List<Target> targets,
+            List<LookupKey> keys,
             int lanes,
-            int keys,
-            List<int[]> keyOf,
-            DpfKeyGenerator generator) {
-        this.targets = targets;
+            Optional<Folds> folds,
+            DpfKeyGenerator generator,
+            BiFunction<Integer, long[], Assignment> assign) {
+        this.targets = keys.stream()
+                .map(key -> new Target(plan.addressing(), key.secretBytes()))
+                .toList();
         this.lanes = lanes;
-        this.keyOf = keyOf;
-        for (int way = 0; way < keyOf.size(); way++) {
-            List<DpfKeyPair> pairs = Arrays.stream(rowsOfKeys(way, keys))
+        this.folds = folds;
+        this.answerBytes = folds.map(Folds::answerBytes).orElse(plan.schema().rowBytes());
+        this.ways = IntStream.range(0, plan.addressing().ways())
+                .mapToObj(way -> assign.apply(
+                        way,
+                        targets.stream().mapToLong(target -> target.row(way)).toArray()))
+                .toList();
+        for (Assignment way : ways) {
+            List<DpfKeyPair> pairs = Arrays.stream(way.rowOf)
                     .mapToObj(row -> row < 0
                             ? generator.generate(plan.domain(), 0, 0, 0)
                             : generator.generate(plan.domain(), row))
@@ -52,9 +79,8 @@ final class KeyBatch {
      * lengths fit the table.
      */
     static KeyBatch generate(TableQueryPlan plan, List<LookupKey> keys, DpfKeyGenerator generator) {
-        List<int[]> inOrder = Collections.nCopies(
-                plan.addressing().ways(), IntStream.range(0, keys.size()).toArray());
-        return new KeyBatch(plan, targets(plan, keys), 0, keys.size(), inOrder, generator);
+        int[] inOrder = IntStream.range(0, keys.size()).toArray();
+        return new KeyBatch(plan, keys, 0, Optional.empty(), generator, (way, rows) -> new Assignment(inOrder, rows));
     }
 
     /** Generates keys in lanes. Those that no row is matched to select nothing. */
@@ -64,45 +90,42 @@ final class KeyBatch {
             LaneChoice choice,
             DpfKeyGenerator generator,
             RandomGenerator random) {
-        List<Target> targets = targets(plan, keys);
-        List<int[]> keyOf = IntStream.range(0, plan.addressing().ways())
-                .mapToObj(way -> RowMatching.keysOf(
-                        targets.stream().mapToLong(target -> target.row(way)).toArray(),
-                        plan.addressing()
-                                .lanes(
-                                        way,
-                                        choice.lanes(),
-                                        choice.keysPerLane(),
-                                        plan.schema().rowBytes()),
-                        random))
-                .toList();
-        return new KeyBatch(plan, targets, choice.lanes(), choice.lanes() * choice.keysPerLane(), keyOf, generator);
+        return new KeyBatch(plan, keys, choice.lanes(), Optional.empty(), generator, (way, rows) -> {
+            Lanes lanes = plan.addressing()
+                    .lanes(
+                            way,
+                            choice.lanes(),
+                            choice.keysPerLane(),
+                            plan.schema().rowBytes());
+            int[] keyOf = RowMatching.keysOf(rows, lanes, random);
+            long[] rowOf = new long[lanes.keys()];
+            Arrays.fill(rowOf, -1);
+            IntStream.range(0, rows.length)
+                    .filter(lookup -> keyOf[lookup] != RowMatching.MISFIT)
+                    .forEach(lookup -> rowOf[keyOf[lookup]] = rows[lookup]);
+            return new Assignment(keyOf, rowOf);
+        });
     }
 
-    private static List<Target> targets(TableQueryPlan plan, List<LookupKey> keys) {
-        return keys.stream()
-                .map(key -> new Target(plan.addressing(), key.secretBytes()))
-                .toList();
+    /** Generates keys in folds. Each selects a row. */
+    static KeyBatch inFolds(
+            TableQueryPlan plan, List<LookupKey> keys, Folds folds, DpfKeyGenerator generator, RandomGenerator random) {
+        return new KeyBatch(plan, keys, 0, Optional.of(folds), generator, (way, rows) -> {
+            long[] rowOf = FoldDealing.rowsOfKeys(rows, folds, plan.addressing().rowsPerWay(), random);
+            return new Assignment(
+                    Arrays.stream(rows)
+                            .mapToInt(row -> Longs.indexOf(rowOf, row))
+                            .toArray(),
+                    rowOf);
+        });
     }
 
     private static ByteString encode(DpfKey key) {
         return ByteString.copyFrom(DpfKeyCodec.encode(key));
     }
 
-    /** Returns the row that each key of a way selects; -1 for none. */
-    long[] rowsOfKeys(int way) {
-        return rowsOfKeys(way, size());
-    }
-
-    private long[] rowsOfKeys(int way, int keys) {
-        long[] rows = new long[keys];
-        Arrays.fill(rows, -1);
-        for (int lookup = 0; lookup < targets.size(); lookup++) {
-            if (keyOf(way, lookup) != RowMatching.MISFIT) {
-                rows[keyOf(way, lookup)] = targets.get(lookup).row(way);
-            }
-        }
-        return rows;
+    List<Assignment> ways() {
+        return ways;
     }
 
     /** Returns the number of keys of each way. */
@@ -115,9 +138,13 @@ final class KeyBatch {
         return lanes;
     }
 
-    /** Returns the key that fetches a lookup's row, or {@link RowMatching#MISFIT}. */
-    int keyOf(int way, int lookup) {
-        return keyOf.get(way)[lookup];
+    Optional<Folds> folds() {
+        return folds;
+    }
+
+    /** Returns the length of a node's answer for one way. */
+    int wayBytes() {
+        return size() * answerBytes;
     }
 
     /** Returns the encoded DPF keys for one party and one way. */

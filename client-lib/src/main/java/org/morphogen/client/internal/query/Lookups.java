@@ -10,7 +10,6 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,11 +17,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.CommonViewFollower;
@@ -55,7 +52,7 @@ public final class Lookups {
     private final List<NodeStreams> streams;
     private final DpfKeyGenerator generator;
     private final ReplicaChoice choice;
-    private final LaneChoice.Chooser laneChooser;
+    private final BatchCodes codes;
     private final LookupLimits limits;
     private final ExecutorService executor;
     private final Overflows overflows;
@@ -75,14 +72,14 @@ public final class Lookups {
             List<NodeStreams> streams,
             DpfKeyGenerator generator,
             ReplicaOrder order,
-            LaneChoice.Chooser laneChooser,
+            BatchCodes codes,
             LookupLimits limits,
             ExecutorService executor) {
         this.views = views;
         this.streams = List.copyOf(streams);
         this.generator = generator;
         this.choice = new ReplicaChoice(order, limits.maxAttempts());
-        this.laneChooser = laneChooser;
+        this.codes = codes;
         this.limits = limits;
         this.executor = executor;
         this.overflows = new Overflows(streams, order, limits, executor);
@@ -139,9 +136,7 @@ public final class Lookups {
         for (TableKeys table : tables) {
             TableQueryPlan plan = TableQueryPlan.of(view, block, table.table(), limits.maxKeysPerMessage());
             // Only a wave can leave a misfit for the next one.
-            IntFunction<Optional<LaneChoice>> lanes =
-                    count -> isWave ? plan.lanes(count, laneChooser) : Optional.empty();
-            TableLookup question = TableLookup.of(plan, table, lanes, generator, random);
+            TableLookup question = TableLookup.of(plan, table, isWave ? codes : BatchCodes.NONE, generator, random);
             questions.add(isWave ? question.withKeys() : question);
         }
         ReplicaChoice replicas =
@@ -238,9 +233,7 @@ public final class Lookups {
                 calls.add(new ShardCall(
                         shard,
                         shard.request(batch, limits.deadline()),
-                        (long) shard.skeleton().getWaysCount()
-                                * batch.size()
-                                * plan.schema().rowBytes(),
+                        (long) shard.skeleton().getWaysCount() * batch.wayBytes(),
                         attempts,
                         nodes,
                         deadline.offset(transfer.toNanos() * attempts.size(), TimeUnit.NANOSECONDS)));

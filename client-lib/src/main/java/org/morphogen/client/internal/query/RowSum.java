@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.morphogen.addressing.FoldDecoder;
+import org.morphogen.addressing.Folds;
 import org.morphogen.client.lookup.Absent;
 import org.morphogen.client.lookup.Found;
 import org.morphogen.client.lookup.LookupOutcome;
@@ -34,26 +36,25 @@ final class RowSum {
     private final int[][] keyOf;
     private final long[][] rowsOfKeys;
     private final int rowBytes;
+    private final Optional<Folds> folds;
     /** The XOR of the answers so far: for each way, one row per key, one after another. */
+    private final byte[][] sums;
+    /** The same arrays; with folds, the rows that are decoded from them. */
     private final byte[][] rows;
 
     RowSum(TableQueryPlan plan, KeyBatch batch) {
         this.plan = plan;
         this.targets = batch.targets();
         this.rowBytes = plan.schema().rowBytes();
-        this.rows = new byte[plan.addressing().ways()][batch.size() * rowBytes];
-        this.keyOf = new int[rows.length][];
-        this.rowsOfKeys = new long[rows.length][];
-        Arrays.setAll(
-                keyOf,
-                way -> IntStream.range(0, targets.size())
-                        .map(lookup -> batch.keyOf(way, lookup))
-                        .toArray());
-        Arrays.setAll(rowsOfKeys, batch::rowsOfKeys);
+        this.folds = batch.folds();
+        this.sums = new byte[plan.addressing().ways()][batch.wayBytes()];
+        this.rows = folds.isEmpty() ? sums : new byte[sums.length][batch.size() * rowBytes];
+        this.keyOf = batch.ways().stream().map(way -> way.keyOf).toArray(int[][]::new);
+        this.rowsOfKeys = batch.ways().stream().map(way -> way.rowOf).toArray(long[][]::new);
     }
 
     /** Fails with PARTY_MISBEHAVES unless a shard's answer has exactly the requested ways and number of rows. */
-    static void check(TableQueryPlan table, ShardPlan shard, int lookups, AnswerRows answer) {
+    static void check(ShardPlan shard, int expectedBytes, AnswerRows answer) {
         List<Integer> asked =
                 shard.skeleton().getWaysList().stream().map(WayKeys::getWay).toList();
         List<Integer> answered =
@@ -61,7 +62,6 @@ final class RowSum {
         if (!asked.equals(answered)) {
             throw misbehaves(shard, "answered for other ways than it was asked for");
         }
-        int expectedBytes = lookups * table.schema().rowBytes();
         for (WayRows way : answer.getWaysList()) {
             if (way.getRows().size() != expectedBytes) {
                 throw misbehaves(
@@ -73,12 +73,12 @@ final class RowSum {
     /** XORs a shard's answer into the sum. The answer must have passed {@link #check}. */
     void add(AnswerRows answer) {
         for (WayRows way : answer.getWaysList()) {
-            xor(rows[way.getWay()], way.getRows());
+            xor(sums[way.getWay()], way.getRows());
         }
     }
 
     /**
-     * Returns the outcomes of the lookups of a batch without lanes, in their order.
+     * Returns the outcomes of the lookups of a batch without lanes or folds, in their order.
      *
      * @param overflow the table's keys without a row
      */
@@ -97,6 +97,9 @@ final class RowSum {
         boolean intact = true;
         byte[] zeros = new byte[rowBytes];
         for (int way = 0; way < rows.length; way++) {
+            if (folds.isPresent()) {
+                intact &= FoldDecoder.decode(folds.get(), rowsOfKeys[way], sums[way], rows[way]);
+            }
             for (int key = 0, at = 0; key < rowsOfKeys[way].length; key++, at += rowBytes) {
                 long row = rowsOfKeys[way][key];
                 intact &= row < 0

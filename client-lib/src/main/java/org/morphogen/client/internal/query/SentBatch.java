@@ -37,7 +37,7 @@ final class SentBatch implements AutoCloseable {
         for (ShardCall call : calls) {
             waiting.add(answers.submit(() -> {
                 AnswerRows rows = call.await();
-                RowSum.check(plan, call.plan(), batch.size(), rows);
+                RowSum.check(call.plan(), batch.wayBytes(), rows);
                 return rows;
             }));
         }

@@ -22,6 +22,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.protocol.v1.WayKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -170,11 +171,12 @@ final class ShardCall {
                         name(attempt) + ": no answer within " + attempt.shareMillis() + " ms.");
             }
         };
-        // A node of an earlier release scans as if there were no lanes.
+        // A node of an earlier release scans as if there were no lanes or folds.
+        WayKeys asked = request.getWays(0);
         if (rows.getWaysList().stream()
-                .anyMatch(way -> way.getLanes() != request.getWays(0).getLanes())) {
+                .anyMatch(way -> way.getLanes() != asked.getLanes() || way.getFolds() != asked.getFolds())) {
             throw FailureReason.UNAVAILABLE.because(
-                    name(attempt) + ": answers with other lanes than it was asked for.");
+                    name(attempt) + ": answers with other lanes or folds than it was asked for.");
         }
         streams.hedging().answered(shape, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - attempt.sentNanos()));
         streams.avoided().answered(attempt.replica().endpoint());

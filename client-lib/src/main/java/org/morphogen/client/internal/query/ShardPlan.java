@@ -3,6 +3,7 @@ package org.morphogen.client.internal.query;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
+import org.morphogen.addressing.Folds;
 import org.morphogen.client.internal.view.ChunkSpan;
 import org.morphogen.client.internal.view.HeldWay;
 import org.morphogen.client.internal.view.ShardReplica;
@@ -55,7 +56,9 @@ record ShardPlan(int party, int shard, QueryRequest skeleton, List<ShardReplica>
         QueryRequest.Builder request =
                 skeleton.toBuilder().setDeadlineMillis(Math.clamp(deadline.toMillis(), 1, Integer.MAX_VALUE));
         for (WayKeys.Builder way : request.getWaysBuilderList()) {
-            way.addAllKeys(batch.keys(party, way.getWay())).setLanes(batch.lanes());
+            way.addAllKeys(batch.keys(party, way.getWay()))
+                    .setLanes(batch.lanes())
+                    .setFolds(batch.folds().map(Folds::folds).orElse(0));
         }
         return request.build();
     }

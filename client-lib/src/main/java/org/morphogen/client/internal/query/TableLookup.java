@@ -5,9 +5,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.morphogen.addressing.LaneChoice;
@@ -24,27 +22,23 @@ import org.morphogen.dpf.DpfKeyGenerator;
 record TableLookup(String table, TableQueryPlan plan, List<Integer> order, List<Supplier<KeyBatch>> messages) {
     /**
      * Shuffles the keys and divides them. Fails with REQUEST_INVALID if the table cannot have one of them.
-     *
-     * @param lanes chooses a message's lanes from its number of lookups
      */
     static TableLookup of(
-            TableQueryPlan plan,
-            TableKeys asked,
-            IntFunction<Optional<LaneChoice>> lanes,
-            DpfKeyGenerator generator,
-            SecureRandom random) {
+            TableQueryPlan plan, TableKeys asked, BatchCodes codes, DpfKeyGenerator generator, SecureRandom random) {
         asked.keys().forEach(key -> plan.schema().checkKey(key.secretBytes()));
         List<Integer> order =
                 new ArrayList<>(IntStream.range(0, asked.keys().size()).boxed().toList());
         Collections.shuffle(order, random);
         List<LookupKey> keys = order.stream().map(asked.keys()::get).toList();
         boolean isOneMessage = keys.size() <= LaneChoice.MAX_LOOKUPS
-                && lanes.apply(keys.size()).isPresent();
+                && plan.lanes(keys.size(), codes).isPresent();
         List<Supplier<KeyBatch>> messages = new ArrayList<>();
         for (List<LookupKey> some : isOneMessage ? List.of(keys) : Lists.partition(keys, plan.keysPerMessage())) {
-            messages.add(() -> lanes.apply(some.size())
-                    .map(choice ->
-                            KeyBatch.inLanes(plan, some, choice, generator, new SplittableRandom(random.nextLong())))
+            SplittableRandom shuffling = new SplittableRandom(random.nextLong());
+            messages.add(() -> plan.folds(some.size(), codes)
+                    .map(folds -> KeyBatch.inFolds(plan, some, folds, generator, shuffling))
+                    .or(() -> plan.lanes(some.size(), codes)
+                            .map(lanes -> KeyBatch.inLanes(plan, some, lanes, generator, shuffling)))
                     .orElseGet(() -> KeyBatch.generate(plan, some, generator)));
         }
         return new TableLookup(asked.table(), plan, order, messages);

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.LaneChoice;
 import org.morphogen.addressing.TableAddressing;
 import org.morphogen.client.internal.view.CommonView;
@@ -57,14 +59,24 @@ record TableQueryPlan(
     /**
      * Returns the lanes for a message's number of lookups, if all replicas of both parties have lanes, and they pay.
      */
-    Optional<LaneChoice> lanes(int lookups, LaneChoice.Chooser chooser) {
-        return chooser.of(lookups, addressing.rowsPerWay(), schema.rowBytes())
-                .filter(line -> shards.stream()
-                        .flatMap(shard -> shard.replicas().stream())
-                        .allMatch(ShardReplica::lanes))
+    Optional<LaneChoice> lanes(int lookups, BatchCodes codes) {
+        return codes.lanes()
+                .of(lookups, addressing.rowsPerWay(), schema.rowBytes())
+                .filter(chosen -> allReplicas(ShardReplica::lanes))
                 // With three ways, a message has room for a quarter more keys than it may have without lanes.
                 .filter(line -> addressing.ways() <= 3
                         && line.lanes() * line.keysPerLane() <= keysPerMessage + keysPerMessage / 4);
+    }
+
+    /** Returns the folds for a message's number of lookups, if all replicas of both parties have folds, and they pay. */
+    Optional<Folds> folds(int lookups, BatchCodes codes) {
+        return codes.folds()
+                .of(lookups, addressing.rowsPerWay(), schema.rowBytes())
+                .filter(chosen -> allReplicas(ShardReplica::folds));
+    }
+
+    private boolean allReplicas(Predicate<ShardReplica> have) {
+        return shards.stream().flatMap(shard -> shard.replicas().stream()).allMatch(have);
     }
 
     /**

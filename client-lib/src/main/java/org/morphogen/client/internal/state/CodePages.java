@@ -60,7 +60,7 @@ final class CodePages {
         return pagesOf(hash).stream().allMatch(page -> page.contents().stream().anyMatch(CodeTable::isFull));
     }
 
-    /** Whether a row of a code has found no key in the lanes. */
+    /** Whether a row of a code has found no key in the lanes or folds. */
     boolean hasMisfit(Bytes32 hash) {
         return pagesOf(hash).stream().anyMatch(FoundItems::misfit);
     }

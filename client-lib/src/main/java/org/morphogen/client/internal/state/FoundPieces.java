@@ -44,7 +44,7 @@ final class FoundPieces implements PieceItems {
     }
 
     /**
-     * Returns whether a proof may have failed without a lie: a row has found no key in the lanes, or another contract's branch
+     * Returns whether a proof may have failed without a lie: a row has found no key in the lanes or folds, or another contract's branch
      * with the same tag has led to the wrong group while the root was not known.
      */
     boolean isExcused(TrieRoundTrips.Leaf leaf) {

@@ -58,7 +58,9 @@ final class ViewDecoder {
                     view.getClusterId(),
                     shown(view.getPaused()),
                     view.hasServing() ? Optional.of(served(view.getServing(), previous)) : Optional.empty(),
-                    view.getEarlierList().stream().map(earlier -> served(earlier, previous)).toList(),
+                    view.getEarlierList().stream()
+                            .map(earlier -> served(earlier, previous))
+                            .toList(),
                     view.getMaxCodeBytes(),
                     chainId(view.getChainId()),
                     chain(view));
@@ -180,7 +182,8 @@ final class ViewDecoder {
                 name("node_id", replica.getNodeId()),
                 Endpoint.parse(name("endpoint", replica.getEndpoint())),
                 replica.getReady(),
-                replica.getLanes());
+                replica.getLanes(),
+                replica.getFolds());
     }
 
     /**

@@ -230,8 +230,7 @@ final class ViewFollower implements AutoCloseable {
      */
     private boolean read(Endpoint coordinator, ManagedChannel channel) {
         try {
-            return new ViewWatch(coordinators, coordinator, channel)
-                    .read(timeouts, this::accept);
+            return new ViewWatch(coordinators, coordinator, channel).read(timeouts, this::accept);
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
                 throw e;

@@ -18,7 +18,8 @@ class ViewDecoderTest {
 
     @Test
     void differencesGiveTheWholeViewsAndKeepOnlyWhatWasSent() throws IOException {
-        JsonNode vectors = new ObjectMapper().readTree(new File("../proto/src/test/resources/vectors/view-differences.json"));
+        JsonNode vectors =
+                new ObjectMapper().readTree(new File("../proto/src/test/resources/vectors/view-differences.json"));
         List<GenerationView> previous = List.of();
         for (JsonNode step : vectors.required("stream")) {
             PartyView view = decode(step.path("message"), previous);

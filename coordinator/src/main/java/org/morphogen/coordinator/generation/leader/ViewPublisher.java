@@ -164,12 +164,16 @@ final class ViewPublisher {
                 .values()
                 .forEach(node -> addresses.put(
                         node.registration().nodeId(),
-                        new NodeAddress(node.registration().endpoint(), "", false)));
+                        new NodeAddress(node.registration().endpoint(), "", false, false)));
         store.view().getServing().getShardsList().stream()
                 .flatMap(shard -> shard.getReplicasList().stream())
                 .forEach(replica -> addresses.put(
                         replica.getNodeId(),
-                        new NodeAddress(replica.getEndpoint(), replica.getWebEndpoint(), replica.getLanes())));
+                        new NodeAddress(
+                                replica.getEndpoint(),
+                                replica.getWebEndpoint(),
+                                replica.getLanes(),
+                                replica.getFolds())));
         now.nodes()
                 .values()
                 .forEach(node -> node.status()
@@ -180,7 +184,8 @@ final class ViewPublisher {
                                                 ? node.registration().endpoint()
                                                 : status.getClientEndpoint(),
                                         status.getWebEndpoint(),
-                                        status.getLanes()))));
+                                        status.getLanes(),
+                                        status.getFolds()))));
         return addresses;
     }
 

@@ -2,12 +2,16 @@ package org.morphogen.node.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Longs;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -16,8 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.morphogen.addressing.FoldDecoder;
+import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.Lanes;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.engine.HostEngine;
@@ -39,10 +46,12 @@ import org.morphogen.protocol.v1.WayRows;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.TableManifest;
 
-/** A key in a lane fetches what a plain one does, if the row lies in one of its stripes, and else nothing. */
-class LaneQueryTest {
+/** Keys in folds fetch what plain ones do. So does a key in a lane, if the row lies in one of its stripes, and else nothing. */
+class BatchCodeQueryTest {
     private static final int LANES = 3;
     private static final int KEYS_PER_LANE = 4;
+
+    private final Random random = new Random(Seeds.seed());
 
     @TempDir
     private Path folder;
@@ -95,6 +104,9 @@ class LaneQueryTest {
                 Lanes lanes = table.addressing().lanes(0, LANES, KEYS_PER_LANE, table.rowBytes());
                 for (Epoch epoch :
                         List.of(chain.epochs().getFirst(), chain.epochs().get(1), chain.head())) {
+                    if (table.rowBytes() >= Folds.MIN_ROW_BYTES) {
+                        assertFolds(snapshot, table, chain, epoch, List.of(toZero, toOne));
+                    }
                     for (long row : rows) {
                         TestQuery query = new TestQuery(
                                         snapshot, table, List.of(Collections.nCopies(lanes.keys(), row)))
@@ -108,10 +120,37 @@ class LaneQueryTest {
                                     key * table.rowBytes(),
                                     table.rowBytes());
                         }
-                        assertThat(sum(query, table, List.of(toZero, toOne))).isEqualTo(expected);
+                        assertThat(sum(query, table, LANES, 0, expected.length, List.of(toZero, toOne)))
+                                .isEqualTo(expected);
                     }
                 }
             }
+        }
+    }
+
+    /** The first fold gets rows that blocks have changed, and the others random ones. The last of several is shorter. */
+    private void assertFolds(
+            SyntheticSnapshot snapshot, TableManifest table, Chain chain, Epoch epoch, List<QueryClient> parties) {
+        List<Long> changed = new ArrayList<>(changedRows(chain, table));
+        int stripe = Lanes.stripeRows(table.rowBytes());
+        for (int count = 1; count <= 3; count++) {
+            Collections.shuffle(changed, random);
+            Folds folds = new Folds(count, count * changed.size() - count / 2, table.rowBytes());
+            long[] rows = new long[folds.keys()];
+            ByteBuffer expected = ByteBuffer.allocate(rows.length * table.rowBytes());
+            for (int key = 0; key < rows.length; key++) {
+                long row = changed.get(key / count);
+                long first = row - row % stripe;
+                rows[key] =
+                        key % count == 0 ? row : random.nextLong(first, Math.min(first + stripe, table.rowsPerWay()));
+                expected.put(chain.row(epoch, table, 0, rows[key]));
+            }
+            TestQuery query = new TestQuery(snapshot, table, List.of(Longs.asList(rows))).at(epoch);
+            byte[] answers = sum(query, table, 0, count, rows.length * folds.answerBytes(), parties);
+            byte[] found = new byte[expected.capacity()];
+
+            assertThat(FoldDecoder.decode(folds, rows, answers, found)).isTrue();
+            assertThat(found).isEqualTo(expected.array());
         }
     }
 
@@ -135,16 +174,19 @@ class LaneQueryTest {
         return List.copyOf(rows.values());
     }
 
-    private static byte[] sum(TestQuery query, TableManifest table, List<QueryClient> parties) {
-        byte[] sum = new byte[LANES * KEYS_PER_LANE * table.rowBytes()];
+    private static byte[] sum(
+            TestQuery query, TableManifest table, int lanes, int folds, int bytes, List<QueryClient> parties) {
+        byte[] sum = new byte[bytes];
         for (int party = 0; party < 2; party++) {
             for (ChunkRange shard : List.of(
                     TestQuery.range(0, 1), TestQuery.range(1, table.geometry().chunksPerWay() - 1))) {
                 QueryRequest.Builder request = query.to(party, 1, List.of(shard));
-                request.getWaysBuilder(0).setLanes(LANES);
+                request.getWaysBuilder(0).setLanes(lanes).setFolds(folds);
                 WayRows answer =
                         parties.get(party).ask(request.build()).getRows().getWays(0);
-                assertThat(answer.getLanes()).isEqualTo(LANES);
+                assertThat(answer.getLanes()).isEqualTo(lanes);
+                assertThat(answer.getFolds()).isEqualTo(folds);
+                assertThat(answer.getRows().size()).isEqualTo(bytes);
                 byte[] rows = answer.getRows().toByteArray();
                 for (int i = 0; i < sum.length; i++) {
                     sum[i] ^= rows[i];
@@ -180,6 +222,29 @@ class LaneQueryTest {
                 assertThat(client.ask(request.build()).getFailure().getReason())
                         .isEqualTo(Objects.toString(refusal, ""));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2048, 32, 1, 0,",
+        "4096, 32, 1, 0, BUSY",
+        "2048, 33, 1, 0, REQUEST_INVALID",
+        "2048, 4, 5, 0, REQUEST_INVALID",
+        "2048, 4, -1, 0, REQUEST_INVALID",
+        "2048, 4, 2, 2, REQUEST_INVALID",
+        "2032, 4, 2, 0, REQUEST_INVALID"
+    })
+    void foldsAreBounded(int rowBytes, int keys, int folds, int lanes, String refusal) {
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", rowBytes, 1, 128, 128));
+        QueryRequest.Builder request = new TestQuery(
+                        snapshot, snapshot.manifest().tables().getFirst(), List.of(Collections.nCopies(keys, 7L)))
+                .to(0, 1);
+        request.getWaysBuilder(0).setFolds(folds).setLanes(lanes);
+        try (QueryNode node = node(0, snapshot, new ScalarEngine(), 24);
+                QueryClient client = new QueryClient(node.endpoint())) {
+            assertThat(client.ask(request.build()).getFailure().getReason()).isEqualTo(Objects.toString(refusal, ""));
         }
     }
 }

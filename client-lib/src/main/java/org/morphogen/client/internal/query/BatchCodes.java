@@ -1,0 +1,23 @@
+package org.morphogen.client.internal.query;
+
+import java.util.Optional;
+import org.morphogen.addressing.Folds;
+import org.morphogen.addressing.LaneChoice;
+
+/** Chooses lanes and folds for a message, from public sizes alone. Where both are possible, folds are used. */
+public record BatchCodes(Chooser<LaneChoice> lanes, Chooser<Folds> folds) {
+    /** The protocol's choices, which all clients make alike. */
+    public static final BatchCodes USUAL = new BatchCodes(LaneChoice::of, Folds::of);
+
+    /** A plain key for each lookup, which never leaves a misfit. */
+    public static final BatchCodes NONE = new BatchCodes(never(), never());
+
+    /** Returns a code for so many lookups in a way, if one pays. */
+    public interface Chooser<T> {
+        Optional<T> of(int lookups, long rowsPerWay, int rowBytes);
+    }
+
+    private static <T> Chooser<T> never() {
+        return (lookups, rowsPerWay, rowBytes) -> Optional.empty();
+    }
+}
