@@ -55,6 +55,32 @@ KERNEL(plain_rows, 4, RowsArguments) {
     }
 }
 
+/* A row of any chunk on the device. */
+struct RowPlace {
+    const uint32_t *sliced;
+    uint64_t row;
+};
+
+struct GatherArguments {
+    const RowPlace *places;
+    uint32_t *plain;
+    uint32_t count;
+    uint32_t row_words;
+};
+
+/* Converts single rows back to plain rows. Each thread collects the bits of one word. */
+KERNEL(gather_rows, 4, GatherArguments) {
+    for (uint32_t at = blockIdx.x * THREADS + threadIdx.x; at < a.count * a.row_words; at += gridDim.x * THREADS) {
+        RowPlace place = a.places[at / a.row_words];
+        const uint32_t *group = place.sliced + group_at(place.row, a.row_words, at % a.row_words);
+        uint32_t word = 0;
+        for (uint32_t bit = 0; bit < 32; bit++) {
+            word |= (group[bit_at(bit)] >> (place.row & 31) & 1) << bit;
+        }
+        a.plain[at] = word;
+    }
+}
+
 /* Differences to XOR into rows: for each its row's number in the chunk, and as many words as a row has. */
 struct MergeArguments {
     uint32_t *sliced;

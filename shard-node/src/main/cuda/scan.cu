@@ -5,7 +5,9 @@
  * bit columns and 8 keys at once they count the common bits of 256 rows, and the lowest bit of the count is the XOR.
  * Eight keys cost as much as one, and memory is read once for up to 64 keys.
  *
- * A block scans a range of tiles. It makes a tile's selection bits in shared memory, level by level from the tile's
+ * The rows consist of stripes, each scanned with its own choice of the keys. Without lanes, all are one stripe.
+ *
+ * A block scans some tiles of one stripe. It makes a tile's selection bits in shared memory, level by level from the tile's
  * root, and uses them there: they are never written to GPU memory. Time and addresses depend on sizes alone, except for
  * lookups in a lane's own bank of shared memory; see aes.cuh.
  */
@@ -22,6 +24,9 @@ struct ScanArguments {
     const uint4 *keys;
     /* A row for each key, into which the sums are XORed. */
     uint32_t *sums;
+    /* The numbers of the keys that scan the first stripe. Those of each further one stand table_width later. */
+    const uint32_t *key_table;
+    /* Keys that scan each row. */
     uint32_t key_count;
     uint32_t row_words;
     /* Row words that a block scans. blockIdx.y selects them. */
@@ -34,13 +39,19 @@ struct ScanArguments {
     uint32_t tile_height;
     /* Tiles of a stretch, whose roots are computed at once. */
     uint32_t stretch_tiles;
+    uint32_t table_width;
+    /* log2 of a stripe's leaves; at least tile_height. */
+    uint32_t stripe_height;
+    /* Consecutive values of blockIdx.x that share a stripe. */
+    uint32_t stripe_blocks;
 };
 
-/* Shared memory of a block: the AES tables, the tile's nodes, the roots of the stretch, the block's sums. */
+/* Shared memory of a block: the AES tables, the tile's nodes, the roots of the stretch, the block's sums and keys. */
 struct ScanMemory {
     uint4 *slots;
     uint4 *roots;
     uint32_t *sums;
+    uint32_t *key_numbers;
 };
 
 DEVICE ScanMemory scan_memory(const ScanArguments &a) {
@@ -50,7 +61,13 @@ DEVICE ScanMemory scan_memory(const ScanArguments &a) {
     uint32_t leaves = a.tile_height == 0 ? 2 : 1u << a.tile_height;
     memory.roots = memory.slots + leaves * a.key_count;
     memory.sums = (uint32_t *)(memory.roots + a.stretch_tiles * a.key_count);
+    memory.key_numbers = memory.sums + a.key_count * a.block_words;
     return memory;
+}
+
+/* Returns one of the keys that scan the block's stripe. */
+DEVICE const uint4 *key_of(const ScanArguments &a, const ScanMemory &memory, uint32_t key) {
+    return a.keys + memory.key_numbers[key] * key_blocks(a.height);
 }
 
 /*
@@ -67,7 +84,7 @@ DEVICE void find_roots(const ScanArguments &a, const ScanMemory &memory, uint32_
     int levels = a.height - a.tile_height;
     for (uint32_t i = threadIdx.x; i < tiles * a.key_count; i += THREADS) {
         uint32_t key = i % a.key_count;
-        Node node = descend(own, a.keys + key * key_blocks(a.height), levels, first_tile + i / a.key_count);
+        Node node = descend(own, key_of(a, memory, key), levels, first_tile + i / a.key_count);
         uint4 stored = to_vector(node.seed);
         /* At the root of the tree the lowest bit belongs to the seed. The control bit then comes from the key. */
         stored.x |= levels == 0 ? 0 : node.control;
@@ -90,7 +107,7 @@ DEVICE void expand_tile(const ScanArguments &a, const ScanMemory &memory, uint32
         for (uint32_t i = threadIdx.x; i < nodes * a.key_count; i += THREADS) {
             uint32_t key = i % a.key_count;
             uint32_t leaf = i / a.key_count * span;
-            const uint4 *blocks = a.keys + key * key_blocks(a.height);
+            const uint4 *blocks = key_of(a, memory, key);
             uint32_t slot = slot_of(leaf, key, a.key_count);
             Node node = level > 0          ? node_of(memory.slots[slot])
                         : from_tree_root ? key_root(blocks)
@@ -209,9 +226,17 @@ template <int OCTETS, int AHEAD> DEVICE void scan(const ScanArguments &a) {
     for (uint32_t i = threadIdx.x; i < a.key_count * a.block_words; i += THREADS) {
         memory.sums[i] = 0;
     }
-    uint64_t tiles = (a.leaves + (1u << a.tile_height) - 1) >> a.tile_height;
-    uint32_t first = (uint32_t)(tiles * blockIdx.x / gridDim.x);
-    uint32_t end = (uint32_t)(tiles * (blockIdx.x + 1) / gridDim.x);
+    uint32_t stripe = blockIdx.x / a.stripe_blocks;
+    uint32_t in_stripe = blockIdx.x % a.stripe_blocks;
+    if (threadIdx.x < a.key_count) {
+        memory.key_numbers[threadIdx.x] = a.key_table[stripe * a.table_width + threadIdx.x];
+    }
+    uint32_t stripe_tiles = 1u << (a.stripe_height - a.tile_height);
+    uint32_t before = stripe * stripe_tiles;
+    uint64_t tiles = ((a.leaves + (1u << a.tile_height) - 1) >> a.tile_height) - before;
+    tiles = tiles < stripe_tiles ? tiles : stripe_tiles;
+    uint32_t first = before + (uint32_t)(tiles * in_stripe / a.stripe_blocks);
+    uint32_t end = before + (uint32_t)(tiles * (in_stripe + 1) / a.stripe_blocks);
     for (uint32_t tile = first; tile < end; tile++) {
         uint32_t in_stretch = (tile - first) % a.stretch_tiles;
         /* All threads must have finished with the previous roots and nodes. */
@@ -227,7 +252,7 @@ template <int OCTETS, int AHEAD> DEVICE void scan(const ScanArguments &a) {
     for (uint32_t i = threadIdx.x; i < a.key_count * words; i += THREADS) {
         uint32_t key = i / words;
         uint32_t word = i % words;
-        xor_into(a.sums + (uint64_t)key * a.row_words + blockIdx.y * a.block_words + word,
+        xor_into(a.sums + (uint64_t)memory.key_numbers[key] * a.row_words + blockIdx.y * a.block_words + word,
                  memory.sums[key * a.block_words + word]);
     }
 }
@@ -250,10 +275,11 @@ struct CorrectArguments {
     const uint32_t *differences;
     uint32_t *sums;
     /*
-     * For each stretch its first entry, the number of entries, the first key and the number of keys. blockIdx.y selects
-     * one.
+     * For each stretch its first entry, the number of entries, where its keys stand in key_table, and how many they
+     * are. blockIdx.y selects one.
      */
     const uint4 *stretches;
+    const uint32_t *key_table;
     uint32_t row_words;
     uint32_t height;
     /* Entries that a block handles at once. */
@@ -267,8 +293,7 @@ KERNEL(correct, 2, CorrectArguments) {
     uint32_t *masks = (uint32_t *)shared_memory + AES_SHARED_BYTES / sizeof(uint32_t);
     uint4 stretch = a.stretches[blockIdx.y];
     uint32_t key_count = stretch.w;
-    const uint4 *keys = a.keys + stretch.z * key_blocks(a.height);
-    uint32_t *sums = a.sums + (uint64_t)stretch.z * a.row_words;
+    const uint32_t *key_numbers = a.key_table + stretch.z;
     aes_prepare();
     uint32_t own = aes_own();
     for (uint32_t from = blockIdx.x * a.block_entries; from < stretch.y; from += gridDim.x * a.block_entries) {
@@ -277,7 +302,7 @@ KERNEL(correct, 2, CorrectArguments) {
         block_barrier();
         for (uint32_t i = threadIdx.x; i < entries * key_count; i += THREADS) {
             uint32_t row = a.row_numbers[first + i / key_count];
-            const uint4 *key = keys + i % key_count * key_blocks(a.height);
+            const uint4 *key = a.keys + key_numbers[i % key_count] * key_blocks(a.height);
             Node leaf = descend(own, key, a.height, row / ROWS_PER_LEAF);
             Block bits = to_block(leaf_value(own, key, a.height, leaf));
             uint32_t at = row % ROWS_PER_LEAF;
@@ -292,7 +317,7 @@ KERNEL(correct, 2, CorrectArguments) {
             for (uint32_t entry = 0; entry < entries; entry++) {
                 sum ^= a.differences[(uint64_t)(first + entry) * a.row_words + word] & masks[entry * key_count + key];
             }
-            xor_into(sums + i, sum);
+            xor_into(a.sums + (uint64_t)key_numbers[key] * a.row_words + word, sum);
         }
     }
 }

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
+import org.morphogen.addressing.HashSeed;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
@@ -20,10 +22,12 @@ import org.morphogen.node.cuda.GpuProperties;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.memory.ChunkMemory;
 import org.morphogen.node.memory.ChunkRows;
+import org.morphogen.node.memory.RowGatherer;
 import org.morphogen.node.memory.RowMemory;
 import org.morphogen.node.numa.MemoryBanks;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.ChunkId;
+import org.morphogen.transport.Limits;
 
 /**
  * Measures scans, and the steps that they consist of, on one GPU. Other GPUs of a node do not matter, because each
@@ -33,6 +37,8 @@ public final class GpuBench {
     private static final int WAYS = 3;
     private static final int WARM_UPS = 3;
     private static final int NARROW_ROW_BYTES = 32;
+    private static final int WIDE_ROW_BYTES = 4096;
+    private static final Lanes LANES = new Lanes(12, 22, new HashSeed(1, 2), WIDE_ROW_BYTES);
     private static final int MERGED_ENTRIES = 1500;
     private static final int AES_BLOCKS_OF_THREAD = 20_000;
     private static final int[] AES_KEYS = {1, 16, 64};
@@ -127,6 +133,8 @@ public final class GpuBench {
                     }
                 }
             }
+            lanes(engine, memory);
+            plainRead(memory);
             merge(memory);
             upload(memory);
         }
@@ -163,6 +171,38 @@ public final class GpuBench {
         try (CarouselBench.SingleQueryScans turns = new CarouselBench.SingleQueryScans(matrix, keysPerWay, carousel)) {
             return Iterations.run(WARM_UPS, plan.rounds(), () -> 0, turns::scan).subjectMillis();
         }
+    }
+
+    private void lanes(ScanEngine engine, RowMemory memory) throws Exception {
+        try (RandomMatrix matrix = new RandomMatrix(1, LANES.rowBytes(), plan.probeBytes(), memory);
+                Carousel carousel = new Carousel(engine.scanThreads(), engine)) {
+            Iterations times = CarouselBench.coded(matrix, carousel, LANES.lanes(), LANES, 1, plan.rounds());
+            results.add(Result.ratio("12 x 22 keys in lanes in the time of 12 plain keys", times.subjectInBaselines(), Optional.empty(), detail(times)));
+        }
+    }
+
+    private void plainRead(RowMemory memory) throws Exception {
+        ChunkMemory chunk = ChunkMemory.allocate(WIDE_ROW_BYTES, (int) (plan.probeBytes() / WIDE_ROW_BYTES), memory);
+        try {
+            ChunkRows rows = chunk.rows();
+            List<RowGatherer.Place> places = new Random(1)
+                    .ints(Limits.MAX_PLAIN_ROW_BYTES / WIDE_ROW_BYTES, 0, rows.rows())
+                    .mapToObj(row -> new RowGatherer.Place(rows, row))
+                    .toList();
+            RowGatherer gatherer = rows.gatherer().orElseThrow();
+            Iterations times = Iterations.run(
+                    WARM_UPS,
+                    plan.rounds(),
+                    () -> places.stream().map(one -> gatherer.gather(List.of(one))).toList(),
+                    () -> gatherer.gather(places));
+            results.add(Result.ratio("a plain read's " + places.size() + " rows at once, speed over row by row", times.ratio(1), Optional.empty(), detail(times)));
+        } finally {
+            chunk.release();
+        }
+    }
+
+    private static String detail(Iterations times) {
+        return String.format(Locale.ROOT, "%.2f ms against %.2f ms", times.subjectMillis().median(), times.baselineMillis().median());
     }
 
     private void merge(RowMemory memory) throws Exception {

@@ -3,6 +3,7 @@ package org.morphogen.bench.gpu;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.SubtreeKey;
 import org.morphogen.node.cuda.CudaDriver;
@@ -127,8 +128,11 @@ final class GpuSpeedMeter implements AutoCloseable {
         ScanLaunchConfig shape = ScanLaunchConfig.of(facts, keys, rowWords, height, leaves);
         long keyBytes = (long) keys * SubtreeKey.bytes(height);
         long sumBytes = (long) keys * rowBytes;
-        return withMemory(bytes + keyBytes + sumBytes, address -> {
-            fillRandomly(address + bytes, keyBytes);
+        return withMemory(bytes + keyBytes + sumBytes + (long) keys * Integer.BYTES, address -> {
+            long keyTable = address + bytes + keyBytes + sumBytes;
+            send(keyTable, IntStream.range(0, keys).toArray());
+            // The time to expand a key does not depend on its content.
+            send(address + bytes, new Random(SEED).ints(keyBytes / Integer.BYTES).toArray());
             return timed(() -> driver.launch(
                     shape.kernel(),
                     shape.gridX(),
@@ -140,28 +144,22 @@ final class GpuSpeedMeter implements AutoCloseable {
                             .begin()
                             .put(address)
                             .put(address + bytes)
-                            .put(address + bytes + keyBytes)
+                            .put(address + bytes + keyBytes).put(keyTable)
                             .put(keys)
                             .put(reading ? rowWords : 0)
                             .put(shape.blockWords())
                             .put(height)
                             .put(leaves)
                             .put(shape.tileHeight())
-                            .put(shape.stretchTiles())
+                            .put(shape.stretchTiles()).put(keys).put(height).put(shape.stripeBlocks())
                             .bytes()));
         });
     }
 
-    /**
-     * Fills GPU memory with random bytes, which serve as keys: the time to expand a key does not depend on its content.
-     */
-    private void fillRandomly(long address, long bytes) {
-        Random random = new Random(SEED);
-        MemorySegment pinned = driver.allocatePinned(bytes);
+    private void send(long address, int[] words) {
+        MemorySegment pinned = driver.allocatePinned((long) words.length * Integer.BYTES);
         try {
-            for (long at = 0; at < bytes; at += Long.BYTES) {
-                pinned.set(ValueLayout.JAVA_LONG, at, random.nextLong());
-            }
+            pinned.copyFrom(MemorySegment.ofArray(words));
             driver.copyToDevice(address, pinned, stream);
             driver.await(stream);
         } finally {

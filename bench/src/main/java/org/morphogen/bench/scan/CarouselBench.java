@@ -86,14 +86,19 @@ public final class CarouselBench {
     public static Iterations coded(Load load, int queries, BatchCode code, ScanEngine engine) throws Exception {
         try (RandomMatrix matrix = load.matrix(engine);
                 Carousel carousel = new Carousel(load.threads(), engine)) {
-            List<List<DpfKey>> plain = matrix.keys(load.keysPerWay());
-            List<List<DpfKey>> coded = matrix.keys(code.keys());
-            return Iterations.run(
-                    1,
-                    load.rounds(),
-                    () -> scanAll(carousel, queries, () -> matrix.scanRequest(plain)),
-                    () -> scanAll(carousel, queries, () -> matrix.scanRequest(coded, Optional.of(code))));
+            return coded(matrix, carousel, load.keysPerWay(), code, queries, load.rounds());
         }
+    }
+
+    /** Measures the same in a given matrix. The baseline's queries have {@code plainKeys} keys. */
+    public static Iterations coded(RandomMatrix matrix, Carousel carousel, int plainKeys, BatchCode code, int queries, int rounds) throws Exception {
+        List<List<DpfKey>> plain = matrix.keys(plainKeys);
+        List<List<DpfKey>> coded = matrix.keys(code.keys());
+        return Iterations.run(
+                1,
+                rounds,
+                () -> scanAll(carousel, queries, () -> matrix.scanRequest(plain)),
+                () -> scanAll(carousel, queries, () -> matrix.scanRequest(coded, Optional.of(code))));
     }
 
     private static List<List<Accumulators>> scanAll(Carousel carousel, int queries, Supplier<ScanRequest> query) {

@@ -18,7 +18,7 @@ final class ChunkScan {
     private final BitSet needed = new BitSet();
 
     private int remaining;
-    /** The DPF tree nodes of the query's keys for the chunk's {@link #steps}, computed when the first is scanned. */
+    /** The DPF tree nodes of the query's keys for the chunk's segments, computed when the first is scanned. */
     private volatile DpfNodes @Nullable [] nodes;
 
     ChunkScan(ActiveScan scan, int wayIndex, WayScan.Chunk chunk) {
@@ -46,11 +46,6 @@ final class ChunkScan {
         return chunk;
     }
 
-    /** Returns the parts of the chunk that are scanned at once: its segments, or the stripes of lanes if those are shorter. */
-    SegmentGeometry steps() {
-        return chunk.geometry().withAtMost(way.rowsWithSameKeys());
-    }
-
     int remaining() {
         return remaining;
     }
@@ -75,7 +70,7 @@ final class ChunkScan {
         remaining = 0;
     }
 
-    /** Returns for each of the query's keys the DPF tree nodes of all steps of the chunk. */
+    /** Returns for each of the query's keys the DPF tree nodes of all segments of the chunk. */
     synchronized DpfNodes[] nodes(DpfEvaluator evaluator) {
         DpfNodes[] made = nodes;
         if (made == null) {
@@ -91,7 +86,7 @@ final class ChunkScan {
     }
 
     private DpfNodes[] expand(DpfEvaluator evaluator) {
-        SegmentGeometry geometry = steps();
+        SegmentGeometry geometry = chunk.geometry();
         List<DpfKey> keys = way.keys();
         int segments = geometry.usedSegments(chunk.rows().bytes());
         DpfNodes[] made = new DpfNodes[keys.size()];

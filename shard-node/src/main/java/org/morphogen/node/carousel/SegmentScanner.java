@@ -1,8 +1,12 @@
 package org.morphogen.node.carousel;
 
+import com.google.common.primitives.ImmutableIntArray;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.stream.IntStream;
 import org.morphogen.addressing.Folds;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
@@ -16,8 +20,7 @@ import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.DeltaEntries;
 
 /**
- * Scans a segment with the keys of many queries in one batch. A GPU's segment is longer than a stripe, so queries with lanes have
- * a batch of their own there for each stripe. Has buffers of some MiB, so each scanning thread has its own scanner.
+ * Scans a segment with the keys of many queries in one batch. Has buffers of some MiB, so each scanning thread has its own scanner.
  */
 final class SegmentScanner {
     private final SegmentScan scan;
@@ -26,8 +29,8 @@ final class SegmentScanner {
     private final SegmentKeyBatch batch = new SegmentKeyBatch();
     private final Accumulators sums = new Accumulators(0, DpfDomain.LEAF_BYTES);
 
-    /** @param differences what corrects the query's sums, if the segment's rows are at another epoch than it asks for */
-    private record Rider(ChunkScan chunkScan, Optional<DeltaEntries> differences) {}
+    /** A query in the batch. Its sums begin at {@code firstSum}, and belong to these of its keys. */
+    private record Rider(ChunkScan chunkScan, int firstSum, ImmutableIntArray keys) {}
 
     SegmentScanner(ScanEngine engine) {
         this.scan = engine.newScan();
@@ -35,79 +38,70 @@ final class SegmentScanner {
 
     /** XORs the segment's rows that the keys select into the sums of the task's queries. */
     void scan(SegmentTask segment) {
+        long node = segment.geometry().firstNode(segment.chunkIndex()) + segment.index();
+        Queue<ChunkScan> waiting = new ArrayDeque<>(segment.chunkScans());
         long stamp = segment.startReading();
         try {
-            List<Rider> whole = new ArrayList<>();
-            List<Rider> striped = new ArrayList<>();
-            for (ChunkScan chunkScan : segment.chunkScans()) {
-                Optional<DeltaEntries> differences = chunkScan
-                        .chunk()
-                        .epoch()
-                        .filter(queried -> !queried.isAtEpoch(segment.index()))
-                        .map(queried -> queried.differences(segment.index()));
-                (chunkScan.steps().equals(segment.geometry()) ? whole : striped).add(new Rider(chunkScan, differences));
+            while (!waiting.isEmpty()) {
+                batch.begin(segment.geometry(), segment.rows(), segment.index(), node);
+                List<Rider> riders = new ArrayList<>();
+                while (!waiting.isEmpty() && batch.hasRoom(waiting.element().way().keys().size())) {
+                    riders.add(gather(waiting.remove()));
+                }
+                sums.reshape(batch.count(), batch.geometry().rowBytes());
+                scan.scan(batch, sums);
+                riders.forEach(this::deliver);
             }
-            scan(segment, whole);
-            scan(segment, striped);
         } finally {
             batch.clear();
             segment.stopReading(stamp);
         }
     }
 
-    private void scan(SegmentTask segment, List<Rider> riders) {
-        if (riders.isEmpty()) {
-            return;
+    /** Adds a query's keys for the segment to the batch. */
+    private Rider gather(ChunkScan chunkScan) {
+        WayScan way = chunkScan.way();
+        int firstSum = batch.count();
+        chunkScan.chunk().epoch()
+                .filter(queried -> !queried.isAtEpoch(batch.segment()))
+                .ifPresent(queried -> batch.correct(queried.differences(batch.segment()), way.keysPerRow()));
+        DpfNodes[] nodes = chunkScan.nodes(evaluator);
+        List<int[]> keysOfStripes = new ArrayList<>();
+        for (long row = 0; row < batch.segmentRows(); row += way.rowsWithSameKeys()) {
+            keysOfStripes.add(way.keysOf(firstRowInWay() + row));
         }
-        SegmentGeometry steps = riders.getFirst().chunkScan().steps();
-        int first = segment.index() * (segment.geometry().segmentRows() / steps.segmentRows());
-        for (int step = first; step < first + steps.usedSegments(segment.bytes()); step++) {
-            long node = steps.firstNode(segment.chunkIndex()) + step;
-            batch.begin(steps, segment.rows(), step, node);
-            scanStep(riders, node * steps.segmentRows());
+        if (keysOfStripes.size() > 1) {
+            batch.addInLanes(way.keys(), nodes, keysOfStripes);
+            return new Rider(chunkScan, firstSum, ImmutableIntArray.copyOf(IntStream.range(0, nodes.length)));
         }
-    }
-
-    private void scanStep(List<Rider> riders, long firstRow) {
-        int[][] keys = new int[riders.size()][];
-        for (int i = 0; i < keys.length; i++) {
-            keys[i] = gather(riders.get(i), firstRow);
-        }
-        sums.reshape(batch.count(), batch.geometry().rowBytes());
-        scan.scan(batch, sums);
-        int firstKey = 0;
-        for (int i = 0; i < keys.length; i++) {
-            deliver(riders.get(i).chunkScan(), keys[i], firstKey, firstRow);
-            firstKey += keys[i].length;
-        }
-    }
-
-    /** Adds the query's keys for a row to the batch, and returns their numbers. */
-    private int[] gather(Rider rider, long row) {
-        WayScan way = rider.chunkScan().way();
-        int[] keys = way.keysOf(row);
-        rider.differences().ifPresent(differences -> batch.correct(differences, keys.length));
-        DpfNodes[] nodes = rider.chunkScan().nodes(evaluator);
-        for (int key = keys.length; way.folds().isPresent() && key < nodes.length; key++) {
-            batch.folded().add(batch.count() + key % keys.length, way.keys().get(key), nodes[key]);
-        }
+        int[] keys = keysOfStripes.getFirst();
         for (int key : keys) {
             batch.add(way.keys().get(key), nodes[key]);
         }
-        return keys;
+        if (way.folds().isPresent()) {
+            for (int key = keys.length; key < nodes.length; key++) {
+                batch.folded().add(firstSum + key % keys.length, way.keys().get(key), nodes[key]);
+            }
+        }
+        return new Rider(chunkScan, firstSum, ImmutableIntArray.copyOf(keys));
     }
 
-    /** Adds the batch's sums from {@code firstSum} on to those of these keys of a query. */
-    private void deliver(ChunkScan chunkScan, int[] keys, int firstSum, long firstRow) {
+    /** Adds a query's sums in the batch to those that it has so far. */
+    private void deliver(Rider rider) {
+        ChunkScan chunkScan = rider.chunkScan();
         Optional<Folds> folds = chunkScan.way().folds();
         chunkScan.scan().addToSums(chunkScan.wayIndex(), answers -> {
             if (folds.isPresent()) {
-                encoder.add(folds.get(), firstRow, sums, firstSum, answers);
+                encoder.add(folds.get(), firstRowInWay(), sums, rider.firstSum(), answers);
             } else {
-                for (int i = 0; i < keys.length; i++) {
-                    answers.xor(keys[i], sums, firstSum + i);
+                for (int i = 0; i < rider.keys().length(); i++) {
+                    answers.xor(rider.keys().get(i), sums, rider.firstSum() + i);
                 }
             }
         });
+    }
+
+    private long firstRowInWay() {
+        return batch.node() * batch.geometry().segmentRows();
     }
 }

@@ -2,6 +2,8 @@ package org.morphogen.node.control;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.generation.HeldGeneration;
@@ -16,7 +18,6 @@ import org.morphogen.snapshot.TableManifest;
 final class RowReading {
     private final RowsAtEpoch source;
     private final TableManifest table;
-    private final byte[] row;
     private final ReadRowsResponse.Builder answer = ReadRowsResponse.newBuilder();
     /** How many of the requested rows were looked at, through all ways. */
     private int seen;
@@ -24,7 +25,6 @@ final class RowReading {
     RowReading(HeldGeneration held, TableManifest table, KnownEpoch at) {
         this.source = new RowsAtEpoch(held, table, at);
         this.table = table;
-        this.row = new byte[table.rowBytes()];
     }
 
     ReadRowsResponse read(List<WayRowNumbers> ways) {
@@ -39,12 +39,14 @@ final class RowReading {
         if (way.getTagsCount() != 0 && way.getTagsCount() != way.getRowsCount()) {
             throw FailureReason.REQUEST_INVALID.because("tags: are not as many as rows.");
         }
+        List<RowsAtEpoch.Wanted> wanted = IntStream.range(0, way.getRowsCount())
+                .mapToObj(i -> new RowsAtEpoch.Wanted(way.getWay(), way.getRows(i), way.getTagsCount() == 0 ? RowTag.NONE : way.getTags(i)))
+                .toList();
         // Most rows with a tag are left out, so the answer grows as needed.
-        ByteString.Output rows = ByteString.newOutput(row.length);
-        for (int i = 0; i < way.getRowsCount(); i++) {
-            long tag = way.getTagsCount() == 0 ? RowTag.NONE : way.getTags(i);
-            if (source.read(way.getWay(), way.getRows(i), tag, row)) {
-                rows.write(row, 0, row.length);
+        ByteString.Output rows = ByteString.newOutput(table.rowBytes());
+        for (Optional<byte[]> row : source.read(wanted)) {
+            if (row.isPresent()) {
+                rows.write(row.get(), 0, table.rowBytes());
             } else {
                 answer.addLeftOut(seen);
             }

@@ -18,9 +18,9 @@ final class GpuEpochCorrector implements AutoCloseable {
     private static final int STRETCH_BYTES = 4 * Integer.BYTES;
     /**
      * Maximum number of stretches in one upload to the GPU. A stretch is the run of delta entries that corrects one
-     * query, and each query has a key of its own.
+     * query in one stripe.
      */
-    private static final int MAX_STRETCHES = SegmentKeyBatch.MAX_KEYS;
+    private static final int MAX_STRETCHES = 1024;
 
     private static final int STRETCHES_BYTES = MAX_STRETCHES * STRETCH_BYTES;
     /**
@@ -47,27 +47,31 @@ final class GpuEpochCorrector implements AutoCloseable {
      * Starts to XOR the delta entries that correct the batch's queries into their sums, on the GPU.
      *
      * @param keys GPU address of the batch's keys
+     * @param keyTable GPU address of the numbers of each stripe's keys
      * @param sums GPU address of the sums, one row for each key
      */
-    void run(SegmentKeyBatch batch, int height, long keys, long sums) {
-        Upload upload = new Upload(batch, height, keys, sums);
+    void run(SegmentKeyBatch batch, int height, long keys, long keyTable, long sums) {
+        Upload upload = new Upload(batch, height, keys, keyTable, sums);
         for (EpochCorrection correction : batch.corrections()) {
-            upload.begin(correction);
-            correction.differences().upTo(batch.firstRow() + batch.segmentRows(), upload::add);
-            upload.end();
+            for (int stripe = 0; stripe < batch.stripes(); stripe++) {
+                int end = Math.min((stripe + 1) * batch.stripeRows(), batch.segmentRows());
+                upload.begin(stripe * batch.keysPerRow() + correction.firstKey(), correction.keys());
+                correction.differences().upTo(batch.firstRow() + end, upload::add);
+                upload.end();
+            }
         }
         upload.send();
     }
 
     /**
-     * The delta entries that go to the GPU at once. The buffer has stretches, then row numbers, then differences. A
-     * stretch is the run of entries that corrects one query.
+     * The delta entries that go to the GPU at once. The buffer has stretches, then row numbers, then differences.
      */
     private final class Upload {
         private final int rowBytes;
         private final int firstRow;
         private final int height;
         private final long keys;
+        private final long keyTable;
         private final long sums;
         private final int room;
         private final long diffsAt;
@@ -79,25 +83,26 @@ final class GpuEpochCorrector implements AutoCloseable {
         private int keyCount;
         private int firstEntry;
 
-        Upload(SegmentKeyBatch batch, int height, long keys, long sums) {
+        Upload(SegmentKeyBatch batch, int height, long keys, long keyTable, long sums) {
             this.rowBytes = batch.rows().rowBytes();
             this.firstRow = batch.firstRow();
             this.height = height;
             this.keys = keys;
+            this.keyTable = keyTable;
             this.sums = sums;
             this.room = (BYTES - STRETCHES_BYTES - STRETCH_BYTES) / (rowBytes + Integer.BYTES);
             this.diffsAt = (STRETCHES_BYTES + (long) room * Integer.BYTES + STRETCH_BYTES - 1) & -STRETCH_BYTES;
         }
 
-        /** Starts the run of delta entries that corrects one query. */
-        void begin(EpochCorrection correction) {
-            firstKey = correction.firstKey();
-            keyCount = correction.keys();
+        /** Starts the run of delta entries that corrects the keys in some consecutive places of the key table. */
+        void begin(int firstPlace, int places) {
+            firstKey = firstPlace;
+            keyCount = places;
             firstEntry = count;
         }
 
         void add(DeltaPiece piece, int entry) {
-            if (count == room) {
+            if (isFull()) {
                 end();
                 send();
             }
@@ -105,6 +110,10 @@ final class GpuEpochCorrector implements AutoCloseable {
             pinned.set(WORD, STRETCHES_BYTES + (long) count * Integer.BYTES, piece.row(entry) - firstRow);
             difference.write(piece, entry, pinned, diffsAt + (long) count * rowBytes);
             count++;
+        }
+
+        private boolean isFull() {
+            return count == room || stretches == MAX_STRETCHES;
         }
 
         /** Ends the run of delta entries that corrects the current query. */
@@ -141,14 +150,14 @@ final class GpuEpochCorrector implements AutoCloseable {
                     .put(buffer.device() + STRETCHES_BYTES)
                     .put(buffer.device() + diffsAt)
                     .put(sums)
-                    .put(buffer.device())
+                    .put(buffer.device()).put(keyTable)
                     .put(rowBytes / Integer.BYTES)
                     .put(height)
                     .put(blockEntries)
                     .bytes();
             int blocks = Math.min((maxEntries + blockEntries - 1) / blockEntries, facts.multiprocessors());
             driver.launch("correct", blocks, stretches, ScanLaunchConfig.THREADS, sharedBytes, stream, struct);
-            if (count == room) {
+            if (isFull()) {
                 driver.await(stream);
             }
             count = 0;

@@ -16,7 +16,7 @@ final class GpuMemory implements RowMemory {
      * How much of a chunk a GPU scans at once: all of it. Reading that much takes a GPU about ten times as long as
      * starting a scan.
      */
-    private static final long SEGMENT_BYTES = 1L << 30;
+    static final long SEGMENT_BYTES = 1L << 30;
 
     private final List<Gpu> gpus;
     private final MemoryBudget budget;

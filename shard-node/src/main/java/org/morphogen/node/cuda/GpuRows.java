@@ -3,11 +3,13 @@ package org.morphogen.node.cuda;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.epoch.DeltaPiece;
 import org.morphogen.node.memory.ChunkRows;
 import org.morphogen.node.memory.DeltaEntries;
 import org.morphogen.node.memory.RowDifferences;
+import org.morphogen.node.memory.RowGatherer;
 
 /** A chunk's rows in the memory of a GPU. Their layout there is described in {@code layout.cuh}. */
 final class GpuRows implements ChunkRows {
@@ -189,8 +191,13 @@ final class GpuRows implements ChunkRows {
                         arguments);
     }
 
-    private static int blocks(long threads) {
+    static int blocks(long threads) {
         return Math.clamp((threads + ScanLaunchConfig.THREADS - 1) / ScanLaunchConfig.THREADS, 1, MAX_BLOCKS);
+    }
+
+    @Override
+    public Optional<RowGatherer> gatherer() {
+        return Optional.of(new GpuRowGatherer(gpu));
     }
 
     @Override

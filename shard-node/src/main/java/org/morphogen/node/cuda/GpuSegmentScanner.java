@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.SubtreeKey;
 import org.morphogen.node.engine.Accumulators;
@@ -12,12 +13,16 @@ import org.morphogen.server.lifecycle.ClosingStack;
 
 /**
  * Scans segments on one GPU, one at a time, with a stream and buffers of its own. Keys go to the GPU and sums come
- * back; selection bits are computed and used on the GPU alone. Keys and sums are wiped after the scan. Takes some 2 MiB
- * and a row for each of 256 keys, in host memory and on the GPU. Not thread-safe.
+ * back; selection bits are computed and used on the GPU alone. Keys and sums are wiped after the scan. Takes some 3 MiB
+ * and a row for each of up to 2,048 keys, in host memory and on the GPU. Not thread-safe.
  */
 final class GpuSegmentScanner implements AutoCloseable {
     private static final ValueLayout.OfLong WORD = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final int KEY_BYTES = SegmentKeyBatch.MAX_KEYS * SubtreeKey.bytes(DpfDomain.MAX_DEPTH);
+    /** Rounding its rows down to a power of two can nearly halve a stripe. */
+    private static final int MAX_STRIPES = (int) (2 * GpuMemory.SEGMENT_BYTES / Lanes.STRIPE_BYTES);
+    /** The keys, and behind them the table of each stripe's key numbers. */
+    private static final int KEY_BYTES = SegmentKeyBatch.MAX_SUMS * SubtreeKey.bytes(DpfDomain.MAX_DEPTH) + MAX_STRIPES * SegmentKeyBatch.MAX_KEYS * Integer.BYTES;
+
     private static final int LEAST_SUM_BYTES = 256 << 10;
 
     private final CudaDriver driver;
@@ -62,9 +67,10 @@ final class GpuSegmentScanner implements AutoCloseable {
         long keysBytes = (long) batch.count() * SubtreeKey.bytes(height);
         sendKeys(batch, height);
         driver.zero(sums.device(), sumBytes, stream);
-        corrections.run(batch, height, keys.device(), sums.device());
-        for (int first = 0; first < batch.count(); first += ScanLaunchConfig.MAX_KEYS) {
-            launchScan(batch, rows, height, first, Math.min(ScanLaunchConfig.MAX_KEYS, batch.count() - first));
+        long keyTable = keys.device() + keysBytes;
+        corrections.run(batch, height, keys.device(), keyTable, sums.device());
+        for (int first = 0; first < batch.keysPerRow(); first += ScanLaunchConfig.MAX_KEYS) {
+            launchScan(batch, rows, height, keyTable, first);
         }
         driver.copyToHost(sums.pinned(sumBytes), sums.device(), stream);
         driver.zero(keys.device(), keysBytes, stream);
@@ -91,26 +97,33 @@ final class GpuSegmentScanner implements AutoCloseable {
         for (int key = 0; key < batch.count(); key++) {
             SubtreeKey.write(batch.keys()[key], batch.nodes()[key], batch.node(), into, key * keyBytes);
         }
-        long bytes = (long) batch.count() * keyBytes;
-        driver.copyToDevice(keys.device(), keys.pinned(bytes), stream);
+        into.order(ByteOrder.LITTLE_ENDIAN).position(batch.count() * keyBytes);
+        for (int stripe = 0; stripe < batch.stripes(); stripe++) {
+            for (int lane = 0; lane < batch.keysPerRow(); lane++) {
+                into.putInt(batch.keyOf(stripe, lane));
+            }
+        }
+        driver.copyToDevice(keys.device(), keys.pinned(into.position()), stream);
     }
 
-    private void launchScan(SegmentKeyBatch batch, GpuRows rows, int height, int firstKey, int count) {
+    private void launchScan(SegmentKeyBatch batch, GpuRows rows, int height, long keyTable, int firstKey) {
+        int count = Math.min(ScanLaunchConfig.MAX_KEYS, batch.keysPerRow() - firstKey);
+        int stripeHeight = Integer.numberOfTrailingZeros(batch.stripeRows() / DpfDomain.ROWS_PER_LEAF);
         int rowWords = rows.rowBytes() / Integer.BYTES;
         int leaves = (batch.segmentRows() + DpfDomain.ROWS_PER_LEAF - 1) / DpfDomain.ROWS_PER_LEAF;
-        ScanLaunchConfig shape = ScanLaunchConfig.of(facts, count, rowWords, height, leaves);
+        ScanLaunchConfig shape = ScanLaunchConfig.of(facts, count, rowWords, stripeHeight, leaves);
         MemorySegment struct = arguments
                 .begin()
                 .put(rows.address(batch.firstRow()))
-                .put(keys.device() + (long) firstKey * SubtreeKey.bytes(height))
-                .put(sums.device() + (long) firstKey * rows.rowBytes())
+                .put(keys.device())
+                .put(sums.device()).put(keyTable + (long) firstKey * Integer.BYTES)
                 .put(count)
                 .put(rowWords)
                 .put(shape.blockWords())
                 .put(height)
                 .put(leaves)
                 .put(shape.tileHeight())
-                .put(shape.stretchTiles())
+                .put(shape.stretchTiles()).put(batch.keysPerRow()).put(stripeHeight).put(shape.stripeBlocks())
                 .bytes();
         driver.launch(
                 shape.kernel(),

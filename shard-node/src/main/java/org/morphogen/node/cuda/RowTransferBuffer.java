@@ -44,6 +44,12 @@ final class RowTransferBuffer implements AutoCloseable {
         return pinned(HALF_BYTES);
     }
 
+    /** Returns both halves as one buffer, after waiting until the GPU no longer uses them. */
+    TransferBuffer whole() {
+        await();
+        return buffer;
+    }
+
     /** Returns the GPU address of the buffer's current half. */
     long device() {
         return buffer.device() + (long) half * HALF_BYTES;

@@ -8,12 +8,13 @@ package org.morphogen.node.cuda;
  * @param blockWords 32-bit words of a row that a block scans
  * @param tileHeight log2 of the number of DPF leaves of a tile, the part of the segment that a block scans at once
  * @param stretchTiles tiles whose DPF nodes a block computes at once
+ * @param stripeBlocks blocks beside each other that share a stripe
  * @param gridX blocks beside each other, each with tiles of its own
  * @param gridY blocks for the words of a row
  * @param sharedBytes shared memory of a block
  */
 public record ScanLaunchConfig(
-        String kernel, int blockWords, int tileHeight, int stretchTiles, int gridX, int gridY, int sharedBytes) {
+        String kernel, int blockWords, int tileHeight, int stretchTiles, int stripeBlocks, int gridX, int gridY, int sharedBytes) {
     /** Maximum number of keys with which a GPU scans a segment at once. */
     static final int MAX_KEYS = 64;
 
@@ -47,8 +48,8 @@ public record ScanLaunchConfig(
      *
      * @param keys number of keys to scan with, 1 to {@value #MAX_KEYS}
      * @param rowWords 32-bit words of a row, a multiple of 4
-     * @param height levels of the DPF tree from the segment's node to the leaves
-     * @param leaves leaves of the segment that have rows, 1 to 2^height
+     * @param height levels of the DPF tree from a stripe's node to the leaves; without lanes, the segment is one stripe
+     * @param leaves leaves of the segment that have rows
      */
     public static ScanLaunchConfig of(GpuProperties gpu, int keys, int rowWords, int height, int leaves) {
         Variant variant = Variant.of(keys);
@@ -56,7 +57,7 @@ public record ScanLaunchConfig(
         int room = room(gpu, blocks);
         int blockWords = blockWords(keys, rowWords, room / 8 * 3);
         int stretchTiles = Math.clamp(room / 8 / (keys * NODE_BYTES), 1, MAX_STRETCH_TILES);
-        int fixedBytes = keys * (blockWords * Integer.BYTES + stretchTiles * NODE_BYTES);
+        int fixedBytes = keys * ((blockWords + 1) * Integer.BYTES + stretchTiles * NODE_BYTES);
         int gridY = (rowWords + blockWords - 1) / blockWords;
         int atOnce = gpu.multiprocessors() * blocks;
         int tileHeight = tileHeight(keys, height, room - fixedBytes);
@@ -64,13 +65,15 @@ public record ScanLaunchConfig(
                 && (long) tiles(leaves, tileHeight) * gridY < (long) TILES_PER_BLOCK * atOnce) {
             tileHeight--;
         }
+        int stripes = tiles(leaves, height);
+        int stripeBlocks = Math.min(Math.ceilDiv(gridX(atOnce, gridY), stripes), tiles(Math.min(leaves, 1 << height), tileHeight));
         int slots = tileHeight == 0 ? 2 : 1 << tileHeight;
         return new ScanLaunchConfig(
                 variant.kernel,
                 blockWords,
                 tileHeight,
                 stretchTiles,
-                Math.min(gridX(atOnce, gridY), tiles(leaves, tileHeight)),
+                stripeBlocks, stripes * stripeBlocks,
                 gridY,
                 TABLE_BYTES + slots * keys * NODE_BYTES + fixedBytes);
     }

@@ -22,6 +22,7 @@ import org.morphogen.node.memory.ChunkRows;
 import org.morphogen.node.memory.DeltaEntries;
 import org.morphogen.node.memory.HostMemory;
 import org.morphogen.node.memory.MemoryBudget;
+import org.morphogen.node.memory.RowGatherer;
 import org.morphogen.snapshot.ChunkId;
 
 /**
@@ -85,7 +86,8 @@ final class SelfTest {
             filled(gpuRows);
             byte[] back = new byte[plain.length];
             gpuRows.read(0, ROWS, back, 0);
-            boolean equal = Arrays.equals(back, plain) && sameSums(engine.newScan(), gpuRows, hostRows);
+            byte[] last = new GpuRowGatherer(gpu).gather(List.of(new RowGatherer.Place(gpuRows, ROWS - 1))).getFirst();
+            boolean equal = Arrays.equals(back, plain) && Arrays.equals(last, Arrays.copyOfRange(plain, plain.length - ROW_BYTES, plain.length)) && sameSums(engine.newScan(), gpuRows, hostRows);
             merge(gpuRows);
             merge(hostRows);
             return equal && sameSums(engine.newScan(), gpuRows, hostRows);

@@ -32,7 +32,7 @@ public final class EpochCorrection {
         return differences;
     }
 
-    /** Returns the first key of the batch whose sum is corrected. */
+    /** Returns the first of each row's keys whose sum is corrected; see {@link SegmentKeyBatch#keyOf}. */
     public int firstKey() {
         return firstKey;
     }

@@ -34,6 +34,9 @@ final class HostSegmentScan implements SegmentScan {
 
     @Override
     public void scan(SegmentKeyBatch batch, Accumulators sums) {
+        if (batch.stripes() > 1) {
+            throw new IllegalArgumentException("batch: a segment in main memory lies within one stripe");
+        }
         SegmentGeometry geometry = batch.geometry();
         MemorySegment rows = rows(batch);
         int batchKeys = batch.count();

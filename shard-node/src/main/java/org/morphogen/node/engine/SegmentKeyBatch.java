@@ -3,7 +3,9 @@ package org.morphogen.node.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfNodes;
 import org.morphogen.node.layout.SegmentGeometry;
@@ -17,11 +19,17 @@ import org.morphogen.node.memory.DeltaEntries;
  * <p>A class, not a record, so that no toString can reveal the keys.
  */
 public final class SegmentKeyBatch {
-    /** Maximum number of keys with which a segment is scanned at once. */
+    /** Maximum number of keys with which a row is scanned at once. */
     public static final int MAX_KEYS = 256;
 
-    private final DpfKey[] keys = new DpfKey[MAX_KEYS];
-    private final DpfNodes[] nodes = new DpfNodes[MAX_KEYS];
+    /** Maximum number of keys in all stripes of a segment together, each with a sum. Any one query's fit. */
+    public static final int MAX_SUMS = 2 * Lanes.MAX_KEYS;
+
+    private final DpfKey[] keys = new DpfKey[MAX_SUMS];
+    private final DpfNodes[] nodes = new DpfNodes[MAX_SUMS];
+    /** For each lane, the number of its key in each stripe. A key for all rows is a lane with one entry. */
+    private final List<int[]> lanes = new ArrayList<>();
+
     private final FoldedKeys folded = new FoldedKeys();
     private final List<EpochCorrection> corrections = new ArrayList<>();
     private @Nullable SegmentGeometry geometry;
@@ -29,6 +37,7 @@ public final class SegmentKeyBatch {
     private int segment;
     private long node;
     private int count;
+    private int stripes = 1;
 
     /**
      * Starts a new batch for scanning a segment, without keys yet.
@@ -47,24 +56,44 @@ public final class SegmentKeyBatch {
 
     /** Whether {@code moreKeys} more keys fit into the batch. */
     public boolean hasRoom(int moreKeys) {
-        return count + moreKeys <= MAX_KEYS;
+        return count + moreKeys <= MAX_SUMS;
     }
 
-    /** Adds a key to scan with, and its DPF tree nodes for some segments of the chunk, this segment included. */
+    /** Adds a key to scan all rows with, and its DPF tree nodes for some segments of the chunk, this segment included. */
     public void add(DpfKey key, DpfNodes ofSegments) {
+        lanes.add(new int[] {count});
+        store(key, ofSegments);
+    }
+
+    /**
+     * Adds all keys of a query with lanes, to a segment of several stripes. Only GPUs have such segments.
+     *
+     * @param keysOfStripes for each stripe, which of these keys scan it
+     */
+    public void addInLanes(List<DpfKey> all, DpfNodes[] ofSegments, List<int[]> keysOfStripes) {
+        stripes = keysOfStripes.size();
+        IntStream.range(0, keysOfStripes.getFirst().length)
+                .mapToObj(lane -> keysOfStripes.stream().mapToInt(scanning -> count + scanning[lane]).toArray())
+                .forEach(lanes::add);
+        for (int key = 0; key < all.size(); key++) {
+            store(all.get(key), ofSegments[key]);
+        }
+    }
+
+    private void store(DpfKey key, DpfNodes ofSegments) {
         keys[count] = key;
         nodes[count] = ofSegments;
         count++;
     }
 
     /**
-     * Corrects the sums of the {@code nextKeys} keys that are added next, because their query asks for another epoch
+     * Corrects the sums of the {@code nextKeys} keys or lanes that are added next, because their query asks for another epoch
      * than the one at which the segment's rows are.
      *
      * @param differences the delta entries between the two epochs
      */
     public void correct(DeltaEntries differences, int nextKeys) {
-        corrections.add(new EpochCorrection(differences, count, nextKeys));
+        corrections.add(new EpochCorrection(differences, lanes.size(), nextKeys));
     }
 
     /** Drops all references to keys and rows, so that their memory can be freed. */
@@ -73,6 +102,8 @@ public final class SegmentKeyBatch {
         rows = null;
         corrections.clear();
         folded.clear();
+        lanes.clear();
+        stripes = 1;
         Arrays.fill(keys, 0, count, null);
         Arrays.fill(nodes, 0, count, null);
         count = 0;
@@ -107,7 +138,28 @@ public final class SegmentKeyBatch {
         return Math.min(geometry().segmentRows(), rows().rows() - firstRow());
     }
 
-    /** Returns the number of keys to scan with. */
+    /** Returns how many stripes have keys of their own; 1 if all rows have the same. */
+    public int stripes() {
+        return stripes;
+    }
+
+    /** Returns how many consecutive rows are scanned with the same keys. */
+    public int stripeRows() {
+        return stripes == 1 ? geometry().segmentRows() : Lanes.stripeRows(geometry().rowBytes());
+    }
+
+    /** Returns with how many keys each row is scanned. */
+    public int keysPerRow() {
+        return lanes.size();
+    }
+
+    /** Returns the number of one of the {@link #keysPerRow} keys that scan a stripe. That is public. */
+    public int keyOf(int stripe, int lane) {
+        int[] ofStripes = lanes.get(lane);
+        return ofStripes[ofStripes.length == 1 ? 0 : stripe];
+    }
+
+    /** Returns the number of keys to scan with, in all stripes together. */
     public int count() {
         return count;
     }

@@ -85,16 +85,20 @@ public final class LiveSegment {
 
     /** Copies rows of the segment as they were at an epoch. */
     void read(LiveChunk chunk, ChunkRows rows, int from, int end, KnownEpoch at, byte[] into, int offset) {
-        int rowBytes = rows.rowBytes();
         long stamp = startReading();
         try {
             rows.read(from, end - from, into, offset);
-            DeltaEntries differences = new DeltaEntries(from, end);
-            rowsEpoch.differences(at, chunk.id(), differences::add);
-            differences.all(
-                    (piece, entry) -> piece.xorInto(entry, into, offset + (piece.row(entry) - from) * rowBytes));
+            correct(chunk, from, end, at, into, offset);
         } finally {
             stopReading(stamp);
         }
+    }
+
+    /** Turns rows that were copied since {@link #startReading} into those of an epoch. Call before {@link #stopReading}. */
+    void correct(LiveChunk chunk, int from, int end, KnownEpoch at, byte[] copied, int offset) {
+        int rowBytes = chunk.geometry().rowBytes();
+        DeltaEntries differences = new DeltaEntries(from, end);
+        rowsEpoch.differences(at, chunk.id(), differences::add);
+        differences.all((piece, entry) -> piece.xorInto(entry, copied, offset + (piece.row(entry) - from) * rowBytes));
     }
 }

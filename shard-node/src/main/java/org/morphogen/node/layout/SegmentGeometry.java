@@ -32,16 +32,6 @@ public record SegmentGeometry(int rowBytes, int level, int segmentRows, int segm
                 chunkLeaves / leaves);
     }
 
-    /** Returns the division of the same chunks into segments of at most {@code rows} rows, a power of two. */
-    public SegmentGeometry withAtMost(int rows) {
-        if (rows >= segmentRows) {
-            return this;
-        }
-        int parts = segmentRows / rows;
-        return new SegmentGeometry(
-                rowBytes, level + Integer.numberOfTrailingZeros(parts), rows, segmentsPerChunk * parts);
-    }
-
     /** Returns the size of a segment of full length in bytes. */
     public long segmentBytes() {
         return (long) segmentRows * rowBytes;

@@ -2,6 +2,7 @@ package org.morphogen.node.memory;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.morphogen.row.RowSchema;
 
 /**
@@ -45,6 +46,11 @@ public interface ChunkRows {
 
     /** Reads consecutive rows of the chunk as plain rows, row after row. */
     void read(int firstRow, int count, byte[] into, int intoOffset);
+
+    /** Returns what reads many rows at once, if each {@link #read} has a high fixed cost, as on a GPU. */
+    default Optional<RowGatherer> gatherer() {
+        return Optional.empty();
+    }
 
     /**
      * Returns whether a row may have an item with this tag. Where finding out takes no less than reading the row, the answer

@@ -1,12 +1,16 @@
 package org.morphogen.node.query;
 
 import com.google.protobuf.UnsafeByteOperations;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.morphogen.addressing.TableAddressing;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.generation.HeldGeneration;
 import org.morphogen.node.generation.HeldGenerations;
+import org.morphogen.node.generation.RowsAtEpoch.Wanted;
 import org.morphogen.node.generation.RowsAtEpoch;
 import org.morphogen.protocol.v1.PlainItems;
 import org.morphogen.protocol.v1.PlainRequest;
@@ -18,19 +22,9 @@ import org.morphogen.snapshot.TableManifest;
 import org.morphogen.transport.KeyInWays;
 import org.morphogen.transport.Limits;
 
-/** Checks and answers one plain read. Error messages never repeat what the client sent. Not thread-safe. */
+/** Checks and answers one plain read. Error messages never repeat what the client sent. */
 final class PlainReading {
-    private final RowsAtEpoch rows;
-    private final TableAddressing addressing;
-    private final RowSchema schema;
-    private final byte[] row;
-
-    private PlainReading(RowsAtEpoch rows, TableManifest table) {
-        this.rows = rows;
-        this.addressing = table.addressing();
-        this.schema = table.rowSchema();
-        this.row = new byte[table.rowBytes()];
-    }
+    private PlainReading() {}
 
     /** Fails with the reason to send to the client. */
     static PlainResponse answer(HeldGenerations generations, PlainRequest request) {
@@ -39,10 +33,7 @@ final class PlainReading {
         TableManifest table = QueryCheck.table(held, request.getTable());
         List<KeyInWays> keys = keys(request, table);
         try (EpochTimeline.Pin at = QueryCheck.epoch(held, request.getEpoch(), request.getEpochMark())) {
-            PlainReading reading = new PlainReading(new RowsAtEpoch(held, table, at.epoch()), table);
-            PlainResponse.Builder answer = PlainResponse.newBuilder();
-            keys.forEach(key -> answer.addKeys(reading.items(key)));
-            return answer.build();
+            return read(new RowsAtEpoch(held, table, at.epoch()), table, keys);
         }
     }
 
@@ -64,16 +55,27 @@ final class PlainReading {
         return keys;
     }
 
-    private PlainItems items(KeyInWays wanted) {
+    private static PlainResponse read(RowsAtEpoch source, TableManifest table, List<KeyInWays> keys) {
+        TableAddressing addressing = table.addressing();
+        RowSchema schema = table.rowSchema();
+        List<List<Wanted>> wanted = keys.stream().map(key -> rowsOf(key, addressing)).toList();
+        Iterator<Optional<byte[]>> rows = source.read(wanted.stream().flatMap(List::stream).toList()).iterator();
+        PlainResponse.Builder answer = PlainResponse.newBuilder();
+        for (List<Wanted> ofKey : wanted) {
+            PlainItems.Builder found = answer.addKeysBuilder();
+            for (Wanted one : ofKey) {
+                rows.next().stream()
+                        .flatMap(row -> RowContents.in(schema, row, one.tag()).stream())
+                        .forEach(item -> found.addItems(UnsafeByteOperations.unsafeWrap(item)));
+            }
+        }
+        return answer.build();
+    }
+
+    private static List<Wanted> rowsOf(KeyInWays wanted, TableAddressing addressing) {
         byte[] key = wanted.key().toByteArray();
         long tag = addressing.tag(key);
         long[] numbers = addressing.rows(key);
-        PlainItems.Builder found = PlainItems.newBuilder();
-        for (int way = 0; way < numbers.length; way++) {
-            if (wanted.has(way) && rows.read(way, numbers[way], tag, row)) {
-                RowContents.in(schema, row, tag).forEach(item -> found.addItems(UnsafeByteOperations.unsafeWrap(item)));
-            }
-        }
-        return found.build();
+        return IntStream.range(0, numbers.length).filter(wanted::has).mapToObj(way -> new Wanted(way, numbers[way], tag)).toList();
     }
 }

@@ -31,7 +31,7 @@ import org.morphogen.node.numa.MemoryBanks;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.snapshot.ChunkGeometry;
 
-/** A GPU scans a chunk at once, and a query with lanes stripe by stripe. The chunk is the second of its way, and has two stripes and a bit. */
+/** A GPU scans a chunk at once, with other keys for each stripe. The chunk is the second of its way, and has two stripes and a bit. */
 @Tag("gpu")
 @NeedsTestGpus
 class CudaLanesTest {

@@ -85,7 +85,7 @@ class KernelSourcesTest {
         kernels.forEach(kernel -> System.out.printf(
                 "%s %s: %s registers, %s bytes spilled, %s read back%n",
                 architecture, kernel.group(1), kernel.group(4), kernel.group(2), kernel.group(3)));
-        assertThat(kernels).extracting(kernel -> kernel.group(1)).hasSize(11).contains("scan_8", "scan_64", "correct");
+        assertThat(kernels).extracting(kernel -> kernel.group(1)).hasSize(12).contains("scan_8", "scan_64", "correct");
         assertThat(kernels)
                 .allSatisfy(kernel -> assertThat(Integer.parseInt(kernel.group(2)))
                         .as(kernel.group(1))

@@ -72,6 +72,16 @@ class ScanLaunchConfigTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("gpus")
+    void aChunkInLanesOccupiesEveryMultiprocessor(GpuProperties gpu) {
+        ScanLaunchConfig groups = ScanLaunchConfig.of(gpu, 12, 1024, 4, 128 << 4);
+        ScanLaunchConfig branches = ScanLaunchConfig.of(gpu, 12, 140, 6, 128 << 6);
+
+        assertThat(groups.gridX() * groups.gridY()).isGreaterThan(2 * gpu.multiprocessors());
+        assertThat(branches.gridX() * branches.gridY()).isGreaterThan(2 * gpu.multiprocessors());
+    }
+
     @Test
     void takesTheKernelThatHasRoomForTheKeys() {
         for (int keys = 1; keys <= 64; keys++) {
