@@ -251,7 +251,7 @@ public final class RoundControl implements AutoCloseable {
 
     /** Returns a publication of a round, for a client that brings it to the other party. The caller closes the file. */
     PublicationFile publication(RoundId id, Bytes32 sha256) {
-        return homes.get(require(id).homes(), id, sha256);
+        return homes.get(require(id).homes(), id, sha256, _ -> {});
     }
 
     private RoundRecord require(RoundId id) {

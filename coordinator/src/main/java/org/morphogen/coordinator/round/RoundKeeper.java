@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.round;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -205,11 +206,17 @@ final class RoundKeeper implements Runnable {
         List<String> others =
                 round.homes().stream().filter(other -> !other.equals(home)).toList();
         boolean isFound = false;
-        try (PublicationFile file = homes.get(others, id, publication)) {
+        List<String> unanswered = new ArrayList<>();
+        try (PublicationFile file = homes.get(others, id, publication, unanswered::add)) {
             isFound = true;
             homes.put(home, id, publication, file.path());
             return true;
         } catch (MorphogenException e) {
+            if (!unanswered.isEmpty()) {
+                // One failed call is no loss: those nodes will answer again, or leave the cluster.
+                LOG.debug("Round {}: nodes {} may have what node {} lacks. {}", id, unanswered, home, e.explain());
+                return false;
+            }
             if (!isFound) {
                 store.change(id, now -> now.losing(publication.hex(), true));
             }

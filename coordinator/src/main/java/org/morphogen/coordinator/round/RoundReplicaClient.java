@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.morphogen.coordinator.membership.KnownNodes;
 import org.morphogen.coordinator.membership.NodeLink;
 import org.morphogen.failure.FailureReason;
@@ -28,6 +30,7 @@ record RoundReplicaClient(KnownNodes nodes, long term, PublicationFolder folder)
 
     private static final Duration SENDING = Duration.ofMinutes(5);
     private static final Duration DROPPING = Duration.ofSeconds(5);
+    private static final Set<FailureReason> SILENCE = Set.of(FailureReason.UNAVAILABLE, FailureReason.DEADLINE_PASSED, FailureReason.BUSY, FailureReason.STALE_TERM);
 
     /** Tells a node what it should have of a round. The future fails if the node is away. */
     CompletableFuture<HoldRoundResponse> hold(String home, RoundRecord round) {
@@ -66,8 +69,12 @@ record RoundReplicaClient(KnownNodes nodes, long term, PublicationFolder folder)
                         SENDING);
     }
 
-    /** Gets a publication from the first of some nodes that has it. The caller closes the file. */
-    PublicationFile get(List<String> homes, RoundId round, Bytes32 sha256) {
+    /**
+     * Gets a publication from the first of some nodes that has it. The caller closes the file.
+     *
+     * @param unanswered is told of each node that is in the cluster, but has not said whether it has the publication
+     */
+    PublicationFile get(List<String> homes, RoundId round, Bytes32 sha256, Consumer<String> unanswered) {
         MorphogenException last = FailureReason.UNAVAILABLE.because("No node has the publication.");
         for (String home : homes) {
             PublicationFile file = folder.create(RoundPlan.MAX_PUBLICATION_BYTES);
@@ -87,6 +94,9 @@ record RoundReplicaClient(KnownNodes nodes, long term, PublicationFolder folder)
             } catch (MorphogenException e) {
                 file.close();
                 last = e;
+                if (SILENCE.contains(e.reason()) && link(home).isPresent()) {
+                    unanswered.accept(home);
+                }
             }
         }
         throw last;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,7 +60,7 @@ class RoundLeadersTest {
     private static final class Party implements KnownNodes, AutoCloseable {
         private final ClusterPaths paths = new ClusterPaths(0);
         private final Random random;
-        private final SortedMap<String, RoundNode> nodes = new TreeMap<>();
+        private final SortedMap<String, RoundNode> nodes = new ConcurrentSkipListMap<>();
         private final CuratorFramework client;
         private final PublicationFolder publications;
         private final RoundContext context;
@@ -236,6 +237,29 @@ class RoundLeadersTest {
             party.publish(id, "a", records);
             await().until(() -> stated.get().state() == Round.State.READY
                     && stated.get().ready().size() == 2);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aPublicationIsLostOnlyWhenItsSilentNodeHasLeftTheCluster() throws Exception {
+        try (TestZooKeeper zooKeeper = new TestZooKeeper(folder.resolve("zookeeper"));
+                Party party = new Party(zooKeeper, folder.resolve("publications"), 1)) {
+            RoundId id = new RoundId(1, 1);
+            List<String> homes = party.leader()
+                    .start("silent", id, new RoundPlan(PUBLISHERS, Long.BYTES, Duration.ofHours(1)))
+                    .homes();
+            String first = party.publish(id, "a", new byte[RECORD_BYTES]);
+            RoundNode silent = party.nodes.get(homes.getFirst());
+            silent.die(Integer.MAX_VALUE);
+            party.nodes.get(homes.getLast()).loseDisk();
+
+            // The leader has drawn its conclusion from one attempt before it makes the next.
+            await().until(() -> silent.publicationRequests() >= 2);
+            assertThat(party.publish(id, "a", new byte[2 * RECORD_BYTES])).isEqualTo(first);
+
+            party.nodes.remove(homes.getFirst()).close();
+            await().until(() -> party.leader().find(id).orElseThrow().lost().contains("a"));
         }
     }
 

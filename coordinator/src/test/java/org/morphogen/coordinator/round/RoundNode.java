@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.membership.NodeLink;
@@ -43,6 +44,7 @@ final class RoundNode extends NodeControlServiceGrpc.NodeControlServiceImplBase 
     private final NodeLink link;
     private final Map<ByteString, Map<ByteString, ByteString>> disk = new HashMap<>();
     private final Map<ByteString, RoundTableInfo> tables = new HashMap<>();
+    private final AtomicInteger publicationRequests = new AtomicInteger();
     private long newestTerm;
     private int callsAway;
     private int deaths;
@@ -92,6 +94,10 @@ final class RoundNode extends NodeControlServiceGrpc.NodeControlServiceImplBase 
     synchronized void loseDisk() {
         disk.clear();
         die(0);
+    }
+
+    int publicationRequests() {
+        return publicationRequests.get();
     }
 
     /** Returns whether anything of a round is on disk. */
@@ -194,6 +200,7 @@ final class RoundNode extends NodeControlServiceGrpc.NodeControlServiceImplBase 
 
     @Override
     public void getPublication(GetPublicationRequest request, StreamObserver<PublicationPart> caller) {
+        publicationRequests.incrementAndGet();
         answer(request.getTerm(), caller, () -> {
             ByteString records = disk.getOrDefault(request.getId(), Map.of()).get(request.getSha256());
             if (records == null) {
