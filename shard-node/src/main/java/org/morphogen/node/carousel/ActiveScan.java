@@ -25,6 +25,7 @@ final class ActiveScan {
     private final ScanListener listener;
     private final long startedNanos;
     private final long deadlineNanos;
+    private final int keysPerRow;
     private final List<ChunkScan> chunkScans = new ArrayList<>();
     private final List<Accumulators> sums;
     /** For each memory bank, the number of segments that no worker has taken yet. */
@@ -46,6 +47,7 @@ final class ActiveScan {
         this.listener = listener;
         this.startedNanos = startedNanos;
         this.deadlineNanos = deadlineNanos;
+        this.keysPerRow = request.ways().stream().mapToInt(WayScan::keysPerRow).max().orElse(0);
         this.sums = request.ways().stream()
                 .map(way ->
                         new Accumulators(way.keys().size(), Math.ceilDiv(way.answerBytes(), Long.BYTES) * Long.BYTES))
@@ -61,6 +63,11 @@ final class ActiveScan {
 
     ScanRequest request() {
         return request;
+    }
+
+    /** Returns with how many keys a row is scanned, in the way that has the most. */
+    int keysPerRow() {
+        return keysPerRow;
     }
 
     long startedNanos() {

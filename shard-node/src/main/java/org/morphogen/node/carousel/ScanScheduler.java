@@ -1,30 +1,42 @@
 package org.morphogen.node.carousel;
 
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.node.memory.ChunkRows;
 import org.morphogen.server.fairness.FairQueue;
 import org.morphogen.server.fairness.Peer;
 
 /**
- * Decides which segment is scanned next, and for which queries. The first query of a {@link FairQueue} leads: the segment is one
- * that it needs, of the chunk that most others need too. So a short query does not wait for a pass over other tables, and a long
- * queue fills every batch. Depends on callers and public sizes alone. Guarded by the carousel's lock.
+ * Decides which segment is scanned next, and for which queries. One query leads: the segment is one that it needs, of the chunk
+ * that most others need too. They ride along in the order of a {@link FairQueue}.
+ *
+ * <p>That order's first query is usually the cheapest. If it always led, each new query for a small table would start a nearly empty
+ * pass. So where it is a wallet's, the oldest of its kind leads instead.
+ *
+ * <p>Depends on callers and public sizes alone. Guarded by the carousel's lock.
  */
 final class ScanScheduler {
     /** A caller's credit, in keys for each row of the node: a few of a wallet's waves. */
     private static final int CREDIT_KEYS = 64;
+    /** On large tables, no query of a wallet has more keys for each row. */
+    private static final int MAX_WALLET_KEYS = 32;
 
     private final int banks;
     private final Set<Integer> attended;
     private final IdentityHashMap<ChunkRows, SharedChunk> chunks = new IdentityHashMap<>();
     private final FairQueue<ActiveScan> queue;
     private final PassBudget budget = new PassBudget();
-    private List<ActiveScan> inOrder = List.of();
+    private final SequencedSet<ActiveScan> byAge = new LinkedHashSet<>();
+    /** The first of these that needs a worker's memory bank leads. */
+    private List<ActiveScan> leaders = List.of();
+
     private long order;
     private boolean isStale;
 
@@ -46,15 +58,17 @@ final class ScanScheduler {
                     .add(chunkScan);
         }
         queue.add(from, scan);
+        byAge.add(scan);
         isStale = true;
     }
 
     /** Forgets a query and the segments of it that no worker has taken, before their memory is released. */
     void remove(ActiveScan scan) {
         queue.remove(scan);
+        byAge.remove(scan);
         isStale = true;
         // The order would keep the query's keys and chunks until the next segment is taken.
-        inOrder = List.of();
+        leaders = List.of();
         scan.chunkScans().stream().filter(one -> one.remaining() > 0).forEach(this::leave);
     }
 
@@ -89,13 +103,21 @@ final class ScanScheduler {
         for (int rank = 0; rank < places.size(); rank++) {
             places.get(rank).item().place(rank, places.get(rank).hasCredit());
         }
-        inOrder = places.stream().map(FairQueue.Place::item).toList();
+        List<ActiveScan> fair = places.stream().map(FairQueue.Place::item).toList();
+        leaders = !fair.isEmpty() && goesByAge(fair.getFirst())
+                ? Stream.concat(byAge.stream().filter(ScanScheduler::goesByAge), fair.stream()).toList()
+                : fair;
         order++;
         isStale = false;
     }
 
+    /** Greedy callers always have the oldest queries, so age counts only with credit. */
+    private static boolean goesByAge(ActiveScan scan) {
+        return scan.hasCredit() && scan.keysPerRow() <= MAX_WALLET_KEYS;
+    }
+
     private @Nullable ChunkScan leader(int ownBank, boolean anyBank) {
-        for (ActiveScan scan : inOrder) {
+        for (ActiveScan scan : leaders) {
             for (int i = 0; i < banks; i++) {
                 int bank = (ownBank + i) % banks;
                 if ((i == 0 || anyBank || !attended.contains(bank)) && scan.needs(bank)) {

@@ -104,6 +104,20 @@ class ScanSchedulerTest {
     }
 
     @Test
+    void cheaperQueriesForAnotherTableWaitForAnOlderOneAndThenShareAPass() {
+        ActiveScan oldest = add(1, table, 32);
+
+        for (int segment = 0; segment < SEGMENTS; segment++) {
+            add(2 + segment, other, 1);
+            take(0);
+        }
+
+        assertThat(oldest.isDone()).isTrue();
+        take(0);
+        assertThat(taken.chunkScans()).hasSize(SEGMENTS);
+    }
+
+    @Test
     void aLongQueueFillsEveryBatch() {
         List<ActiveScan> all = IntStream.rangeClosed(1, 96)
                 .mapToObj(host -> add(host, table, 8))
