@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
             GethCommand.class,
             WalletCommand.class,
             CrowdCommand.class,
+            SizingCommand.class,
             BrowserCommand.class,
             TransportCommand.class,
             RoundsCommand.class,

@@ -1,0 +1,5 @@
+/** Simulates a crowd of wallets at a server that is not at hand, with the node's real scheduler on a virtual clock. */
+@NullMarked
+package org.morphogen.bench.sizing;
+
+import org.jspecify.annotations.NullMarked;
