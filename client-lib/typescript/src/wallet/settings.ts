@@ -79,6 +79,11 @@ export interface WalletSettings<
    */
   readonly remember?: boolean | undefined;
   /**
+   * Whether to also save the values that were read, so that a page load within some 20 minutes needs no lookup. The PIR
+   * servers then learn when the wallet was last in use, so this is refused with `tor` or `coverSeconds`. Default: false.
+   */
+  readonly rememberValues?: boolean | undefined;
+  /**
    * Enables cover traffic, and sets its interval in seconds (1 to 60). The wallet sends one fixed-size batch of PIR
    * lookups per interval, even when idle, so the PIR servers cannot tell when the wallet reads state. Each batch
    * transfers a few megabytes, reads are slow, and the `upstream` setting is unavailable. Default: off.
@@ -97,6 +102,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
   const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
   requireNoFlagNames(settings);
   requireValidCover(settings);
+  requireValidRemembering(settings);
   if (settings.startOffline && settings.chainId === undefined) {
     throw new MorphogenError(
       'REQUEST_INVALID',
@@ -141,6 +147,18 @@ function requireNoFlagNames(settings: object): void {
     if ((settings as Record<string, unknown>)[name] !== undefined) {
       throw new MorphogenError('REQUEST_INVALID', `${name}: is no setting of the provider. ${instead}`);
     }
+  }
+}
+
+function requireValidRemembering({ rememberValues, remember, tor, coverSeconds }: WalletSettings<PartyNames, AnyNotes>): void {
+  if (rememberValues && (tor || coverSeconds !== undefined)) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      `rememberValues: lets the parties link your visits, which defeats '${tor ? 'tor' : 'coverSeconds'}'. Leave one of them out.`,
+    );
+  }
+  if (rememberValues && remember === false) {
+    throw new MorphogenError('REQUEST_INVALID', "rememberValues: contradicts 'remember: false'. Leave one of them out.");
   }
 }
 

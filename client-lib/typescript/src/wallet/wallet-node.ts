@@ -35,6 +35,7 @@ import { asProviderError, refused } from './rpc/rpc-error.js';
 import type { WalletSettings } from './settings.js';
 import { PrivateState } from './state/private-state.js';
 import type { ListProgress } from './state/public-contracts.js';
+import { strictnessOf } from './state/stored-values.js';
 import { type SuspectContract, SuspectContracts } from './state/suspect-contracts.js';
 
 const SENDING = /^(eth_sendRaw|(eth|wallet|personal)_send)Transaction$/;
@@ -106,8 +107,8 @@ export class WalletNode {
     // timer started these fetches, a request could fetch a block before the timer did. The PIR servers would then learn
     // that the user needed that block.
     head.onPolled = () => this.followParties();
-    const kept = { notes, chainId: configured, remembers: remember };
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
+    const kept = { notes, chainId: configured, remembers: remember, remembersValues: settings.rememberValues === true, strictness: strictnessOf(trust.hasSource, trustsLists) };
     const calls = new EvmCalls(peers.evm, names);
     const list = { contracts: contractListOf(settings.publicContracts, chainId), runner: calls, tell: peers.tell };
     this.state = new PrivateState(

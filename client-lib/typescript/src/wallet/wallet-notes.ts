@@ -19,7 +19,7 @@ export class WalletNotes {
   async load(): Promise<void> {
     const { value, configured } = this.chainId;
     const sent = [...new Set([value, configured, ...this.chainId.unconfirmed()])].map((id) => `sent-${id}`);
-    const names = ['code', 'public-code', 'pause', `reads-${configured}`, ...sent];
+    const names = ['code', 'public-code', 'pause', `reads-${configured}`, `values-${configured}`, ...sent];
     await this.cache?.load(names.map((name) => `morphogen-${name}`));
   }
 

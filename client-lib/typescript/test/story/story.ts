@@ -105,7 +105,7 @@ export class Story {
     const peers = {
       chainId: this.chainId,
       parties: this.parties,
-      headers: headers === 'function' ? stateRootOf : headers && { request: askSource },
+      headers: headers === 'function' ? stateRootOf : (headers || undefined) && { request: askSource },
       upstream: upstream && { request: askUpstream },
       fallback: { request: ({ method }: any) => this.askRelay(method) },
       dropped: ({ message }: { message: string }) => void (this.sending.notice = message),
@@ -140,7 +140,7 @@ export class Story {
     return this.relayError ? Promise.reject(this.relayError) : '0x';
   }
 
-  private async play(given: any): Promise<void> {
+  async play(given: any): Promise<void> {
     if (given.call ?? given.calls) {
       return this.ask(given);
     }

@@ -19,6 +19,7 @@ import { type ListSetup, PublicContracts } from './public-contracts.js';
 import { Reading, type Sources } from './reading.js';
 import { ReadHistory } from './read-history.js';
 import { StateCache } from './state-cache.js';
+import { StoredValues } from './stored-values.js';
 import type { SuspectContracts } from './suspect-contracts.js';
 import { Waves } from './waves.js';
 
@@ -35,6 +36,10 @@ export interface StateNotes {
    * erased.
    */
   readonly remembers: boolean;
+  /** Whether the values that were read persist too. If false, stored ones are erased. */
+  readonly remembersValues: boolean;
+  /** The rank of the trust settings, as `strictnessOf` gives it. */
+  readonly strictness: number;
 }
 
 /**
@@ -53,6 +58,7 @@ export interface Pacing {
 export class PrivateState {
   private readonly stream: BurstStream | CoverStream;
   private readonly remembered: ReadHistory;
+  private readonly storedValues: StoredValues | undefined;
   private readonly sources: Sources;
   private readonly backOffStore: PersistedJson<Pick<BackOff, 'millis' | 'until'>>;
 
@@ -63,7 +69,7 @@ export class PrivateState {
     chain: HeaderChain,
     usage: Usage,
     list: ListSetup,
-    { notes, chainId, remembers }: StateNotes,
+    { notes, chainId, remembers, remembersValues, strictness }: StateNotes,
     { roundPause, coverSeconds }: Pacing,
     trustsChangeLists: boolean,
     private readonly clock: Clock,
@@ -81,7 +87,13 @@ export class PrivateState {
       new Set(list.contracts),
       coverSeconds === undefined,
     );
-    const stateDiffs = new StateDiffFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
+    const valuesKey = `morphogen-values-${chainId}`;
+    if (remembersValues) {
+      this.storedValues = new StoredValues(secret(valuesKey), strictness, cache, this.remembered);
+    } else {
+      PersistedJson.erase(notes, valuesKey);
+    }
+    const stateDiffs = new StateDiffFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer, this.storedValues);
     const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
     const waves = new Waves(parties, stateDiffs, cache, this.remembered, clock);
     this.stream =
@@ -145,6 +157,7 @@ export class PrivateState {
     this.sources.cache.codes.save();
     this.sources.cache.publicCodes.save();
     this.remembered.saveIfDue(this.clock.now());
+    this.storedValues?.saveIfDue(this.clock.now());
   }
 
   /** Resumes PIR lookups at the user's request, resetting the back-off that a corrupt answer caused. */
@@ -157,6 +170,7 @@ export class PrivateState {
     this.stream.stop();
     this.tick();
     this.remembered.save();
+    this.storedValues?.save();
   }
 
   /**

@@ -35,6 +35,13 @@ interface CachedBlock {
   publicLeaves?: PublicLeaves | undefined;
 }
 
+/** Accounts and slots that were looked up, as they are after a block. */
+export interface BlockValues {
+  readonly block: Block;
+  readonly dependsOnChangeList: boolean;
+  readonly values: ReadonlyMap<Leaf, Value>;
+}
+
 interface Proven {
   readonly leaf: Leaf;
   readonly proof: Proof;
@@ -72,6 +79,8 @@ const cacheKeyOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + st
  * Holds private data.
  */
 export class StateCache {
+  /** Values of an earlier run. They enter the cache together with their block, so never if that was replaced. */
+  restoring: BlockValues | undefined;
   private readonly blocks = new Map<Hex, CachedBlock>();
   private readonly proofs = new Recent<string, Proof>(MAX_PROOFS);
   /**
@@ -116,7 +125,11 @@ export class StateCache {
       }
       this.evict(oldest);
     }
-    const added = { block, values: new Recent<Leaf, Value>(MAX_VALUES_OF_A_BLOCK) };
+    const added: CachedBlock = { block, values: new Recent<Leaf, Value>(MAX_VALUES_OF_A_BLOCK) };
+    if (this.restoring !== undefined && isSame(this.restoring.block, block)) {
+      this.restoring.values.forEach((value, leaf) => added.values.set(leaf, value));
+      added.dependsOnChangeList = this.restoring.dependsOnChangeList;
+    }
     this.blocks.set(block.hash, added);
     return added;
   }
@@ -126,7 +139,7 @@ export class StateCache {
     const known = this.addBlock(header);
     const parent = this.blocks.get(header.parentHash);
     known.link = parent && { parent, writes };
-    known.dependsOnChangeList = writes.isChangeList || parent?.dependsOnChangeList === true;
+    known.dependsOnChangeList ||= writes.isChangeList || parent?.dependsOnChangeList === true;
     known.publicLeaves ??= parent?.publicLeaves?.with(writes.after);
   }
 
@@ -176,6 +189,7 @@ export class StateCache {
   /** Drops all cached blocks and their accounts and slots. Cached Merkle proofs remain. */
   clear(): void {
     this.blocks.clear();
+    this.restoring = undefined;
   }
 
   /**
@@ -234,6 +248,16 @@ export class StateCache {
     return this.publicLeaves(block)
       ?.warmUpOf(leaf as Hex)
       ?.values.get(leaf) as AccountLeaf | undefined;
+  }
+
+  /** Returns those of these accounts and slots that were looked up, and are cached at a block. */
+  valuesAt(block: Block, leaves: readonly Leaf[]): BlockValues {
+    const known = this.known(block);
+    const entries = leaves.flatMap((leaf) => {
+      const value = known && this.findIn(known, leaf);
+      return value === undefined ? [] : [[leaf, value] as const];
+    });
+    return { block, dependsOnChangeList: this.dependsOnChangeList(block), values: new Map(entries) };
   }
 
   private known(block: Block): CachedBlock | undefined {

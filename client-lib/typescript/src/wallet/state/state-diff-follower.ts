@@ -7,10 +7,13 @@ import type { Parties } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { type BlockWrites, ChangeListKeys, writesOfAccessList, writesOfChangeList } from './block-writes.js';
 import { type StateDiffOutcome, missedList, outcomeOfDigests } from './state-diff-outcome.js';
-import type { StateCache } from './state-cache.js';
+import type { BlockValues, StateCache } from './state-cache.js';
+import { roundedNumberOf, type StoredValues } from './stored-values.js';
 
 /** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
 const MAX_BLOCKS = 64;
+/** Stored values are carried through as many blocks as the parties usually serve. */
+const MAX_RESTORING_BLOCKS = 128;
 /** Number of state diffs to fetch in parallel. Catching up sequentially would take hundreds of round trips. */
 const MAX_PARALLEL_FETCHES = 8;
 /** Minimum number of blocks between two warnings about state diffs that were missed for the same reason. */
@@ -25,6 +28,8 @@ export class StateDiffFollower {
   private readonly fetching = new Turns(1);
   private readonly keys = new ChangeListKeys();
   private readonly reportedAt = new Map<StateDiffOutcome, number>();
+  /** What an earlier run has stored, until the wallet first comes into use. */
+  private earlier: BlockValues | undefined;
 
   /** @param report receives warnings for the user about missing or wrong state diffs */
   constructor(
@@ -34,7 +39,10 @@ export class StateDiffFollower {
     private readonly usage: Usage,
     private takesChangeLists: boolean,
     private readonly report: (problem: MorphogenError) => void,
-  ) {}
+    private readonly stored?: StoredValues,
+  ) {
+    this.earlier = stored?.load();
+  }
 
   /** Brings the cached state up to a new block by applying state diffs. Does nothing while the user is inactive. */
   async follow(block: Block | undefined): Promise<void> {
@@ -50,6 +58,7 @@ export class StateDiffFollower {
   distrust(): void {
     this.takesChangeLists = false;
     this.cache.clear();
+    this.stored?.erase();
     this.report(
       new MorphogenError(
         'PARTY_MISBEHAVES',
@@ -60,11 +69,29 @@ export class StateDiffFollower {
   }
 
   private async catchUpTo(block: Block): Promise<void> {
-    const path = this.pathTo(block);
+    const maxBlocks = this.beginRestoring(block) ? MAX_RESTORING_BLOCKS : MAX_BLOCKS;
+    const path = this.pathTo(block, maxBlocks);
     for (let isComplete = true; isComplete && path.length > 0;) {
       isComplete = await this.tryApplyAll(path.splice(0, MAX_PARALLEL_FETCHES));
     }
+    this.cache.restoring = undefined;
     this.cache.addBlock(block);
+    this.stored?.noteFollowed(block);
+  }
+
+  /**
+   * Makes the first catch-up begin at the multiple of 32 at or before the stored values' block, and returns whether it
+   * does. Whether that block is still in the chain changes no fetch, and any missing state diff loses the values.
+   */
+  private beginRestoring(block: Block): boolean {
+    const { earlier, cache } = this;
+    this.earlier = undefined;
+    const first = earlier && this.chain.cachedAncestry(block.hash, MAX_RESTORING_BLOCKS).find(({ number }) => number === roundedNumberOf(earlier.block));
+    if (first !== undefined) {
+      cache.restoring = earlier;
+      cache.addBlock(first);
+    }
+    return first !== undefined;
   }
 
   /**
@@ -114,8 +141,8 @@ export class StateDiffFollower {
    * Returns the headers that lead to `block` from its nearest ancestor with cached state (exclusive), oldest first.
    * Returns an empty list if state diffs cannot bring the ancestor's state up to `block`.
    */
-  private pathTo(block: Block): BlockHeader[] {
-    const headers = this.chain.cachedAncestry(block.hash, MAX_BLOCKS);
+  private pathTo(block: Block, maxBlocks: number): BlockHeader[] {
+    const headers = this.chain.cachedAncestry(block.hash, maxBlocks);
     const end = headers.findIndex(
       (header) => this.cache.has(header.hash) || !(this.takesChangeLists || this.hasCompleteAccessList(header)),
     );

@@ -55,7 +55,8 @@ record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
 
     private void reload() throws IOException, InterruptedException {
         Holdings holdings = Holdings.of(0, 0, MANY);
-        try (Visit visit = Visit.withListRead(stage, build, costs, MANY)) {
+        String[] flags = build.remembersValues() ? new String[] {GatewayBuild.VALUES_FLAG} : new String[0];
+        try (Visit visit = Visit.withListRead(stage, build, costs, MANY, flags)) {
             Cost first = visit.ask(stage.portfolio().byMulticall(holdings));
             visit.restartAfter(BLOCKS_AWAY, stage.portfolio().change(holdings));
             var _ = visit.readList();

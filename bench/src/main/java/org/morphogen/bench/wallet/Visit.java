@@ -59,9 +59,9 @@ final class Visit implements AutoCloseable {
     }
 
     /** Returns a visit under Osaka's rules, whose gateway has read a list with the first {@code listed} tokens. */
-    static Visit withListRead(Stage stage, GatewayBuild build, Costs costs, int listed)
+    static Visit withListRead(Stage stage, GatewayBuild build, Costs costs, int listed, String... flags)
             throws IOException, InterruptedException {
-        Visit visit = new Visit(stage, build, costs, listed, false);
+        Visit visit = new Visit(stage, build, costs, listed, false, flags);
         var _ = visit.readList();
         return visit;
     }

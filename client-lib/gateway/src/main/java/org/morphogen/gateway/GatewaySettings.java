@@ -16,6 +16,7 @@ import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.http.WebOrigin;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -28,7 +29,7 @@ import org.morphogen.transport.Endpoint;
  * @param peers the Ethereum nodes to use besides the PIR servers
  * @param evm how to start the local EVM; empty disables eth_call and related methods
  * @param folder the data directory, for relayed transactions, the EVM and the Helios light client
- * @param remembers whether to also persist contract code and a list of the accounts and slots that the wallet read
+ * @param remembered what else to persist there
  * @param roundPause the PIR client's pause after each round trip; the gap between batches of lookups is a multiple of
  *     this pause
  * @param publicContracts the well-known contracts that are read without PIR, by chain id
@@ -41,7 +42,7 @@ public record GatewaySettings(
         Peers peers,
         Optional<Evm> evm,
         Path folder,
-        boolean remembers,
+        Remembered remembered,
         Duration roundPause,
         HeadSettings head,
         HistoryLimits limits,
@@ -92,7 +93,7 @@ public record GatewaySettings(
                 peers,
                 Optional.of(new Evm(launcher, Optional.empty())),
                 folder,
-                true,
+                Remembered.READS,
                 DEFAULT_ROUND_PAUSE,
                 new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false, Optional.empty()),
                 HistoryLimits.USUAL,
@@ -101,7 +102,7 @@ public record GatewaySettings(
 
     public GatewaySettings withPublicContracts(ContractList list) {
         return new GatewaySettings(
-                listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, _ -> list);
+                listen, secret, origins, chainId, peers, evm, folder, remembered, roundPause, head, limits, _ -> list);
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.morphogen.client.PartySettings;
 import org.morphogen.gateway.dashboard.Overview;
 import org.morphogen.gateway.helios.HeliosSettings;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -48,6 +49,9 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                     .remedy("Leave the gateway running");
         } else {
             row.sees("Your account, if it matches those times to a transaction, or a contract signals by them");
+        }
+        if (settings.remembered() == Remembered.VALUES) {
+            row.sees("When your wallet was last in use before this start").remedy("Leave out --remember-values");
         }
         if (hasList) {
             row.sees("Your list of public contracts");

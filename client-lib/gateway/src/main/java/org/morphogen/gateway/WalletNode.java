@@ -39,7 +39,9 @@ import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.gateway.state.CoverStream;
 import org.morphogen.gateway.state.PrivateState;
 import org.morphogen.gateway.state.PublicContracts;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.gateway.state.StateFiles;
+import org.morphogen.gateway.state.StoredValues;
 import org.morphogen.gateway.state.WarmUpRunner;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
@@ -87,15 +89,15 @@ final class WalletNode implements AutoCloseable {
         this.wakeUp = new WakeUp(settings.head().timeout().multipliedBy(2), clock, wallClock);
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
         this.usage = new Usage(clock, cover.isPresent());
-        SentStore sent = SentStore.ofChain(settings.folder(), chainId, settings.remembers());
+        SentStore sent = SentStore.ofChain(settings.folder(), chainId, settings.remembered() != Remembered.NOTHING);
         Optional<Relay> relay = peers.relay()
                 .map(node -> new Relay(
                         node, sent, head::last, head::isFresh, why -> FirstCause.unansweredByRelay(why, parties)));
         this.pending = new PendingTransactions(sent, head::last);
         Mempool mempool = new Mempool(sent, pending, relay, chainId);
         this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);
-        StateFiles files = new StateFiles(settings.folder(), chainId.configured(), settings.remembers());
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
+        StateFiles files = new StateFiles(settings.folder(), chainId.configured(), settings.remembered(), StoredValues.strictnessOf(trust.hasSources(), trustsChangeLists));
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
         PublicContracts.Setup list = new PublicContracts.Setup(
                 settings.publicContracts().addresses(),

@@ -6,6 +6,7 @@ import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.state.Remembered;
 
 /**
  * The subset of {@link GatewaySettings} that affects JSON-RPC results and outgoing traffic. The EIP-1193 provider in
@@ -14,7 +15,7 @@ import org.morphogen.gateway.history.HistoryLimits;
 record WalletSettings(
         ChainId chainId,
         Path folder,
-        boolean remembers,
+        Remembered remembered,
         Duration roundPause,
         HeadSettings head,
         HistoryLimits limits,
@@ -23,7 +24,7 @@ record WalletSettings(
         return new WalletSettings(
                 chainId,
                 all.folder(),
-                all.remembers(),
+                all.remembered(),
                 all.roundPause(),
                 all.head(),
                 all.limits(),

@@ -31,6 +31,7 @@ import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.http.WebOrigin;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
 
@@ -72,7 +73,7 @@ final class GatewayOnStory implements AutoCloseable {
                         NodeProxy.NONE),
                 Optional.of(new GatewaySettings.Evm(installEvm(folder), Optional.empty())),
                 folder,
-                true,
+                Remembered.READS,
                 Duration.ofMillis(20),
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Waits.TIMEOUT, false, Optional.empty()),
                 HistoryLimits.USUAL,

@@ -17,6 +17,7 @@ import org.morphogen.gateway.dashboard.Overview;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.SocksProxy;
 
@@ -74,7 +75,7 @@ class ObserversTest {
                 peers,
                 Optional.empty(),
                 Path.of("unused"),
-                true,
+                Remembered.READS,
                 Duration.ofMillis(20),
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Duration.ZERO, false, cover),
                 HistoryLimits.USUAL,

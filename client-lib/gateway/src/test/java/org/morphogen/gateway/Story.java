@@ -46,6 +46,7 @@ import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.state.CoverStream;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
@@ -147,7 +148,7 @@ final class Story implements AutoCloseable {
         WalletSettings of = new WalletSettings(
                 new ChainId(StoryParties.chainId(settings.path("chainId")), parties),
                 folder,
-                settings.path("remember").asBoolean(true),
+                Remembered.of(settings.path("remember").asBoolean(true), settings.path("rememberValues").asBoolean()),
                 Duration.ofMillis(20),
                 new HeadSettings(
                         Duration.ofSeconds(settings.path("refresh").asLong()),

@@ -114,6 +114,21 @@ class WalletNodeTest {
     }
 
     @Test
+    void aDamagedValueIsLookedUpAgain() throws IOException {
+        String read = "{'call': ['eth_getBalance', '@a1'], 'result': '0x0', 'bursts': ['1 x 8,8,0 at 1']}";
+        Path values = folder.resolve("private/values-1.json");
+        try (Story story = story("'rememberValues': true")) {
+            story.play(read);
+        }
+        Files.writeString(values, Files.readString(values).replace(" 0x0 0x0 ", " 0x0 0x8 "));
+
+        try (Story story = story("'rememberValues': true")) {
+            story.play(read);
+        }
+        assertThat(Files.getPosixFilePermissions(values)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
     void withoutRememberingOnlyItsOwnFilesAreDeleted() throws IOException {
         Path other =
                 Files.writeString(Files.createDirectory(folder.resolve("code")).resolve("notes.code"), "mine");

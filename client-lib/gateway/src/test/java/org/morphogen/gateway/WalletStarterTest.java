@@ -25,6 +25,7 @@ import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.transport.Endpoint;
 
 /** A gateway that starts before its parties. */
@@ -117,7 +118,7 @@ class WalletStarterTest {
                 GatewaySettings.Peers.NONE,
                 Optional.empty(),
                 folder,
-                true,
+                Remembered.READS,
                 Duration.ofMillis(20),
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Duration.ZERO, false, Optional.empty()),
                 HistoryLimits.USUAL,

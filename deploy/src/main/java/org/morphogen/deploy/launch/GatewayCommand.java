@@ -26,6 +26,7 @@ import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.http.WebOrigin;
+import org.morphogen.gateway.state.Remembered;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Route;
@@ -84,7 +85,7 @@ final class GatewayCommand implements Callable<Integer> {
                     "--refresh"),
             Group.of("Network privacy", "--proxy", "--proxy-except", "--cover"),
             Group.of("Contracts", "--public-contracts", "--fork", "--no-evm"),
-            Group.of("Local storage", "--folder", "--no-remember"));
+            Group.of("Local storage", "--folder", "--no-remember", "--remember-values"));
 
     @Parameters(paramLabel = "PARTY", description = ClientOptions.NAMES)
     private List<String> names = new ArrayList<>();
@@ -235,6 +236,12 @@ final class GatewayCommand implements Callable<Integer> {
     private boolean noRemember;
 
     @Option(
+            names = "--remember-values",
+            description = "Also keep the values that were read, so that a restart within some 20 minutes needs no lookup."
+                    + " The parties then learn when the wallet was last in use.")
+    private boolean rememberValues;
+
+    @Option(
             names = "--secret-url",
             description = "Answer only at a URL with a secret, which keeps other users and extensions out."
                     + " Metrics are then at that URL too.")
@@ -293,6 +300,10 @@ final class GatewayCommand implements Callable<Integer> {
                 cover == null || refresh == 0,
                 "--refresh: with --cover, an older 'latest' would mark your fees. Leave one of them out.");
         require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
+        require(
+                !rememberValues || (cover == null && client.proxy().isEmpty()),
+                "--remember-values: lets the parties link your visits, which defeats " + (cover == null ? "the proxy" : "--cover") + ". Leave one of them out.");
+        require(!(rememberValues && noRemember), "--remember-values: contradicts --no-remember. Leave one of them out.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(
                 rules.stream().allMatch(EvmProcess.FORKS::contains),
@@ -315,7 +326,7 @@ final class GatewayCommand implements Callable<Integer> {
                         proxy.forNodes(client, upstream, relay, headers, consensus)),
                 noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
                 folder,
-                !noRemember,
+                Remembered.of(!noRemember, rememberValues),
                 client.roundPause(),
                 new HeadSettings(
                         Duration.ofSeconds(refresh),

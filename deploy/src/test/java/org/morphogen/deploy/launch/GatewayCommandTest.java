@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class GatewayCommandTest {
@@ -33,6 +35,15 @@ class GatewayCommandTest {
 
             assertThatThrownBy(command::call).hasMessageContaining(wrong + ": has no contract of chain 10");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--cover=6", "--proxy=socks5h://127.0.0.1:1", "--no-remember"})
+    void valuesAreNotRememberedWithSettingsThatThisDefeats(String flag, @TempDir Path folder) {
+        GatewayCommand command = new GatewayCommand();
+        new CommandLine(command).parseArgs("--party0=127.0.0.1:2", "--party1=127.0.0.1:3", "--folder=" + folder, "--remember-values", flag);
+
+        assertThatThrownBy(command::call).hasMessageContainingAll("--remember-values: ", "Leave one of them out.");
     }
 
     private static String listOf(int chainId) {

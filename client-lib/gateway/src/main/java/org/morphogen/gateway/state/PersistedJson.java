@@ -71,4 +71,15 @@ final class PersistedJson {
             hasFailed = true;
         }
     }
+
+    /** Deletes the stored value, which also works on a full disk. */
+    synchronized void erase() {
+        file.filter(Files::exists).ifPresent(path -> {
+            try {
+                Files.delete(path);
+            } catch (IOException e) {
+                LOG.warn("Delete {} yourself. It cannot be deleted: {}", path, e.getClass().getSimpleName());
+            }
+        });
+    }
 }

@@ -29,6 +29,7 @@ public final class PrivateState implements AutoCloseable {
             Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
 
     private final ReadHistory remembered;
+    private final Optional<StoredValues> storedValues;
     private final StateDiffFollower stateDiffs;
     private final PublicContracts contracts;
     private final WaveStream stream;
@@ -67,7 +68,8 @@ public final class PrivateState implements AutoCloseable {
         StateCache cache =
                 new StateCache(codes, new CodeStore(files.publicCode()), Set.copyOf(list.contracts()), cover.isEmpty());
         this.remembered = new ReadHistory(files.reads());
-        this.stateDiffs = new StateDiffFollower(parties, chain, cache, codes, usage, trustsChangeLists);
+        this.storedValues = files.openValues(cache, remembered);
+        this.stateDiffs = new StateDiffFollower(parties, chain, cache, codes, usage, trustsChangeLists, storedValues);
         this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
         Waves waves = new Waves(parties, stateDiffs, cache, remembered, clock);
         this.stream = cover.isPresent()
@@ -166,6 +168,7 @@ public final class PrivateState implements AutoCloseable {
     public void tick() {
         stream.serveAll();
         remembered.saveIfDue(clock.getAsLong());
+        storedValues.ifPresent(values -> values.saveIfDue(clock.getAsLong()));
         saveBackOff();
     }
 
@@ -232,5 +235,6 @@ public final class PrivateState implements AutoCloseable {
         stream.close();
         tick();
         remembered.save();
+        storedValues.ifPresent(StoredValues::save);
     }
 }

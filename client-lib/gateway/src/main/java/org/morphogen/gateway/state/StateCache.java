@@ -1,6 +1,7 @@
 package org.morphogen.gateway.state;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -38,6 +39,8 @@ final class StateCache {
      * reads the account or slot whose proof it corrupted.
      */
     private final Recent<CacheKey, MorphogenException> failures = new Recent<>(MAX_PROOFS);
+
+    private Optional<BlockValues> restoring = Optional.empty();
 
     private record CacheKey(BlockInfo block, Leaf leaf) {}
 
@@ -93,7 +96,7 @@ final class StateCache {
     synchronized void follow(BlockHeader header, BlockWrites writes) {
         Block block = block(header.block());
         block.link = Optional.ofNullable(blocks.get(header.parentHash())).map(parent -> new Link(parent, writes));
-        block.dependsOnChangeList = writes instanceof BlockWrites.OfChangeList
+        block.dependsOnChangeList |= writes instanceof BlockWrites.OfChangeList
                 || block.link.filter(link -> link.parent().dependsOnChangeList).isPresent();
         carryPublicLeaves(block);
     }
@@ -161,6 +164,21 @@ final class StateCache {
     /** Drops all cached blocks and their accounts and slots. Cached Merkle proofs remain. */
     synchronized void clear() {
         blocks.clear();
+        restoring = Optional.empty();
+    }
+
+    /** Sets values of an earlier run. They enter the cache together with their block, so never if that was replaced. */
+    synchronized void setRestoring(Optional<BlockValues> earlier) {
+        restoring = earlier;
+    }
+
+    /** Returns those of these accounts and slots that were looked up, and are cached at a block. */
+    synchronized BlockValues valuesAt(BlockInfo info, List<Leaf> leaves) {
+        Map<Leaf, Value> values = new LinkedHashMap<>();
+        for (Leaf leaf : leaves) {
+            known(info).flatMap(block -> find(block, leaf)).ifPresent(value -> values.put(leaf, value));
+        }
+        return new BlockValues(info, dependsOnChangeList(info), values);
     }
 
     private Optional<Block> known(BlockInfo info) {
@@ -176,6 +194,10 @@ final class StateCache {
             evict(blocks.pollFirstEntry().getValue());
         }
         Block added = new Block(info);
+        restoring.filter(earlier -> earlier.block().equals(info)).ifPresent(earlier -> {
+            earlier.values().forEach(added.values::add);
+            added.dependsOnChangeList = earlier.dependsOnChangeList();
+        });
         blocks.put(info.hash(), added);
         return added;
     }

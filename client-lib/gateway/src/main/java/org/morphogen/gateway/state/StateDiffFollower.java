@@ -24,6 +24,8 @@ import org.morphogen.snapshot.BlockInfo;
 public final class StateDiffFollower {
     /** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
     private static final int MAX_BLOCKS = 64;
+    /** Stored values are carried through as many blocks as the parties usually serve. */
+    private static final int MAX_RESTORING_BLOCKS = 128;
     /** Number of state diffs to fetch in parallel. Catching up sequentially would take hundreds of round trips. */
     private static final int MAX_PARALLEL_FETCHES = 8;
     /** Number of blocks for which the warning about a missed state diff stays visible. */
@@ -38,6 +40,10 @@ public final class StateDiffFollower {
     private final AtomicLongMap<StateDiffOutcome> counts = AtomicLongMap.create();
     private final ReentrantLock fetching = new ReentrantLock();
     private final boolean trustsChangeLists;
+
+    private final Optional<StoredValues> stored;
+    /** What an earlier run has stored, until the wallet first comes into use. Guarded by {@link #fetching}. */
+    private Optional<BlockValues> earlier;
 
     private volatile boolean hasSeenForgery;
     private volatile Optional<Miss> lastMiss = Optional.empty();
@@ -57,13 +63,15 @@ public final class StateDiffFollower {
             StateCache cache,
             CodeStore codes,
             Usage usage,
-            boolean trustsChangeLists) {
+            boolean trustsChangeLists, Optional<StoredValues> stored) {
         this.parties = parties;
         this.chain = chain;
         this.cache = cache;
         this.codes = codes;
         this.usage = usage;
         this.trustsChangeLists = trustsChangeLists;
+        this.stored = stored;
+        this.earlier = stored.flatMap(StoredValues::load);
     }
 
     /** Brings the cached state up to a new block by applying state diffs. Does nothing while the user is inactive. */
@@ -73,15 +81,36 @@ public final class StateDiffFollower {
         }
         fetching.lockInterruptibly();
         try {
-            for (List<BlockHeader> batch : Lists.partition(pathTo(block), MAX_PARALLEL_FETCHES)) {
+            int maxBlocks = beginRestoring(block) ? MAX_RESTORING_BLOCKS : MAX_BLOCKS;
+            for (List<BlockHeader> batch : Lists.partition(pathTo(block, maxBlocks), MAX_PARALLEL_FETCHES)) {
                 if (!tryApplyAll(batch)) {
                     break;
                 }
             }
         } finally {
+            cache.setRestoring(Optional.empty());
             cache.add(block);
             fetching.unlock();
         }
+        stored.ifPresent(values -> values.noteFollowed(block));
+    }
+
+    /**
+     * Makes the first catch-up begin at the multiple of 32 at or before the stored values' block, and returns whether it
+     * does. Whether that block is still in the chain changes no fetch, and any missing state diff loses the values.
+     */
+    private boolean beginRestoring(BlockInfo block) {
+        Optional<BlockInfo> first = earlier.flatMap(values -> chain.cachedAncestry(block.hash())
+                .limit(MAX_RESTORING_BLOCKS)
+                .map(BlockHeader::block)
+                .filter(one -> one.number() == values.roundedNumber())
+                .findFirst());
+        if (first.isPresent()) {
+            cache.setRestoring(earlier);
+            cache.add(first.get());
+        }
+        earlier = Optional.empty();
+        return first.isPresent();
     }
 
     /**
@@ -129,6 +158,7 @@ public final class StateDiffFollower {
     void distrust() {
         hasSeenForgery = true;
         cache.clear();
+        stored.ifPresent(StoredValues::erase);
     }
 
     /** Returns how many attempts to fetch a block's state diff had this outcome. */
@@ -156,10 +186,10 @@ public final class StateDiffFollower {
      * Returns the headers that lead to {@code block} from its nearest ancestor with cached state (exclusive), oldest
      * first. Returns an empty list if state diffs cannot bring the ancestor's state up to {@code block}.
      */
-    private List<BlockHeader> pathTo(BlockInfo block) {
+    private List<BlockHeader> pathTo(BlockInfo block, int maxBlocks) {
         boolean takesChangeLists = trustsChangeLists && !hasSeenForgery;
         List<BlockHeader> path = chain.cachedAncestry(block.hash())
-                .limit(MAX_BLOCKS)
+                .limit(maxBlocks)
                 .takeWhile(header ->
                         !cache.has(header.block().hash()) && (takesChangeLists || hasCompleteAccessList(header)))
                 .toList()

@@ -13,13 +13,27 @@ import org.slf4j.LoggerFactory;
  * after a corrupt PIR answer.
  *
  * @param chainId the configured one. A party that had a say in it could shake off the back-off, or hide the history
- * @param remembers whether cached code and the read history persist across restarts
+ * @param strictness the rank of the trust settings, as {@link StoredValues#strictnessOf} gives it
  */
-public record StateFiles(Path folder, long chainId, boolean remembers) {
+public record StateFiles(Path folder, long chainId, Remembered remembered, int strictness) {
     private static final Logger LOG = LoggerFactory.getLogger(StateFiles.class);
 
+    boolean remembers() {
+        return remembered != Remembered.NOTHING;
+    }
+
+    /** Opens the store for values; or deletes those of an earlier run, if they are not to be remembered. */
+    Optional<StoredValues> openValues(StateCache cache, ReadHistory history) {
+        PersistedJson store = new PersistedJson(Optional.of(folder.resolve("private/values-" + chainId + ".json")));
+        if (remembered != Remembered.VALUES) {
+            store.erase();
+            return Optional.empty();
+        }
+        return Optional.of(new StoredValues(store, strictness, cache, history));
+    }
+
     Optional<Path> code() {
-        return Optional.of(codeFolder()).filter(_ -> remembers);
+        return Optional.of(codeFolder()).filter(_ -> remembers());
     }
 
     /**
@@ -27,11 +41,11 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
      * shared cache, a skipped download would tell the servers that the user had read that code.
      */
     Optional<Path> publicCode() {
-        return Optional.of(publicCodeFolder()).filter(_ -> remembers);
+        return Optional.of(publicCodeFolder()).filter(_ -> remembers());
     }
 
     PersistedJson reads() {
-        return new PersistedJson(Optional.of(readsFile()).filter(_ -> remembers));
+        return new PersistedJson(Optional.of(readsFile()).filter(_ -> remembers()));
     }
 
     /**
