@@ -41,7 +41,10 @@ test('crowded and equal rows are dealt so that all keys can be decoded, with no 
   for (let run = 0; run < 20; run++) {
     const length = 4 + random.below(29);
     const folds = 1 + random.below(4);
-    const wanted = Array.from({ length }, () => (random.below(6) + LENGTH * random.below(2)) * STRIPE + random.below(2));
+    const wanted = Array.from(
+      { length },
+      () => (random.below(6) + LENGTH * random.below(2)) * STRIPE + random.below(2),
+    );
 
     const rows = deal(wanted, folds, 2 * LENGTH * STRIPE, ROW_BYTES);
 

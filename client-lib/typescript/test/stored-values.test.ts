@@ -22,6 +22,9 @@ test('values are stored without close(), and a damaged one is looked up again', 
 
 test('rememberValues is refused with Tor, with cover traffic, and without remembering', () => {
   for (const other of [{ tor: true }, { coverSeconds: 6 }, { remember: false }]) {
-    assert.throws(() => requireValid({ parties: [], rememberValues: true, ...other }), /rememberValues: .*Leave one of them out/);
+    assert.throws(
+      () => requireValid({ parties: [], rememberValues: true, ...other }),
+      /rememberValues: .*Leave one of them out/,
+    );
   }
 });

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { type PartyView, readView } from '../src/view/view.js';
 import { vectors } from './vectors.js';
 
-const read = (message: string, previous?: PartyView): PartyView => readView(1, Buffer.from(message, 'base64'), previous);
+const read = (message: string, previous?: PartyView): PartyView =>
+  readView(1, Buffer.from(message, 'base64'), previous);
 
 test('differences give the whole views, and keep only what was sent', () => {
   const { stream, invalid } = vectors('view-differences.json');

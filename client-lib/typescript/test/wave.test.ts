@@ -41,7 +41,9 @@ async function traffic(client: Client, wave: Wave): Promise<string[]> {
     behaviour.received = (process, method, message) => {
       if (method.endsWith('/Query')) {
         const { table, ways } = fromBinary(QueryRequestSchema, message);
-        seen.push(`${party} ${process} ${table} ${message.length} bytes, ${ways[0].folds} folds, ${ways[0].lanes} lanes`);
+        seen.push(
+          `${party} ${process} ${table} ${message.length} bytes, ${ways[0].folds} folds, ${ways[0].lanes} lanes`,
+        );
       }
     };
   });

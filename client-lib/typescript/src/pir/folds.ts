@@ -18,7 +18,8 @@ export function foldedBytes(rowBytes: number): number {
   return bytes;
 }
 
-const rotationOf = (row: number, rowBytes: number): number => Math.floor(row / stripeRows(rowBytes)) % foldedBytes(rowBytes);
+const rotationOf = (row: number, rowBytes: number): number =>
+  Math.floor(row / stripeRows(rowBytes)) % foldedBytes(rowBytes);
 
 /** Returns the fewest folds with which a misfit is rarer than 10^-8; 0 if lanes or plain keys cost no more. */
 export function foldsFor(lookups: number, rowsPerWay: number, rowBytes: number): number {
@@ -75,7 +76,10 @@ export function decode(folds: number, rowOf: readonly number[], answers: Uint8Ar
     const isOfFold = (_: unknown, key: number): boolean => key % folds === fold;
     const sums = all.filter(isOfFold);
     const parities = sums.map(parityOf);
-    solve(sums, rowOf.filter(isOfFold).map((row) => rotationOf(row, rowBytes)));
+    solve(
+      sums,
+      rowOf.filter(isOfFold).map((row) => rotationOf(row, rowBytes)),
+    );
     let parityOfRows = 0;
     for (const row of sums) {
       // The solution is known up to one byte that is added in all places, and the padding shows which.

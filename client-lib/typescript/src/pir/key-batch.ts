@@ -47,7 +47,12 @@ export class KeyBatch {
   }
 
   /** Makes keys, and lets the event loop run between the ways. */
-  static async yielding(table: Table, targets: readonly Target[], lanes: Lanes | undefined, folds: number): Promise<KeyBatch> {
+  static async yielding(
+    table: Table,
+    targets: readonly Target[],
+    lanes: Lanes | undefined,
+    folds: number,
+  ): Promise<KeyBatch> {
     const ways = await mapYielding(table.seeds.ways, (_, way) => wayBatch(table, targets, way, lanes, folds));
     return new KeyBatch(table, targets, ways, { lanes: lanes?.lanes ?? 0, folds });
   }
@@ -70,7 +75,8 @@ export class KeyBatch {
     const decoded = await mapYielding(sums, (rows, way) =>
       folds > 0 ? decode(folds, this.ways[way].rowOf as number[], rows, schema.rowBytes) : { rows, isExact: true },
     );
-    const rowAt = (way: number, key: number) => decoded[way].rows.subarray(key * schema.rowBytes, (key + 1) * schema.rowBytes);
+    const rowAt = (way: number, key: number) =>
+      decoded[way].rows.subarray(key * schema.rowBytes, (key + 1) * schema.rowBytes);
     const seals = await mapYielding(this.ways, ({ rowOf }, way) =>
       rowOf.map((row, key) =>
         row === undefined ? !rowAt(way, key).some(Boolean) : isSealed(way, row, rowAt(way, key)),

@@ -150,7 +150,12 @@ function requireNoFlagNames(settings: object): void {
   }
 }
 
-function requireValidRemembering({ rememberValues, remember, tor, coverSeconds }: WalletSettings<PartyNames, AnyNotes>): void {
+function requireValidRemembering({
+  rememberValues,
+  remember,
+  tor,
+  coverSeconds,
+}: WalletSettings<PartyNames, AnyNotes>): void {
   if (rememberValues && (tor || coverSeconds !== undefined)) {
     throw new MorphogenError(
       'REQUEST_INVALID',
@@ -158,7 +163,10 @@ function requireValidRemembering({ rememberValues, remember, tor, coverSeconds }
     );
   }
   if (rememberValues && remember === false) {
-    throw new MorphogenError('REQUEST_INVALID', "rememberValues: contradicts 'remember: false'. Leave one of them out.");
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      "rememberValues: contradicts 'remember: false'. Leave one of them out.",
+    );
   }
 }
 

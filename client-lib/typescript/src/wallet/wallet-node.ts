@@ -108,7 +108,13 @@ export class WalletNode {
     // that the user needed that block.
     head.onPolled = () => this.followParties();
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
-    const kept = { notes, chainId: configured, remembers: remember, remembersValues: settings.rememberValues === true, strictness: strictnessOf(trust.hasSource, trustsLists) };
+    const kept = {
+      notes,
+      chainId: configured,
+      remembers: remember,
+      remembersValues: settings.rememberValues === true,
+      strictness: strictnessOf(trust.hasSource, trustsLists),
+    };
     const calls = new EvmCalls(peers.evm, names);
     const list = { contracts: contractListOf(settings.publicContracts, chainId), runner: calls, tell: peers.tell };
     this.state = new PrivateState(

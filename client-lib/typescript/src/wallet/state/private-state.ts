@@ -93,7 +93,15 @@ export class PrivateState {
     } else {
       PersistedJson.erase(notes, valuesKey);
     }
-    const stateDiffs = new StateDiffFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer, this.storedValues);
+    const stateDiffs = new StateDiffFollower(
+      parties,
+      chain,
+      cache,
+      usage,
+      trustsChangeLists,
+      wrongAnswer,
+      this.storedValues,
+    );
     const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
     const waves = new Waves(parties, stateDiffs, cache, this.remembered, clock);
     this.stream =

@@ -86,7 +86,11 @@ export class StateDiffFollower {
   private beginRestoring(block: Block): boolean {
     const { earlier, cache } = this;
     this.earlier = undefined;
-    const first = earlier && this.chain.cachedAncestry(block.hash, MAX_RESTORING_BLOCKS).find(({ number }) => number === roundedNumberOf(earlier.block));
+    const first =
+      earlier &&
+      this.chain
+        .cachedAncestry(block.hash, MAX_RESTORING_BLOCKS)
+        .find(({ number }) => number === roundedNumberOf(earlier.block));
     if (first !== undefined) {
       cache.restoring = earlier;
       cache.addBlock(first);

@@ -28,7 +28,10 @@ export const strictnessOf = (hasSourceOfHeaders: boolean, trustsChangeLists: boo
 const checksumOf = (lines: readonly string[]): string => hashOfBytes(utf8ToBytes(lines.join('\n')));
 
 const lineOf = ([leaf, value]: [Leaf, Value]): string =>
-  [leaf, ...(typeof value === 'string' ? [value] : [value.nonce, value.balance, value.storageHash, value.codeHash])].join(' ');
+  [
+    leaf,
+    ...(typeof value === 'string' ? [value] : [value.nonce, value.balance, value.storageHash, value.codeHash]),
+  ].join(' ');
 
 function entryOf(line: string): [Leaf, Value] {
   const [leaf, first, balance, storageHash, codeHash] = line.split(' ') as Hex[];

@@ -136,7 +136,9 @@ async function passGrpc(target, stream, headers, treat) {
       'data',
       unframing((query) => treat(method, query)),
     );
-  const call = isStream ? stream.pipe(session.request(headers)) : session.request(headers).end(framed(forwarded(method, request)));
+  const call = isStream
+    ? stream.pipe(session.request(headers))
+    : session.request(headers).end(framed(forwarded(method, request)));
   let trailers = {};
   call.on('trailers', (sent) => (trailers = sent));
   call.on('response', (sent) => {

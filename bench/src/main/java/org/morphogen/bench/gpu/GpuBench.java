@@ -177,7 +177,11 @@ public final class GpuBench {
         try (RandomMatrix matrix = new RandomMatrix(1, LANES.rowBytes(), plan.probeBytes(), memory);
                 Carousel carousel = new Carousel(engine.scanThreads(), engine)) {
             Iterations times = CarouselBench.coded(matrix, carousel, LANES.lanes(), LANES, 1, plan.rounds());
-            results.add(Result.ratio("12 x 22 keys in lanes in the time of 12 plain keys", times.subjectInBaselines(), Optional.empty(), detail(times)));
+            results.add(Result.ratio(
+                    "12 x 22 keys in lanes in the time of 12 plain keys",
+                    times.subjectInBaselines(),
+                    Optional.empty(),
+                    detail(times)));
         }
     }
 
@@ -193,16 +197,26 @@ public final class GpuBench {
             Iterations times = Iterations.run(
                     WARM_UPS,
                     plan.rounds(),
-                    () -> places.stream().map(one -> gatherer.gather(List.of(one))).toList(),
+                    () -> places.stream()
+                            .map(one -> gatherer.gather(List.of(one)))
+                            .toList(),
                     () -> gatherer.gather(places));
-            results.add(Result.ratio("a plain read's " + places.size() + " rows at once, speed over row by row", times.ratio(1), Optional.empty(), detail(times)));
+            results.add(Result.ratio(
+                    "a plain read's " + places.size() + " rows at once, speed over row by row",
+                    times.ratio(1),
+                    Optional.empty(),
+                    detail(times)));
         } finally {
             chunk.release();
         }
     }
 
     private static String detail(Iterations times) {
-        return String.format(Locale.ROOT, "%.2f ms against %.2f ms", times.subjectMillis().median(), times.baselineMillis().median());
+        return String.format(
+                Locale.ROOT,
+                "%.2f ms against %.2f ms",
+                times.subjectMillis().median(),
+                times.baselineMillis().median());
     }
 
     private void merge(RowMemory memory) throws Exception {

@@ -1,7 +1,6 @@
 package org.morphogen.bench.gpu;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.morphogen.dpf.DpfDomain;
@@ -132,7 +131,9 @@ final class GpuSpeedMeter implements AutoCloseable {
             long keyTable = address + bytes + keyBytes + sumBytes;
             send(keyTable, IntStream.range(0, keys).toArray());
             // The time to expand a key does not depend on its content.
-            send(address + bytes, new Random(SEED).ints(keyBytes / Integer.BYTES).toArray());
+            send(
+                    address + bytes,
+                    new Random(SEED).ints(keyBytes / Integer.BYTES).toArray());
             return timed(() -> driver.launch(
                     shape.kernel(),
                     shape.gridX(),
@@ -144,14 +145,18 @@ final class GpuSpeedMeter implements AutoCloseable {
                             .begin()
                             .put(address)
                             .put(address + bytes)
-                            .put(address + bytes + keyBytes).put(keyTable)
+                            .put(address + bytes + keyBytes)
+                            .put(keyTable)
                             .put(keys)
                             .put(reading ? rowWords : 0)
                             .put(shape.blockWords())
                             .put(height)
                             .put(leaves)
                             .put(shape.tileHeight())
-                            .put(shape.stretchTiles()).put(keys).put(height).put(shape.stripeBlocks())
+                            .put(shape.stretchTiles())
+                            .put(keys)
+                            .put(height)
+                            .put(shape.stripeBlocks())
                             .bytes()));
         });
     }

@@ -29,20 +29,41 @@ final class SizingCommand implements Callable<Integer> {
     private static final int TABLES = 5;
     private static final int LONE_WAVES = 9;
 
-    @Option(names = "--wallets", paramLabel = "N", split = ",", defaultValue = "2000,4000,6000,8000", description = "Sizes of the crowds (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--wallets",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "2000,4000,6000,8000",
+            description = "Sizes of the crowds (${DEFAULT-VALUE}).")
     private List<Integer> crowds = List.of();
 
-    @Option(names = "--tables", paramLabel = "GB", split = ",", defaultValue = "0.8,26.3,5.4,87,21.2",
+    @Option(
+            names = "--tables",
+            paramLabel = "GB",
+            split = ",",
+            defaultValue = "0.8,26.3,5.4,87,21.2",
             description = "Account branches, account groups, slot branches, slot groups and code (${DEFAULT-VALUE}).")
     private List<Double> tables = List.of();
 
-    @Option(names = "--bandwidth", paramLabel = "GB", defaultValue = "350", description = "What the server scans in a second with one key (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--bandwidth",
+            paramLabel = "GB",
+            defaultValue = "350",
+            description = "What the server scans in a second with one key (${DEFAULT-VALUE}).")
     private double bandwidth;
 
-    @Option(names = "--arithmetic", paramLabel = "GB", defaultValue = "34000", description = "What it scans in a second when saturated, times the keys of a row (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--arithmetic",
+            paramLabel = "GB",
+            defaultValue = "34000",
+            description = "What it scans in a second when saturated, times the keys of a row (${DEFAULT-VALUE}).")
     private double arithmetic;
 
-    @Option(names = "--greedy", paramLabel = "N", defaultValue = "0", description = "Further callers that each keep eight queries open.")
+    @Option(
+            names = "--greedy",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "Further callers that each keep eight queries open.")
     private int greedy;
 
     @Option(names = "--no-folds", description = "Wallets use no folds, as at a GPU.")
@@ -59,7 +80,8 @@ final class SizingCommand implements Callable<Integer> {
         double lone = new SimulatedCrowd(state, server).run(1, LONE_WAVES).medianSeconds();
         List<Result> results = new ArrayList<>();
         for (int wallets : crowds) {
-            SimulatedCrowd.Outcome outcome = new SimulatedCrowd(state, server).besideGreedy(greedy).run(wallets, report.rounds());
+            SimulatedCrowd.Outcome outcome =
+                    new SimulatedCrowd(state, server).besideGreedy(greedy).run(wallets, report.rounds());
             results.add(Result.ratio(
                     wallets + " wallets, simulated: a small wave's p99",
                     Spread.of(List.of(outcome.p99Seconds() / lone)),
@@ -83,13 +105,19 @@ final class SizingCommand implements Callable<Integer> {
 
     private static void requireWithin(String option, double value, double min, int max) {
         if (!(value >= min && value <= max)) {
-            throw FailureReason.SETTINGS_INVALID.because(option + " must be " + BigDecimal.valueOf(min).stripTrailingZeros().toPlainString() + " to " + max + ".");
+            throw FailureReason.SETTINGS_INVALID.because(option + " must be "
+                    + BigDecimal.valueOf(min).stripTrailingZeros().toPlainString() + " to " + max + ".");
         }
     }
 
     private static String detail(SimulatedCrowd.Outcome outcome) {
         return Double.isInfinite(outcome.p99Seconds())
                 ? "the queue overflows"
-                : String.format(Locale.ROOT, "%.2f s; median %.2f s; scanning %.2f of the time", outcome.p99Seconds(), outcome.medianSeconds(), outcome.busy());
+                : String.format(
+                        Locale.ROOT,
+                        "%.2f s; median %.2f s; scanning %.2f of the time",
+                        outcome.p99Seconds(),
+                        outcome.medianSeconds(),
+                        outcome.busy());
     }
 }

@@ -91,7 +91,9 @@ public final class CarouselBench {
     }
 
     /** Measures the same in a given matrix. The baseline's queries have {@code plainKeys} keys. */
-    public static Iterations coded(RandomMatrix matrix, Carousel carousel, int plainKeys, BatchCode code, int queries, int rounds) throws Exception {
+    public static Iterations coded(
+            RandomMatrix matrix, Carousel carousel, int plainKeys, BatchCode code, int queries, int rounds)
+            throws Exception {
         List<List<DpfKey>> plain = matrix.keys(plainKeys);
         List<List<DpfKey>> coded = matrix.keys(code.keys());
         return Iterations.run(

@@ -19,7 +19,10 @@ public final class SimulatedCrowd {
     private static final WaveShape SMALL = new WaveShape(8, 8, 0);
     private static final WaveShape LARGE = new WaveShape(16, 32, 0);
     /** A quote, an unlisted token, and three accounts with 20 tokens. */
-    private static final List<List<WaveShape>> BURSTS = List.of(Collections.nCopies(8, SMALL), Collections.nCopies(8, new WaveShape(4, 4, 1)), List.of(LARGE, LARGE, SMALL));
+    private static final List<List<WaveShape>> BURSTS = List.of(
+            Collections.nCopies(8, SMALL),
+            Collections.nCopies(8, new WaveShape(4, 4, 1)),
+            List.of(LARGE, LARGE, SMALL));
 
     private static final long HALF_HOUR_NANOS = Duration.ofMinutes(30).toNanos();
     /** A client's pause and its line, between two round trips. */
@@ -60,7 +63,7 @@ public final class SimulatedCrowd {
         return this;
     }
 
-    /** Runs until so many small waves have been timed. */
+    /** Runs until this number of small waves have been timed. */
     public Outcome run(int wallets, int smallWaves) {
         node.after(0, () -> arrive(wallets));
         while (smallWaveSeconds.size() < smallWaves) {

@@ -7,7 +7,7 @@ package org.morphogen.bench.sizing;
  * @param keyBytesPerNano its arithmetic in full batches: bytes times keys
  */
 public record SimulatedServer(double bytesPerNano, double keyBytesPerNano) {
-    /** So many workers stand for any number of cores, which would only make a simulation slower. */
+    /** Two fast workers stand for any number of cores, since more would only make a simulation slower. */
     static final int WORKERS = 2;
 
     private static final double SEGMENT_NANOS = 2e6;

@@ -27,7 +27,8 @@ public final class SimulatedState {
         this.slotBranches = new SimulatedTable(gigabytes.get(2), BRANCH_BYTES, server);
         this.slotGroups = new SimulatedTable(gigabytes.get(3), GROUP_BYTES, server);
         this.code = new SimulatedTable(gigabytes.get(4), PAGE_BYTES, server);
-        this.bytes = (long) (1e9 * gigabytes.stream().mapToDouble(Double::doubleValue).sum());
+        this.bytes = (long)
+                (1e9 * gigabytes.stream().mapToDouble(Double::doubleValue).sum());
         this.withFolds = withFolds;
     }
 
@@ -37,7 +38,8 @@ public final class SimulatedState {
 
     /** Returns the queries of each of a wave's round trips. */
     List<List<ScanRequest>> roundTrips(WaveShape shape) {
-        List<ScanRequest> branches = List.of(query(accountBranches, LEVELS * shape.accounts()), query(slotBranches, LEVELS * shape.slots()));
+        List<ScanRequest> branches =
+                List.of(query(accountBranches, LEVELS * shape.accounts()), query(slotBranches, LEVELS * shape.slots()));
         List<ScanRequest> groups = List.of(query(accountGroups, shape.accounts()), query(slotGroups, shape.slots()));
         return shape.codes() == 0
                 ? List.of(branches, groups)
@@ -46,7 +48,11 @@ public final class SimulatedState {
 
     /** Returns a query with plain keys for each table of accounts and slots. */
     List<ScanRequest> plainQueries(int keys) {
-        return List.of(accountBranches.query(keys), accountGroups.query(keys), slotBranches.query(keys), slotGroups.query(keys));
+        return List.of(
+                accountBranches.query(keys),
+                accountGroups.query(keys),
+                slotBranches.query(keys),
+                slotGroups.query(keys));
     }
 
     private ScanRequest query(SimulatedTable table, int lookups) {

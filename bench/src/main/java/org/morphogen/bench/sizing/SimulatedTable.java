@@ -48,15 +48,19 @@ final class SimulatedTable {
 
     SimulatedTable(double gigabytes, int rowBytes, SimulatedServer server) {
         long leaves = (long) Math.ceil(gigabytes * 1e9 / WAYS / rowBytes / DpfDomain.ROWS_PER_LEAF);
-        geometry = new ChunkGeometry(rowBytes, leaves * DpfDomain.ROWS_PER_LEAF, ChunkGeometry.largestChunkRows(rowBytes));
-        key = new DpfKeyGenerator(new SecureRandom()).generate(geometry.domain(), 0).party0();
+        geometry =
+                new ChunkGeometry(rowBytes, leaves * DpfDomain.ROWS_PER_LEAF, ChunkGeometry.largestChunkRows(rowBytes));
+        key = new DpfKeyGenerator(new SecureRandom())
+                .generate(geometry.domain(), 0)
+                .party0();
         SegmentGeometry segments = SegmentGeometry.of(geometry, server.segmentBytes());
         ways = IntStream.range(0, WAYS).mapToObj(_ -> chunks(segments)).toList();
     }
 
     private List<WayScan.Chunk> chunks(SegmentGeometry segments) {
         return IntStream.range(0, geometry.chunksPerWay())
-                .mapToObj(i -> new WayScan.Chunk(i, segments, new NoRows(geometry.rowBytes(), geometry.rows(i)), 0, Optional.empty()))
+                .mapToObj(i -> new WayScan.Chunk(
+                        i, segments, new NoRows(geometry.rowBytes(), geometry.rows(i)), 0, Optional.empty()))
                 .toList();
     }
 
@@ -65,12 +69,17 @@ final class SimulatedTable {
         return Folds.of(lookups, geometry.rowsPerWay(), geometry.rowBytes())
                 .filter(_ -> withFolds)
                 .map(Folds::folds)
-                .or(() -> LaneChoice.of(lookups, geometry.rowsPerWay(), geometry.rowBytes()).map(LaneChoice::lanes))
+                .or(() -> LaneChoice.of(lookups, geometry.rowsPerWay(), geometry.rowBytes())
+                        .map(LaneChoice::lanes))
                 .orElse(lookups);
     }
 
     ScanRequest query(int keysPerRow) {
         List<DpfKey> keys = Collections.nCopies(keysPerRow, key);
-        return new ScanRequest(IntStream.range(0, WAYS).mapToObj(way -> new WayScan(way, keys, ways.get(way))).toList(), List.of());
+        return new ScanRequest(
+                IntStream.range(0, WAYS)
+                        .mapToObj(way -> new WayScan(way, keys, ways.get(way)))
+                        .toList(),
+                List.of());
     }
 }

@@ -136,10 +136,17 @@ class BenchCommandTest {
 
     @Test
     void aSimulatedServerCarriesFewWalletsAndNotVeryMany() {
-        int code = run("sizing", "--tables=0.05,1,0.2,4,0.01", "--bandwidth=10", "--arithmetic=200", "--wallets=1,100000", "--iterations=9");
+        int code = run(
+                "sizing",
+                "--tables=0.05,1,0.2,4,0.01",
+                "--bandwidth=10",
+                "--arithmetic=200",
+                "--wallets=1,100000",
+                "--iterations=9");
 
         assertThat(code).as(err.toString()).isZero();
-        assertThat(out.toString()).containsSubsequence("1 wallets, simulated", "1.00", "100000 wallets", "the queue overflows");
+        assertThat(out.toString())
+                .containsSubsequence("1 wallets, simulated", "1.00", "100000 wallets", "the queue overflows");
     }
 
     @Test

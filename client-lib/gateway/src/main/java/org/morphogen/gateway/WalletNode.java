@@ -97,7 +97,11 @@ final class WalletNode implements AutoCloseable {
         Mempool mempool = new Mempool(sent, pending, relay, chainId);
         this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
-        StateFiles files = new StateFiles(settings.folder(), chainId.configured(), settings.remembered(), StoredValues.strictnessOf(trust.hasSources(), trustsChangeLists));
+        StateFiles files = new StateFiles(
+                settings.folder(),
+                chainId.configured(),
+                settings.remembered(),
+                StoredValues.strictnessOf(trust.hasSources(), trustsChangeLists));
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
         PublicContracts.Setup list = new PublicContracts.Setup(
                 settings.publicContracts().addresses(),

@@ -148,7 +148,9 @@ final class Story implements AutoCloseable {
         WalletSettings of = new WalletSettings(
                 new ChainId(StoryParties.chainId(settings.path("chainId")), parties),
                 folder,
-                Remembered.of(settings.path("remember").asBoolean(true), settings.path("rememberValues").asBoolean()),
+                Remembered.of(
+                        settings.path("remember").asBoolean(true),
+                        settings.path("rememberValues").asBoolean()),
                 Duration.ofMillis(20),
                 new HeadSettings(
                         Duration.ofSeconds(settings.path("refresh").asLong()),

@@ -30,7 +30,8 @@ record RoundReplicaClient(KnownNodes nodes, long term, PublicationFolder folder)
 
     private static final Duration SENDING = Duration.ofMinutes(5);
     private static final Duration DROPPING = Duration.ofSeconds(5);
-    private static final Set<FailureReason> SILENCE = Set.of(FailureReason.UNAVAILABLE, FailureReason.DEADLINE_PASSED, FailureReason.BUSY, FailureReason.STALE_TERM);
+    private static final Set<FailureReason> SILENCE = Set.of(
+            FailureReason.UNAVAILABLE, FailureReason.DEADLINE_PASSED, FailureReason.BUSY, FailureReason.STALE_TERM);
 
     /** Tells a node what it should have of a round. The future fails if the node is away. */
     CompletableFuture<HoldRoundResponse> hold(String home, RoundRecord round) {

@@ -237,8 +237,9 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--remember-values",
-            description = "Also keep the values that were read, so that a restart within some 20 minutes needs no lookup."
-                    + " The parties then learn when the wallet was last in use.")
+            description =
+                    "Also keep the values that were read, so that a restart within some 20 minutes needs no lookup."
+                            + " The parties then learn when the wallet was last in use.")
     private boolean rememberValues;
 
     @Option(
@@ -302,8 +303,11 @@ final class GatewayCommand implements Callable<Integer> {
         require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
         require(
                 !rememberValues || (cover == null && client.proxy().isEmpty()),
-                "--remember-values: lets the parties link your visits, which defeats " + (cover == null ? "the proxy" : "--cover") + ". Leave one of them out.");
-        require(!(rememberValues && noRemember), "--remember-values: contradicts --no-remember. Leave one of them out.");
+                "--remember-values: lets the parties link your visits, which defeats "
+                        + (cover == null ? "the proxy" : "--cover") + ". Leave one of them out.");
+        require(
+                !(rememberValues && noRemember),
+                "--remember-values: contradicts --no-remember. Leave one of them out.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(
                 rules.stream().allMatch(EvmProcess.FORKS::contains),

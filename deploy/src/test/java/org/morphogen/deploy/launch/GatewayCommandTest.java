@@ -41,7 +41,13 @@ class GatewayCommandTest {
     @ValueSource(strings = {"--cover=6", "--proxy=socks5h://127.0.0.1:1", "--no-remember"})
     void valuesAreNotRememberedWithSettingsThatThisDefeats(String flag, @TempDir Path folder) {
         GatewayCommand command = new GatewayCommand();
-        new CommandLine(command).parseArgs("--party0=127.0.0.1:2", "--party1=127.0.0.1:3", "--folder=" + folder, "--remember-values", flag);
+        new CommandLine(command)
+                .parseArgs(
+                        "--party0=127.0.0.1:2",
+                        "--party1=127.0.0.1:3",
+                        "--folder=" + folder,
+                        "--remember-values",
+                        flag);
 
         assertThatThrownBy(command::call).hasMessageContainingAll("--remember-values: ", "Leave one of them out.");
     }

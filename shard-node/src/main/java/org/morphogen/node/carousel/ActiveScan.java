@@ -47,7 +47,8 @@ final class ActiveScan {
         this.listener = listener;
         this.startedNanos = startedNanos;
         this.deadlineNanos = deadlineNanos;
-        this.keysPerRow = request.ways().stream().mapToInt(WayScan::keysPerRow).max().orElse(0);
+        this.keysPerRow =
+                request.ways().stream().mapToInt(WayScan::keysPerRow).max().orElse(0);
         this.sums = request.ways().stream()
                 .map(way ->
                         new Accumulators(way.keys().size(), Math.ceilDiv(way.answerBytes(), Long.BYTES) * Long.BYTES))

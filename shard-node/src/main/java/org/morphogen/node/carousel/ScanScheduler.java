@@ -105,7 +105,8 @@ final class ScanScheduler {
         }
         List<ActiveScan> fair = places.stream().map(FairQueue.Place::item).toList();
         leaders = !fair.isEmpty() && goesByAge(fair.getFirst())
-                ? Stream.concat(byAge.stream().filter(ScanScheduler::goesByAge), fair.stream()).toList()
+                ? Stream.concat(byAge.stream().filter(ScanScheduler::goesByAge), fair.stream())
+                        .toList()
                 : fair;
         order++;
         isStale = false;

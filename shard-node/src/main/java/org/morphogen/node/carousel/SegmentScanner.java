@@ -16,8 +16,6 @@ import org.morphogen.node.engine.FoldEncoder;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.engine.SegmentKeyBatch;
 import org.morphogen.node.engine.SegmentScan;
-import org.morphogen.node.layout.SegmentGeometry;
-import org.morphogen.node.memory.DeltaEntries;
 
 /**
  * Scans a segment with the keys of many queries in one batch. Has buffers of some MiB, so each scanning thread has its own scanner.
@@ -45,7 +43,8 @@ final class SegmentScanner {
             while (!waiting.isEmpty()) {
                 batch.begin(segment.geometry(), segment.rows(), segment.index(), node);
                 List<Rider> riders = new ArrayList<>();
-                while (!waiting.isEmpty() && batch.hasRoom(waiting.element().way().keys().size())) {
+                while (!waiting.isEmpty()
+                        && batch.hasRoom(waiting.element().way().keys().size())) {
                     riders.add(gather(waiting.remove()));
                 }
                 sums.reshape(batch.count(), batch.geometry().rowBytes());
@@ -62,7 +61,9 @@ final class SegmentScanner {
     private Rider gather(ChunkScan chunkScan) {
         WayScan way = chunkScan.way();
         int firstSum = batch.count();
-        chunkScan.chunk().epoch()
+        chunkScan
+                .chunk()
+                .epoch()
                 .filter(queried -> !queried.isAtEpoch(batch.segment()))
                 .ifPresent(queried -> batch.correct(queried.differences(batch.segment()), way.keysPerRow()));
         DpfNodes[] nodes = chunkScan.nodes(evaluator);

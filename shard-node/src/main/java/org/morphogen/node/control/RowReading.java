@@ -40,7 +40,8 @@ final class RowReading {
             throw FailureReason.REQUEST_INVALID.because("tags: are not as many as rows.");
         }
         List<RowsAtEpoch.Wanted> wanted = IntStream.range(0, way.getRowsCount())
-                .mapToObj(i -> new RowsAtEpoch.Wanted(way.getWay(), way.getRows(i), way.getTagsCount() == 0 ? RowTag.NONE : way.getTags(i)))
+                .mapToObj(i -> new RowsAtEpoch.Wanted(
+                        way.getWay(), way.getRows(i), way.getTagsCount() == 0 ? RowTag.NONE : way.getTags(i)))
                 .toList();
         // Most rows with a tag are left out, so the answer grows as needed.
         ByteString.Output rows = ByteString.newOutput(table.rowBytes());

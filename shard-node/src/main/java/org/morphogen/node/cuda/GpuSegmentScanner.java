@@ -21,7 +21,8 @@ final class GpuSegmentScanner implements AutoCloseable {
     /** Rounding its rows down to a power of two can nearly halve a stripe. */
     private static final int MAX_STRIPES = (int) (2 * GpuMemory.SEGMENT_BYTES / Lanes.STRIPE_BYTES);
     /** The keys, and behind them the table of each stripe's key numbers. */
-    private static final int KEY_BYTES = SegmentKeyBatch.MAX_SUMS * SubtreeKey.bytes(DpfDomain.MAX_DEPTH) + MAX_STRIPES * SegmentKeyBatch.MAX_KEYS * Integer.BYTES;
+    private static final int KEY_BYTES = SegmentKeyBatch.MAX_SUMS * SubtreeKey.bytes(DpfDomain.MAX_DEPTH)
+            + MAX_STRIPES * SegmentKeyBatch.MAX_KEYS * Integer.BYTES;
 
     private static final int LEAST_SUM_BYTES = 256 << 10;
 
@@ -116,14 +117,18 @@ final class GpuSegmentScanner implements AutoCloseable {
                 .begin()
                 .put(rows.address(batch.firstRow()))
                 .put(keys.device())
-                .put(sums.device()).put(keyTable + (long) firstKey * Integer.BYTES)
+                .put(sums.device())
+                .put(keyTable + (long) firstKey * Integer.BYTES)
                 .put(count)
                 .put(rowWords)
                 .put(shape.blockWords())
                 .put(height)
                 .put(leaves)
                 .put(shape.tileHeight())
-                .put(shape.stretchTiles()).put(batch.keysPerRow()).put(stripeHeight).put(shape.stripeBlocks())
+                .put(shape.stretchTiles())
+                .put(batch.keysPerRow())
+                .put(stripeHeight)
+                .put(shape.stripeBlocks())
                 .bytes();
         driver.launch(
                 shape.kernel(),

@@ -14,7 +14,14 @@ package org.morphogen.node.cuda;
  * @param sharedBytes shared memory of a block
  */
 public record ScanLaunchConfig(
-        String kernel, int blockWords, int tileHeight, int stretchTiles, int stripeBlocks, int gridX, int gridY, int sharedBytes) {
+        String kernel,
+        int blockWords,
+        int tileHeight,
+        int stretchTiles,
+        int stripeBlocks,
+        int gridX,
+        int gridY,
+        int sharedBytes) {
     /** Maximum number of keys with which a GPU scans a segment at once. */
     static final int MAX_KEYS = 64;
 
@@ -66,14 +73,16 @@ public record ScanLaunchConfig(
             tileHeight--;
         }
         int stripes = tiles(leaves, height);
-        int stripeBlocks = Math.min(Math.ceilDiv(gridX(atOnce, gridY), stripes), tiles(Math.min(leaves, 1 << height), tileHeight));
+        int stripeBlocks =
+                Math.min(Math.ceilDiv(gridX(atOnce, gridY), stripes), tiles(Math.min(leaves, 1 << height), tileHeight));
         int slots = tileHeight == 0 ? 2 : 1 << tileHeight;
         return new ScanLaunchConfig(
                 variant.kernel,
                 blockWords,
                 tileHeight,
                 stretchTiles,
-                stripeBlocks, stripes * stripeBlocks,
+                stripeBlocks,
+                stripes * stripeBlocks,
                 gridY,
                 TABLE_BYTES + slots * keys * NODE_BYTES + fixedBytes);
     }

@@ -86,8 +86,12 @@ final class SelfTest {
             filled(gpuRows);
             byte[] back = new byte[plain.length];
             gpuRows.read(0, ROWS, back, 0);
-            byte[] last = new GpuRowGatherer(gpu).gather(List.of(new RowGatherer.Place(gpuRows, ROWS - 1))).getFirst();
-            boolean equal = Arrays.equals(back, plain) && Arrays.equals(last, Arrays.copyOfRange(plain, plain.length - ROW_BYTES, plain.length)) && sameSums(engine.newScan(), gpuRows, hostRows);
+            byte[] last = new GpuRowGatherer(gpu)
+                    .gather(List.of(new RowGatherer.Place(gpuRows, ROWS - 1)))
+                    .getFirst();
+            boolean equal = Arrays.equals(back, plain)
+                    && Arrays.equals(last, Arrays.copyOfRange(plain, plain.length - ROW_BYTES, plain.length))
+                    && sameSums(engine.newScan(), gpuRows, hostRows);
             merge(gpuRows);
             merge(hostRows);
             return equal && sameSums(engine.newScan(), gpuRows, hostRows);

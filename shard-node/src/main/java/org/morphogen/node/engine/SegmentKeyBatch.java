@@ -73,7 +73,9 @@ public final class SegmentKeyBatch {
     public void addInLanes(List<DpfKey> all, DpfNodes[] ofSegments, List<int[]> keysOfStripes) {
         stripes = keysOfStripes.size();
         IntStream.range(0, keysOfStripes.getFirst().length)
-                .mapToObj(lane -> keysOfStripes.stream().mapToInt(scanning -> count + scanning[lane]).toArray())
+                .mapToObj(lane -> keysOfStripes.stream()
+                        .mapToInt(scanning -> count + scanning[lane])
+                        .toArray())
                 .forEach(lanes::add);
         for (int key = 0; key < all.size(); key++) {
             store(all.get(key), ofSegments[key]);
@@ -145,7 +147,9 @@ public final class SegmentKeyBatch {
 
     /** Returns how many consecutive rows are scanned with the same keys. */
     public int stripeRows() {
-        return stripes == 1 ? geometry().segmentRows() : Lanes.stripeRows(geometry().rowBytes());
+        return stripes == 1
+                ? geometry().segmentRows()
+                : Lanes.stripeRows(geometry().rowBytes());
     }
 
     /** Returns with how many keys each row is scanned. */

@@ -11,7 +11,8 @@ import org.morphogen.node.memory.RowGatherer;
 /** Collects single rows of one table on one device, and reads them together as they were at an epoch. Not thread-safe. */
 public final class GatheredRows {
     /** All readers lock segments in this order. Otherwise two could block each other, each behind a waiting merge. */
-    private static final Comparator<Wanted> LOCK_ORDER = Comparator.<Wanted>comparingInt(one -> one.chunk().id().way())
+    private static final Comparator<Wanted> LOCK_ORDER = Comparator.<Wanted>comparingInt(
+                    one -> one.chunk().id().way())
             .thenComparingInt(one -> one.chunk().id().index())
             .thenComparingInt(one -> one.place().row());
 
@@ -39,7 +40,8 @@ public final class GatheredRows {
         Map<LiveSegment, Long> stamps = new HashMap<>();
         try {
             wanted.forEach(one -> stamps.computeIfAbsent(one.segment(), LiveSegment::startReading));
-            List<byte[]> rows = gatherer.gather(wanted.stream().map(Wanted::place).toList());
+            List<byte[]> rows =
+                    gatherer.gather(wanted.stream().map(Wanted::place).toList());
             for (int i = 0; i < rows.size(); i++) {
                 Wanted one = wanted.get(i);
                 int row = one.place().row();

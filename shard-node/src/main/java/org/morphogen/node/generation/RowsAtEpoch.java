@@ -55,11 +55,14 @@ public final class RowsAtEpoch {
                 long tag = wanted.get(i).tag();
                 LiveChunk chunk = chunkOf(wanted.get(i));
                 int inChunk = (int) (wanted.get(i).number() % geometry.chunkRows());
-                ChunkRows rows = leases.computeIfAbsent(chunk, RowsAtEpoch::lease).rows();
-                Consumer<byte[]> receiver = row -> found.set(i, Optional.of(row).filter(_ -> tag == RowTag.NONE || schema.has(tag, row)));
+                ChunkRows rows =
+                        leases.computeIfAbsent(chunk, RowsAtEpoch::lease).rows();
+                Consumer<byte[]> receiver =
+                        row -> found.set(i, Optional.of(row).filter(_ -> tag == RowTag.NONE || schema.has(tag, row)));
                 Optional<RowGatherer> gatherer = rows.gatherer();
                 if (gatherer.isPresent()) {
-                    gathered.computeIfAbsent(gatherer.get(), GatheredRows::new).add(chunk, new RowGatherer.Place(rows, inChunk), receiver);
+                    gathered.computeIfAbsent(gatherer.get(), GatheredRows::new)
+                            .add(chunk, new RowGatherer.Place(rows, inChunk), receiver);
                 } else if (tag == RowTag.NONE || chunk.mayHave(tag, rows, inChunk, at, schema)) {
                     byte[] row = new byte[rows.rowBytes()];
                     chunk.read(rows, inChunk, 1, at, row);

@@ -10,8 +10,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.generation.HeldGeneration;
 import org.morphogen.node.generation.HeldGenerations;
-import org.morphogen.node.generation.RowsAtEpoch.Wanted;
 import org.morphogen.node.generation.RowsAtEpoch;
+import org.morphogen.node.generation.RowsAtEpoch.Wanted;
 import org.morphogen.protocol.v1.PlainItems;
 import org.morphogen.protocol.v1.PlainRequest;
 import org.morphogen.protocol.v1.PlainResponse;
@@ -58,8 +58,10 @@ final class PlainReading {
     private static PlainResponse read(RowsAtEpoch source, TableManifest table, List<KeyInWays> keys) {
         TableAddressing addressing = table.addressing();
         RowSchema schema = table.rowSchema();
-        List<List<Wanted>> wanted = keys.stream().map(key -> rowsOf(key, addressing)).toList();
-        Iterator<Optional<byte[]>> rows = source.read(wanted.stream().flatMap(List::stream).toList()).iterator();
+        List<List<Wanted>> wanted =
+                keys.stream().map(key -> rowsOf(key, addressing)).toList();
+        Iterator<Optional<byte[]>> rows =
+                source.read(wanted.stream().flatMap(List::stream).toList()).iterator();
         PlainResponse.Builder answer = PlainResponse.newBuilder();
         for (List<Wanted> ofKey : wanted) {
             PlainItems.Builder found = answer.addKeysBuilder();
@@ -76,6 +78,9 @@ final class PlainReading {
         byte[] key = wanted.key().toByteArray();
         long tag = addressing.tag(key);
         long[] numbers = addressing.rows(key);
-        return IntStream.range(0, numbers.length).filter(wanted::has).mapToObj(way -> new Wanted(way, numbers[way], tag)).toList();
+        return IntStream.range(0, numbers.length)
+                .filter(wanted::has)
+                .mapToObj(way -> new Wanted(way, numbers[way], tag))
+                .toList();
     }
 }

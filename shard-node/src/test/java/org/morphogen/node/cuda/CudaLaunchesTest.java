@@ -66,7 +66,9 @@ class CudaLaunchesTest {
     void rowsOfSeveralChunksAreOneLaunchAndFoldsAreNone() {
         SyntheticSnapshot snapshot = snapshot(new TableSpec("t", 2048, 1, 256, 128));
         TableManifest table = table(snapshot);
-        List<RowsAtEpoch.Wanted> wanted = random.longs(100, 0, 256).mapToObj(row -> new RowsAtEpoch.Wanted(0, row, RowTag.NONE)).toList();
+        List<RowsAtEpoch.Wanted> wanted = random.longs(100, 0, 256)
+                .mapToObj(row -> new RowsAtEpoch.Wanted(0, row, RowTag.NONE))
+                .toList();
         QueryRequest.Builder folded = TestQuery.oneRow(snapshot, table, 5).to(0, 1);
         folded.getWaysBuilder(0).setFolds(1);
         try (TestGpus gpus = TestGpus.open(1);
@@ -76,8 +78,11 @@ class CudaLaunchesTest {
             for (Epoch epoch : chain.epochs()) {
                 long before = gpus.host().count("launches gather_rows");
                 try (EpochTimeline.Pin at = held(node).epochs().orElseThrow().pin(epoch.number(), epoch.mark())) {
-                    assertThat(new RowsAtEpoch(held(node), table, at.epoch()).read(wanted).stream().map(Optional::orElseThrow))
-                            .containsExactlyElementsOf(wanted.stream().map(one -> chain.row(epoch, table, 0, one.number())).toList());
+                    assertThat(new RowsAtEpoch(held(node), table, at.epoch())
+                                    .read(wanted).stream().map(Optional::orElseThrow))
+                            .containsExactlyElementsOf(wanted.stream()
+                                    .map(one -> chain.row(epoch, table, 0, one.number()))
+                                    .toList());
                 }
                 assertThat(gpus.host().count("launches gather_rows")).isEqualTo(before + 1);
             }

@@ -78,7 +78,10 @@ final class PersistedJson {
             try {
                 Files.delete(path);
             } catch (IOException e) {
-                LOG.warn("Delete {} yourself. It cannot be deleted: {}", path, e.getClass().getSimpleName());
+                LOG.warn(
+                        "Delete {} yourself. It cannot be deleted: {}",
+                        path,
+                        e.getClass().getSimpleName());
             }
         });
     }

@@ -63,7 +63,8 @@ public final class StateDiffFollower {
             StateCache cache,
             CodeStore codes,
             Usage usage,
-            boolean trustsChangeLists, Optional<StoredValues> stored) {
+            boolean trustsChangeLists,
+            Optional<StoredValues> stored) {
         this.parties = parties;
         this.chain = chain;
         this.cache = cache;

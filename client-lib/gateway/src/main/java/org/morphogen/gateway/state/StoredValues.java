@@ -94,25 +94,34 @@ public final class StoredValues {
     private JsonNode encode(BlockValues current) {
         BlockInfo block = current.block();
         List<String> lines = new ArrayList<>();
-        lines.add(strictness + " " + current.dependsOnChangeList() + " " + block.number() + " " + block.hash() + " " + block.stateRoot());
-        current.values().forEach((leaf, value) -> lines.add(leaf.name() + " " + (leaf.kind() == Leaf.Kind.SLOT ? value.word() : textOf(value.account()))));
+        lines.add(strictness + " " + current.dependsOnChangeList() + " " + block.number() + " " + block.hash() + " "
+                + block.stateRoot());
+        current.values()
+                .forEach((leaf, value) -> lines.add(
+                        leaf.name() + " " + (leaf.kind() == Leaf.Kind.SLOT ? value.word() : textOf(value.account()))));
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         lines.forEach(json.putArray("lines")::add);
         return json.put("checksum", checksumOf(lines));
     }
 
     private static String textOf(AccountLeaf account) {
-        return "0x" + Long.toHexString(account.nonce()) + " " + Hex.of(account.balance()) + " " + account.storageRoot() + " " + account.codeHash();
+        return "0x" + Long.toHexString(account.nonce()) + " " + Hex.of(account.balance()) + " " + account.storageRoot()
+                + " " + account.codeHash();
     }
 
     private Optional<BlockValues> decode(JsonNode json) {
-        List<String> lines = json.path("lines").valueStream().map(JsonNode::asText).toList();
+        List<String> lines =
+                json.path("lines").valueStream().map(JsonNode::asText).toList();
         if (lines.isEmpty() || !checksumOf(lines).equals(json.path("checksum").asText())) {
             throw new IllegalArgumentException("the checksum differs");
         }
         Map<Leaf, Value> values = new LinkedHashMap<>();
-        lines.stream().skip(1).map(line -> line.split(" ", -1)).forEach(fields -> values.put(
-                Leaf.parse(fields[0]), new Value(fields.length == 2 ? Bytes32.parse(fields[1]) : accountOf(fields))));
+        lines.stream()
+                .skip(1)
+                .map(line -> line.split(" ", -1))
+                .forEach(fields -> values.put(
+                        Leaf.parse(fields[0]),
+                        new Value(fields.length == 2 ? Bytes32.parse(fields[1]) : accountOf(fields))));
         String[] first = lines.getFirst().split(" ", -1);
         BlockInfo block = BlockInfo.parse(Long.parseLong(first[2]), first[3], first[4]);
         return Optional.of(new BlockValues(block, Boolean.parseBoolean(first[1]), values))
@@ -128,6 +137,7 @@ public final class StoredValues {
     }
 
     private static String checksumOf(List<String> lines) {
-        return Keccak256.of(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)).toString();
+        return Keccak256.of(String.join("\n", lines).getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 }
