@@ -212,9 +212,16 @@ final class RoundKeeper implements Runnable {
             homes.put(home, id, publication, file.path());
             return true;
         } catch (MorphogenException e) {
-            if (!unanswered.isEmpty()) {
+            if (!isFound && !unanswered.isEmpty()) {
                 // One failed call is no loss: those nodes will answer again, or leave the cluster.
-                LOG.debug("Round {}: nodes {} may have what node {} lacks. {}", id, unanswered, home, e.explain());
+                if (reported.addAll(unanswered)) {
+                    LOG.warn(
+                            "Round {}: nodes {} may have what node {} lacks, but do not answer. {}",
+                            id,
+                            unanswered,
+                            home,
+                            e.explain());
+                }
                 return false;
             }
             if (!isFound) {

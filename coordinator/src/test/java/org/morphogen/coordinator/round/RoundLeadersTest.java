@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.round;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -250,15 +251,16 @@ class RoundLeadersTest {
                     .start("silent", id, new RoundPlan(PUBLISHERS, Long.BYTES, Duration.ofHours(1)))
                     .homes();
             String first = party.publish(id, "a", new byte[RECORD_BYTES]);
-            RoundNode silent = party.nodes.get(homes.getFirst());
+            RoundNode silent = requireNonNull(party.nodes.get(homes.getFirst()));
             silent.die(Integer.MAX_VALUE);
-            party.nodes.get(homes.getLast()).loseDisk();
+            requireNonNull(party.nodes.get(homes.getLast())).loseDisk();
 
             // The leader has drawn its conclusion from one attempt before it makes the next.
             await().until(() -> silent.publicationRequests() >= 2);
             assertThat(party.publish(id, "a", new byte[2 * RECORD_BYTES])).isEqualTo(first);
 
-            party.nodes.remove(homes.getFirst()).close();
+            party.nodes.remove(homes.getFirst());
+            silent.close();
             await().until(() -> party.leader().find(id).orElseThrow().lost().contains("a"));
         }
     }
