@@ -115,7 +115,7 @@ export class Lookups {
     });
   }
 
-  /** Returns the folds for so many lookups in one message, if all replicas of both parties have folds, and they pay; else 0. */
+  /** Returns the folds for a message's lookups, if all replicas of both parties have folds, and they pay; else 0. */
   private foldsOf({ table, shards }: TablePlan, lookups: number): number {
     const allHaveFolds = shards.every(({ replicas }) => replicas.every(({ hasFolds }) => hasFolds));
     return allHaveFolds ? this.chooseFolds(lookups, table.rowsPerWay, table.schema.rowBytes) : 0;
@@ -135,7 +135,7 @@ export class Lookups {
     const { pairs, code, wayBytes } = batch;
     const sums = pairs.map(() => new Uint32Array(Math.ceil(wayBytes / 4)));
     // Both parties' answers in lanes have up to 7 MB, which on a slow line would use up a replica's part of the deadline.
-    const transferMillis = code.lanes === 0 ? 0 : (2 * sums.length * wayBytes) / SLOW_LINE_BYTES_PER_MILLI;
+    const transferMillis = code.lanes + code.folds === 0 ? 0 : (2 * sums.length * wayBytes) / SLOW_LINE_BYTES_PER_MILLI;
     await Promise.all(
       shards.map(async (shard) => {
         const nodes = this.nodes[shard.party];

@@ -12,7 +12,7 @@ public record BatchCodes(Chooser<LaneChoice> lanes, Chooser<Folds> folds) {
     /** A plain key for each lookup, which never leaves a misfit. */
     public static final BatchCodes NONE = new BatchCodes(never(), never());
 
-    /** Returns a code for so many lookups in a way, if one pays. */
+    /** Returns a code for a number of lookups in a way, if one pays. */
     public interface Chooser<T> {
         Optional<T> of(int lookups, long rowsPerWay, int rowBytes);
     }

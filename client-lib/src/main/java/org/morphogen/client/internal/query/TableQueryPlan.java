@@ -80,12 +80,14 @@ record TableQueryPlan(
     }
 
     /**
-     * Returns how much longer each replica may take for a message in lanes: the time of both parties' answers on a line of 8
+     * Returns how much longer each replica may take for a message in lanes or folds: the time of both parties' answers on a line of 8
      * Mbit/s. They have up to 7 MB, which would use up a replica's part of the deadline.
      */
     Duration transferTime(KeyBatch batch) {
-        long bytes = 2L * addressing.ways() * batch.size() * schema.rowBytes();
-        return batch.lanes() == 0 ? Duration.ZERO : Duration.ofMillis(bytes / SLOW_LINE_BYTES_PER_MILLI);
+        long bytes = 2L * addressing.ways() * batch.wayBytes();
+        return batch.lanes() == 0 && batch.folds().isEmpty()
+                ? Duration.ZERO
+                : Duration.ofMillis(bytes / SLOW_LINE_BYTES_PER_MILLI);
     }
 
     DpfDomain domain() {
