@@ -101,6 +101,7 @@ export class PrivateState {
       trustsChangeLists,
       wrongAnswer,
       this.storedValues,
+      ({ hash }) => head.isFresh && head.last?.hash === hash,
     );
     const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
     const waves = new Waves(parties, stateDiffs, cache, this.remembered, clock);
@@ -165,7 +166,10 @@ export class PrivateState {
     this.sources.cache.codes.save();
     this.sources.cache.publicCodes.save();
     this.remembered.saveIfDue(this.clock.now());
-    this.storedValues?.saveIfDue(this.clock.now());
+    // Saving takes a time that depends on what was read, and must not delay a wave.
+    if (!this.isAsking) {
+      this.storedValues?.saveIfDue(this.clock.now());
+    }
   }
 
   /** Resumes PIR lookups at the user's request, resetting the back-off that a corrupt answer caused. */

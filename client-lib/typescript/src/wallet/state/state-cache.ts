@@ -250,14 +250,17 @@ export class StateCache {
       ?.values.get(leaf) as AccountLeaf | undefined;
   }
 
-  /** Returns those of these accounts and slots that were looked up, and are cached at a block. */
-  valuesAt(block: Block, leaves: readonly Leaf[]): BlockValues {
+  /** Returns the first of these accounts and slots that were looked up, and are cached at a block. */
+  valuesAt(block: Block, leaves: readonly Leaf[], maxCount: number): BlockValues {
     const known = this.known(block);
-    const entries = leaves.flatMap((leaf) => {
-      const value = known && this.findIn(known, leaf);
-      return value === undefined ? [] : [[leaf, value] as const];
-    });
-    return { block, dependsOnChangeList: this.dependsOnChangeList(block), values: new Map(entries) };
+    const values = new Map<Leaf, Value>();
+    for (const leaf of new Set(leaves)) {
+      const value = known && values.size < maxCount && this.findIn(known, leaf);
+      if (value) {
+        values.set(leaf, value);
+      }
+    }
+    return { block, dependsOnChangeList: this.dependsOnChangeList(block), values };
   }
 
   private known(block: Block): CachedBlock | undefined {

@@ -39,7 +39,8 @@ export class StateDiffFollower {
     private readonly usage: Usage,
     private takesChangeLists: boolean,
     private readonly report: (problem: MorphogenError) => void,
-    private readonly stored?: StoredValues,
+    private readonly stored: StoredValues | undefined,
+    private readonly isFreshLatest: (block: Block) => boolean,
   ) {
     this.earlier = stored?.load();
   }
@@ -84,7 +85,9 @@ export class StateDiffFollower {
    * does. Whether that block is still in the chain changes no fetch, and any missing state diff loses the values.
    */
   private beginRestoring(block: Block): boolean {
-    const { earlier, cache } = this;
+    const { cache } = this;
+    // A party that held its view back could test whether the stored block is older.
+    const earlier = this.isFreshLatest(block) ? this.earlier : undefined;
     this.earlier = undefined;
     const first =
       earlier &&

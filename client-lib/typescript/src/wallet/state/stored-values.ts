@@ -87,7 +87,7 @@ export class StoredValues {
     if (newest === undefined) {
       return;
     }
-    const current = cache.valuesAt(newest, this.history.newest(MAX_VALUES));
+    const current = cache.valuesAt(newest, this.history.newest(Infinity), MAX_VALUES);
     const isStored =
       saved !== undefined &&
       roundedNumberOf(saved.block) === roundedNumberOf(newest) &&

@@ -1,11 +1,32 @@
 // What a wallet pays when it comes back.
 import { expect } from '../lib/context.mjs';
-import { HOLDER, portfolioWorld } from '../lib/portfolio-world.mjs';
+import { callOf, HOLDER, portfolioWorld, sent } from '../lib/portfolio-world.mjs';
 
 const SLEPT_BLOCKS = 140;
 const MAX_RATIO = 1.2;
 
 export const alone = {
+  async 'restart-with-remembered-values'(c) {
+    const world = portfolioWorld(c);
+    const tokens = world.tokens.slice(0, 200);
+    const wavesAfterRead = async (endpoint) => {
+      await c.settled(endpoint.url);
+      await c.sameAt(endpoint.url, 'eth_call', world.balances(HOLDER, tokens), 'latest');
+      return endpoint.waves();
+    };
+    // The parties' first block is no multiple of 32, and they serve no state diff from before it.
+    await c.mine(32);
+    const remembering = { rememberValues: true, flags: ['--remember-values'] };
+    const endpoint = await c.another({ ...remembering, publicContracts: [world.checker, ...tokens] });
+    expect('waves at first', (await wavesAfterRead(endpoint)) > 0, true);
+
+    await endpoint.stop();
+    await sent(c, await c.user(), callOf(tokens[3], world.Token, 'give', HOLDER, 1));
+    await c.mine(9);
+
+    expect('waves after the restart', await wavesAfterRead(c.stopAtEnd(await endpoint.again())), 0);
+  },
+
   async 'sleep-costs-no-more-than-a-first-read'(c) {
     const world = portfolioWorld(c);
     const tokens = world.tokens.slice(0, 20);

@@ -150,6 +150,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     nullReceipts: options.nullReceipts,
     roundPause: options.roundPause,
     coverSeconds: options.coverSeconds,
+    rememberValues: options.rememberValues,
     chainId: options.chainId,
     trustChangeLists: options.trustChangeLists,
     publicLogs: options.publicLogs,

@@ -69,7 +69,15 @@ public final class PrivateState implements AutoCloseable {
                 new StateCache(codes, new CodeStore(files.publicCode()), Set.copyOf(list.contracts()), cover.isEmpty());
         this.remembered = new ReadHistory(files.reads());
         this.storedValues = files.openValues(cache, remembered);
-        this.stateDiffs = new StateDiffFollower(parties, chain, cache, codes, usage, trustsChangeLists, storedValues);
+        this.stateDiffs = new StateDiffFollower(
+                parties,
+                chain,
+                cache,
+                codes,
+                usage,
+                trustsChangeLists,
+                storedValues,
+                block -> head.isFresh() && head.last().equals(Optional.of(block)));
         this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
         Waves waves = new Waves(parties, stateDiffs, cache, remembered, clock);
         this.stream = cover.isPresent()
@@ -168,7 +176,8 @@ public final class PrivateState implements AutoCloseable {
     public void tick() {
         stream.serveAll();
         remembered.saveIfDue(clock.getAsLong());
-        storedValues.ifPresent(values -> values.saveIfDue(clock.getAsLong()));
+        // Saving takes a time that depends on what was read, and must not delay a wave.
+        storedValues.filter(_ -> !isAsking()).ifPresent(values -> values.saveIfDue(clock.getAsLong()));
         saveBackOff();
     }
 

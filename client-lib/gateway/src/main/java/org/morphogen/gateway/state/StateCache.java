@@ -1,6 +1,7 @@
 package org.morphogen.gateway.state;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -172,11 +173,14 @@ final class StateCache {
         restoring = earlier;
     }
 
-    /** Returns those of these accounts and slots that were looked up, and are cached at a block. */
-    synchronized BlockValues valuesAt(BlockInfo info, List<Leaf> leaves) {
+    /** Returns the first of these accounts and slots that were looked up, and are cached at a block. */
+    synchronized BlockValues valuesAt(BlockInfo info, List<Leaf> leaves, int maxCount) {
         Map<Leaf, Value> values = new LinkedHashMap<>();
-        for (Leaf leaf : leaves) {
-            known(info).flatMap(block -> find(block, leaf)).ifPresent(value -> values.put(leaf, value));
+        for (Leaf leaf : new LinkedHashSet<>(leaves)) {
+            known(info)
+                    .filter(_ -> values.size() < maxCount)
+                    .flatMap(block -> find(block, leaf))
+                    .ifPresent(value -> values.put(leaf, value));
         }
         return new BlockValues(info, dependsOnChangeList(info), values);
     }

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.AtomicLongMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
@@ -42,6 +43,7 @@ public final class StateDiffFollower {
     private final boolean trustsChangeLists;
 
     private final Optional<StoredValues> stored;
+    private final Predicate<BlockInfo> isFreshLatest;
     /** What an earlier run has stored, until the wallet first comes into use. Guarded by {@link #fetching}. */
     private Optional<BlockValues> earlier;
 
@@ -64,7 +66,8 @@ public final class StateDiffFollower {
             CodeStore codes,
             Usage usage,
             boolean trustsChangeLists,
-            Optional<StoredValues> stored) {
+            Optional<StoredValues> stored,
+            Predicate<BlockInfo> isFreshLatest) {
         this.parties = parties;
         this.chain = chain;
         this.cache = cache;
@@ -72,6 +75,7 @@ public final class StateDiffFollower {
         this.usage = usage;
         this.trustsChangeLists = trustsChangeLists;
         this.stored = stored;
+        this.isFreshLatest = isFreshLatest;
         this.earlier = stored.flatMap(StoredValues::load);
     }
 
@@ -101,11 +105,13 @@ public final class StateDiffFollower {
      * does. Whether that block is still in the chain changes no fetch, and any missing state diff loses the values.
      */
     private boolean beginRestoring(BlockInfo block) {
-        Optional<BlockInfo> first = earlier.flatMap(values -> chain.cachedAncestry(block.hash())
-                .limit(MAX_RESTORING_BLOCKS)
-                .map(BlockHeader::block)
-                .filter(one -> one.number() == values.roundedNumber())
-                .findFirst());
+        // A party that held its view back could test whether the stored block is older.
+        Optional<BlockInfo> first = earlier.filter(_ -> isFreshLatest.test(block))
+                .flatMap(values -> chain.cachedAncestry(block.hash())
+                        .limit(MAX_RESTORING_BLOCKS)
+                        .map(BlockHeader::block)
+                        .filter(one -> one.number() == values.roundedNumber())
+                        .findFirst());
         if (first.isPresent()) {
             cache.setRestoring(earlier);
             cache.add(first.get());

@@ -71,7 +71,7 @@ public final class StoredValues {
         if (newest.isEmpty()) {
             return;
         }
-        BlockValues current = cache.valuesAt(newest.get(), history.newest(MAX_VALUES));
+        BlockValues current = cache.valuesAt(newest.get(), history.newest(Integer.MAX_VALUE), MAX_VALUES);
         if (saved.filter(stored -> leadsTo(stored, current)).isEmpty()) {
             saved = Optional.of(current);
             store.markChanged();
