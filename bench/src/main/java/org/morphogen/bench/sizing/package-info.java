@@ -1,4 +1,4 @@
-/** Simulates a crowd of wallets at a server that is not at hand, with the node's real scheduler on a virtual clock. */
+/** Simulates a crowd of wallets at a server of a given speed, with the node's real scheduler on a virtual clock. */
 @NullMarked
 package org.morphogen.bench.sizing;
 

@@ -24,11 +24,20 @@ class WalletResultsTest {
         loopback.add(Journey.THOUSAND, cost(4, 1));
         line.add(Journey.THOUSAND, cost(30, 1));
 
-        assertRow("1,000 tokens by checker", 8, 16);
+        assertRow("1,000 tokens by checker", 8, 14);
         assertRow("its bytes", 80, 85);
-        assertRow("on the line", 30, 35);
+        assertRow("on the line", 30, 18);
         assertThat(results(true).hasFailures()).isFalse();
         assertThat(row(results(false), "on the line").goal()).isEmpty();
+    }
+
+    @Test
+    void aMixedPortfolioIsComparedWithBothItsParts() {
+        loopback.add(Journey.LISTED_PART, cost(1, 1));
+        loopback.add(Journey.OTHER_PART, cost(1, 1));
+        loopback.add(Journey.MIXED, cost(1, 1));
+
+        assertRow("its bytes over those of its parts", 0.5, 1.1);
     }
 
     @Test
