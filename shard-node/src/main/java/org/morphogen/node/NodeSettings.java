@@ -90,7 +90,7 @@ public record NodeSettings(
         int maxQueriesInFlight,
 
         @Setting(
-                value = "Maximum keys of all queries at once, fewer counted for those with lanes; likewise.",
+                value = "Maximum keys of all queries at once, fewer counted for those with lanes or folds; likewise.",
                 byDefault = "16384")
         int maxKeysInFlight,
 
