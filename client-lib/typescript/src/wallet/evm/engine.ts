@@ -9,6 +9,7 @@ import { type Fork, isAtLeast } from './forks.js';
 import { type Frame, type Opcode, optimizeMemoryOpcodes, runFrame, type StepHook } from './frame.js';
 import type { Meter } from './meter.js';
 import { boundedPrecompiles, POINT_EVALUATION } from './precompiles.js';
+import { patchRevertedCreation } from './reverted-creation.js';
 import { patchStateGas } from './state-gas.js';
 import type { RunState } from './state.js';
 
@@ -55,6 +56,7 @@ export class Engine {
     this.precompiles = [...evm.precompiles.keys()].map((digits): Hex => `0x${digits}`);
     this.opcodes = evm['_opcodeMap'];
     optimizeMemoryOpcodes(this.opcodes);
+    patchRevertedCreation(evm);
     if (isAtLeast(fork, 'amsterdam')) {
       patchStateGas(this.opcodes);
     }

@@ -130,6 +130,10 @@ export const reads = {
     for (const data of ['0x01', '0x21', '0x600556', '0x6001600060003e', '0x60ef60005360016000f3', '0x620100016000f3']) {
       await sameEverywhere(c, { data });
     }
+    // A creation whose revert data begins with 0xef does not halt, and leaves its creator the gas.
+    for (const data of ['0x60ef5f5360015ffd', '0x6760ef5f5360015ffd5f52600860185ff03d5a015f5260205ff3']) {
+      await sameEverywhere(c, { data, gas: hex(1_000_000) });
+    }
   },
   'call-with-30m-gas': (c) => sameEverywhere(c, { ...c.tokenCall('balanceOf', alice), gas: hex(30_000_000) }),
   async 'call-with-fees'(c) {
