@@ -141,7 +141,9 @@ final class Story implements AutoCloseable {
         };
         WalletNode.Peers peers = new WalletNode.Peers(
                 parties,
-                settings.has("headers") ? List.of(new TrustedNode(this::askSource)) : List.of(),
+                settings.has("headers") && settings.path("headers").asBoolean(true)
+                        ? List.of(new TrustedNode(this::askSource))
+                        : List.of(),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),
                 Optional.of(sending.relay(settings, (method, _) -> askRelay(method))),
                 Optional.of(new StoryEvm(this::outlastBurst)));
