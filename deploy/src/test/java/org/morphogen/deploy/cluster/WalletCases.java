@@ -81,6 +81,8 @@ final class WalletCases implements AutoCloseable {
                 "--networkid=1",
                 // Else geth puts a transaction that a case has dropped back into its pool, once a minute.
                 "--txpool.nolocals",
+                // For a moment after a case has rewound the chain, geth's log index fails eth_getLogs.
+                "--history.logs.disable",
                 "--http.api=eth,debug,web3,net,txpool,testing");
         stack = folder.resolve("stack.json");
         control = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
