@@ -51,7 +51,12 @@ export function planOf({ agreement, manifest }: CommonView, epoch: Epoch, name: 
 }
 
 /** Returns the query to a shard; `keysOf` gives the keys for a way. */
-export function queryTo(shard: ShardPlan, table: string, keysOf: (way: number) => Uint8Array[], code?: BatchCode): Uint8Array {
+export function queryTo(
+  shard: ShardPlan,
+  table: string,
+  keysOf: (way: number) => Uint8Array[],
+  code?: BatchCode,
+): Uint8Array {
   const ways: WayKeys[] = shard.ways.map(({ way, spans }) => ({ way, chunks: spans, keys: keysOf(way), ...code }));
   return query(shard.at, table, ways, DEADLINE_MILLIS);
 }

@@ -132,7 +132,9 @@ function readGeneration(served: wire.ServedGeneration, previous: PartyView | und
     ...kept.map(({ block }) => before?.changeLists.get(block.hash)),
     ...listed.map((digest) => digest.length === 32 && bytesToHex(digest)),
   ];
-  const changeLists = new Map(digests.flatMap((digest, i) => (digest ? [[window[i].block.hash, digest] as const] : [])));
+  const changeLists = new Map(
+    digests.flatMap((digest, i) => (digest ? [[window[i].block.hash, digest] as const] : [])),
+  );
   return { number, snapshot: hash(served.snapshotDigest), base, window, headSince, shards, changeLists };
 }
 
