@@ -36,6 +36,17 @@ async function rounds(evm: Evm, chain: TokenChain, contracts: readonly Hex[]) {
   return { asked, leaves };
 }
 
+test('a warm-up reads what balanceOf, decimals, symbol and name read', async () => {
+  const chain = new TokenChain();
+  const slots = [0x70a08231n, 0x313ce567n, 0x95d89b41n, 0x06fdde03n].map(word);
+  // Returns the slot that the selector names.
+  const token = chain.put(addressOf('named'), `5f3560e01c54${RETURN_WORD}`, { [slots[3]]: word(1n) });
+
+  const { leaves } = await rounds(newEvm(), chain, [token]);
+
+  assert.deepEqual(leaves[token].sort(), [token, CODE_OF + token, ...slots.map((slot) => token + slot)].sort());
+});
+
 test('a warm-up finds the implementations of proxies, and asks for nothing that it does not read', async () => {
   const chain = new TokenChain();
   const behind = chain.put(addressOf('behind'), TOKEN);

@@ -144,8 +144,8 @@ export class Evm {
   }
 
   /**
-   * Finds the state to prefetch for well-known contracts, by running `balanceOf` and `decimals` on each. Returns, per
-   * contract, the state that the two calls read, starting with the contract's account. Caches the fetched code.
+   * Finds the state to prefetch for well-known contracts, by running a token's views on each. Returns, per
+   * contract, the state that those calls read, starting with the contract's account. Caches the fetched code.
    *
    * @param read must fetch all of `missing`. It needs no PIR, since `missing` never depends on the user's calls.
    */

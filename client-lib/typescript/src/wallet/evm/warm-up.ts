@@ -22,17 +22,19 @@ const MAX_CODE_BYTES = 96 << 20;
  */
 const HOLDER: Hex = `0x${'77'.repeat(20)}`;
 const SENDER = createAddressFromString(HOLDER);
-/** Calldata of `balanceOf(HOLDER)` and `decimals()`. */
-const CALLS = [`0x70a08231${HOLDER.slice(2).padStart(64, '0')}` as const, '0x313ce567' as const].map(hexToBytes);
+/** Calldata of `balanceOf(HOLDER)`, `decimals()`, `symbol()` and `name()`. */
+const CALLS = [`70a08231${HOLDER.slice(2).padStart(64, '0')}`, '313ce567', '95d89b41', '06fdde03'].map((data) =>
+  hexToBytes(`0x${data}`),
+);
 
 /** Thrown to stop a call that needs an unfetched account or slot, or that reads too much state. */
 const STOPPED = new Error('a warm-up lacks a leaf, or has read too many');
 
-/** A dry run of a token's `balanceOf` or `decimals`, which shows what state to prefetch. */
+/** A dry run of one of a token's views, which shows what state to prefetch. */
 interface Call {
   readonly contract: Hex;
   readonly data: Uint8Array;
-  /** The accounts, slots and code read so far; shared by a contract's `balanceOf` and `decimals` calls. */
+  /** The accounts, slots and code read so far; shared by all calls to one contract. */
   readonly leaves: Set<Leaf>;
   /**
    * Set if the call ran to its end by assuming that an unfetched slot is zero: the key of that slot. If the fetched
@@ -42,7 +44,7 @@ interface Call {
 }
 
 /**
- * Finds the state to prefetch for well-known contracts, by calling `balanceOf` and `decimals` on each at one block.
+ * Finds the state to prefetch for well-known contracts, by calling a token's views on each at one block.
  * Each round fetches the missing state in one batch, then executes the unfinished calls again. Single-use.
  */
 export class WarmUps {
@@ -57,7 +59,7 @@ export class WarmUps {
     private readonly turns: Turns,
   ) {}
 
-  /** Returns, by contract, the accounts, slots and code that its `balanceOf` and `decimals` read. */
+  /** Returns, by contract, the accounts, slots and code that those calls read. */
   async run(
     contracts: readonly Hex[],
     read: (missing: readonly Leaf[]) => Promise<Found>,

@@ -26,7 +26,7 @@ export class EvmCalls implements WarmUpRunner {
   }
 
   /**
-   * Runs `balanceOf` and `decimals` on well-known contracts, to find the state to prefetch without PIR. The PIR servers
+   * Runs views such as `balanceOf` on well-known contracts, to find the state to prefetch without PIR. The PIR servers
    * see which state these calls read, so the calls must not depend on the user's activity. The EVM therefore gets no
    * ancestor headers: the user's activity determines which headers are cached.
    */
