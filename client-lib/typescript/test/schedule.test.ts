@@ -5,27 +5,27 @@ import type { Block } from '../src/index.js';
 import type { Burst, Outcome } from '../src/wallet/state/burst.js';
 import { Schedule } from '../src/wallet/state/schedule.js';
 import { ScheduledCall } from '../src/wallet/state/scheduled-call.js';
-import { type TrackKind, TRACKS } from '../src/wallet/state/track.js';
+import type { Shape } from '../src/wallet/state/shape.js';
+import { TRACKS } from '../src/wallet/state/track.js';
 import { vectors } from './vectors.js';
 
-const WAVE_MILLIS = 100;
 const block = (number: number): Block => ({ number, hash: '0x', stateRoot: '0x' });
 
-function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
+function burstsOf({ calls, faults, waveMillis = 100, secondMillis }: any, firstWaves: number): string[] {
   const schedule = new Schedule(20, {});
   const callers: any[] = calls.flatMap((plan: any) =>
     Array.from({ length: plan.count ?? 1 }, () => ({ ...plan, served: 0 })),
   );
   callers[0].waves = firstWaves;
-  const departures = new Map<Burst, number[]>();
+  const parts: { burst: Burst; shape: Shape; times: number[] }[] = [];
 
   const act = (caller: any, now: number) => {
     if (now === (caller.after === undefined ? (caller.at ?? 0) : callers[caller.after].endedAt + 5)) {
       caller.call = new ScheduledCall(
         block(caller.block ?? 1),
         !caller.block,
-        caller.new ? (caller.listed ? 'without code' : 'with code') : 'none',
-        { dataBytes: caller.bytes ?? 0, targets: caller.targets ?? 1, listed: caller.listed ?? 0 },
+        caller.new ? (caller.listed && !caller.mixed ? 'without code' : 'with code') : 'none',
+        { selector: caller.selector ?? '', targets: caller.targets ?? 1, listed: caller.listed ?? 0 },
         now,
       );
       caller.call.isFirstRun = Boolean(caller.unremembered);
@@ -62,33 +62,35 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
     }
   };
 
-  const flying = new Map<TrackKind, Burst>();
+  const flying = new Set<{ burst: Burst; at: number }>();
   let sent = 0;
   for (let now = 0; now < 12_000; now++) {
-    for (const [track, burst] of flying) {
-      if (now === departures.get(burst)!.at(-1)! + WAVE_MILLIS) {
-        recordOutcome(burst, faults[sent++] ?? 'answered', now);
-        flying.delete(track);
+    for (const wave of flying) {
+      if (now === wave.at + secondMillis) {
+        wave.burst.recordSecondRoundTrip(now);
+      } else if (now === wave.at + waveMillis) {
+        recordOutcome(wave.burst, faults[sent++] ?? 'answered', now);
+        flying.delete(wave);
       }
     }
     callers.forEach((caller) => act(caller, now));
-    for (const track of TRACKS.filter((one) => !flying.has(one))) {
-      const next = schedule.poll(track, now);
-      if (typeof next !== 'number') {
-        departures.set(next, [...(departures.get(next) ?? []), now]);
-        flying.set(track, next);
+    for (const track of TRACKS) {
+      let burst = schedule.poll(track, now);
+      if (typeof burst !== 'number' && burst.needsStorageRoots) {
+        burst.recordStorageRoots(false, now);
+        burst = schedule.poll(track, now);
+      }
+      if (typeof burst !== 'number') {
+        const isOfPart = (part: (typeof parts)[0]) => part.burst === burst && part.shape === burst.shape;
+        if (!parts.some(isOfPart)) parts.push({ burst, shape: burst.shape, times: [] });
+        parts.find(isOfPart)!.times.push(now);
+        flying.add({ burst, at: now });
       }
     }
   }
-  return [...departures].map(
-    ([
-      {
-        shape: { capacity: shape },
-        block: at,
-      },
-      times,
-    ]) =>
-      `${times.length} x ${shape.accounts},${shape.slots},${shape.codes} at block ${at.number}, ${times[0]} to ${times.at(-1)}`,
+  return parts.map(
+    ({ burst, shape: { capacity: shape }, times }) =>
+      `${times.length} x ${shape.accounts},${shape.slots},${shape.codes} at block ${burst.block.number}, ${times[0]} to ${times.at(-1)}`,
   );
 }
 

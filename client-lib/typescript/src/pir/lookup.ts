@@ -50,6 +50,8 @@ export interface TableAnswers {
 export class Lookups {
   private readonly turns = new Turns(MOST_MESSAGES);
   private readonly chooseFolds = foldsFor;
+  /** How long the answers that are awaited would take on a slow line. A further message queues behind them. */
+  private queuedMillis = 0;
 
   constructor(
     private readonly views: Pick<CommonViews, 'current'>,
@@ -136,6 +138,9 @@ export class Lookups {
     const sums = pairs.map(() => new Uint32Array(Math.ceil(wayBytes / 4)));
     // Both parties' answers in lanes have up to 7 MB, which on a slow line would use up a replica's part of the deadline.
     const transferMillis = code.lanes + code.folds === 0 ? 0 : (2 * sums.length * wayBytes) / SLOW_LINE_BYTES_PER_MILLI;
+    const { queuedMillis } = this;
+    this.queuedMillis += Math.ceil(transferMillis);
+    const millisEach = queuedMillis + transferMillis;
     await Promise.all(
       shards.map(async (shard) => {
         const nodes = this.nodes[shard.party];
@@ -146,12 +151,12 @@ export class Lookups {
         const message = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), code);
         const shape = { table: table.name, bytes: message.length + shard.ways.length * wayBytes };
         const answer = await nodes
-          .ask(attempts, { message, shape, ...code }, DEADLINE_MILLIS + attempts.length * transferMillis)
+          .ask(attempts, { message, shape, queuedMillis, ...code }, DEADLINE_MILLIS + attempts.length * millisEach)
           .catch((error: unknown) => Promise.reject(explained(shard, error)));
         requireAsked(shard, wayBytes, answer);
         answer.forEach(({ way, rows }) => add(rows, sums[way]));
       }),
-    );
+    ).finally(() => (this.queuedMillis -= Math.ceil(transferMillis)));
     return { batch, rows: sums.map((sum) => new Uint8Array(sum.buffer)) };
   }
 }

@@ -48,6 +48,7 @@ export async function askForPieces(
   slots: readonly LeafKey[],
   places: { readonly accounts: number; readonly slots: number },
   beforeSending?: () => Promise<void>,
+  onSecondRound?: () => void,
 ): Promise<FoundPieces> {
   const { manifest, epoch } = at;
   const randomHash = () => bytesToHex(randomBytes(32));
@@ -82,6 +83,7 @@ export async function askForPieces(
     })),
   );
   await pauseAfter(first[0].answeredAt, leaves, at.roundPause);
+  onSecondRound?.();
   const second = await sendSecond();
   const all = [...first, ...second].flatMap(({ found }) => found);
   return {

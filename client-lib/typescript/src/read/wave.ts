@@ -42,6 +42,11 @@ export interface Wave {
    * hides how long that took.
    */
   readonly begin?: number;
+  /**
+   * Called as the second round trip leaves, a moment that the parties see anyway. A caller whose waves overlap can start
+   * another one then. It must return at once.
+   */
+  readonly onSecondRoundTrip?: () => void;
 }
 
 /**
@@ -93,8 +98,9 @@ export class WaveRead {
     const slots = wanted.flatMap((one) =>
       one.slots.map((slot) => slotLeaf(one.address, slot, known.get(one.address)?.storageHash.slice(2))),
     );
+    const pause = () => pauseBeforeWave(begin, shape.slots, at.roundPause);
     const [found] = await Promise.all([
-      askForPieces(at, accounts, slots, shape, () => pauseBeforeWave(begin, shape.slots, at.roundPause)),
+      askForPieces(at, accounts, slots, shape, pause, this.wave.onSecondRoundTrip),
       this.headers.require(at.epoch.block),
     ]);
     await mapYielding(wanted, (one) => this.prove(one, found));

@@ -30,6 +30,8 @@ export interface Query {
   readonly shape: Shape;
   readonly lanes: number;
   readonly folds: number;
+  /** How long the client's own earlier queries may delay this one. No hedge is sent for that. */
+  readonly queuedMillis?: number;
 }
 
 /** The nodes of one party, with a connection to each that was asked within the last minute. */
@@ -82,7 +84,7 @@ export class Nodes {
    */
   async ask(nodes: readonly string[], query: Query, millis: number): Promise<readonly WayRows[]> {
     const end = performance.now() + stretched(millis, this.door);
-    const hedgeMillis = this.hedging.begin(query.shape);
+    const hedgeMillis = this.hedging.begin(query.shape) + (query.queuedMillis ?? 0);
     const refusals = new Map<string, MorphogenError>();
     for (let asked = nodes, retries = 0; ; retries++) {
       try {

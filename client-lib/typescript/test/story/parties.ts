@@ -26,6 +26,7 @@ export class StoryParties implements Parties {
   times: number[] = [];
   /** Ends each wave that hangs. */
   readonly hanging: (() => void)[] = [];
+  inFlight = 0;
   readonly replicas: number[] = [];
   /** The blocks whose lists were fetched. */
   lists: string[] = [];
@@ -141,7 +142,7 @@ export class StoryParties implements Parties {
     return this.withholds('lists') ? undefined : accessList;
   }
 
-  async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0 }: Wave) {
+  async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0, onSecondRoundTrip }: Wave) {
     const block = this.blocks.byHash.get(hash)!;
     const {
       steps = [],
@@ -156,6 +157,10 @@ export class StoryParties implements Parties {
     this.times.push(this.wallTime());
     for (const step of steps) {
       await this.play(step);
+    }
+    this.inFlight = Math.max(this.inFlight, this.hanging.length + 1);
+    if (hangs === 'in the second round trip') {
+      onSecondRoundTrip?.();
     }
     if (hangs) {
       await new Promise<void>((end) => this.hanging.push(end));

@@ -218,7 +218,7 @@ export class Story {
   }
 
   private async ask(step: any): Promise<void> {
-    Object.assign(this.parties, { waves: [], times: [], events: step.waves ?? {} });
+    Object.assign(this.parties, { waves: [], times: [], inFlight: 0, events: step.waves ?? {} });
     this.upstreamAsked = [];
     const all = Array.from({ length: step.times ?? 1 }, () => step.calls ?? [step]).flat();
     const calls = step.together
@@ -227,7 +227,7 @@ export class Story {
     await (this.settings.coverSeconds ? this.sendCover(step.ticks ?? 0, calls) : this.sendWaves(calls));
     await calls;
     await settled();
-    const { waves, replicas: used, times, lists, fetched, clear } = this.parties;
+    const { waves, replicas: used, times, lists, fetched, clear, inFlight } = this.parties;
     const gaps = [...new Set(times.slice(1).map((time, i) => time - times[i]))];
     const replicas = [...new Set(used.slice(used.length - waves.length).map((replica) => replica - used[0]))];
     const seen = {
@@ -237,6 +237,7 @@ export class Story {
       fetched,
       clear,
       replicas,
+      inFlight,
       upstreamAsked: this.upstreamAsked.length,
     };
     for (const [name, value] of Object.entries(seen).filter(([one]) => one in step)) {
@@ -252,7 +253,12 @@ export class Story {
     void Promise.allSettled([calls]).then(() => (areAnswered = true));
     for (;;) {
       await settled();
-      if (!this.runTimerBefore(Infinity) && areAnswered && !this.isInWave) {
+      if (this.runTimerBefore(Infinity)) {
+        continue;
+      }
+      if (this.parties.hanging.length > 0) {
+        this.parties.hanging.shift()!();
+      } else if (areAnswered && !this.isInWave) {
         return;
       }
     }

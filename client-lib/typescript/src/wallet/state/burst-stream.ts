@@ -8,13 +8,13 @@ import { isSame } from '../head/head.js';
 import { Overdue } from '../rpc/rpc-error.js';
 import type { BackOff } from './back-off.js';
 import { type Burst, outcomeOf } from './burst.js';
-import { accountOf, slotOf } from './leaf.js';
+import { accountOf, isCode, slotOf } from './leaf.js';
 import type { StateDiffFollower } from './state-diff-follower.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
 import { Schedule } from './schedule.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode } from './shape.js';
+import { hasCode, PORTFOLIO } from './shape.js';
 import type { StateCache } from './state-cache.js';
 import { type TrackKind, TRACKS } from './track.js';
 import {
@@ -49,8 +49,8 @@ export class BurstStream extends WaveStream {
   readonly maxAttempts = 3;
   private readonly schedule: Schedule;
   private replica = Math.floor(Math.random() * 2 ** 30);
-  /** The tracks (queues of RPC calls) that have a batch of PIR lookups in flight. */
-  private readonly sending = new Set<TrackKind>();
+  /** The waves in flight, each with its burst. */
+  private readonly flying = new Map<FilledWave, Burst>();
   private mustPollAgain = false;
   private answeredAt = -Infinity;
   /** Why the last wave was not answered, which names the party; empty if it was. */
@@ -131,13 +131,13 @@ export class BurstStream extends WaveStream {
   }
 
   /**
-   * Counts the accounts, slots and bytecodes that an RPC request still needs from well-known contracts, such as popular
+   * Counts the accounts and slots that an RPC request still needs from well-known contracts, such as popular
    * tokens. A high count makes the scheduler choose PIR batches with room for many slots but few accounts. Such batches
    * are a poor fit for account proofs, so a request for Merkle proofs counts only its slots.
    */
   private listedNeeds({ needs, withProofs }: PendingRead): number {
     const isListed = (leaf: Leaf): boolean => this.contracts.isLoaded && this.contracts.has(accountOf(leaf));
-    return needs.filter((leaf) => isListed(leaf) && (!withProofs || slotOf(leaf))).length;
+    return needs.filter((leaf) => isListed(leaf) && !isCode(leaf) && (!withProofs || slotOf(leaf))).length;
   }
 
   /**
@@ -188,27 +188,26 @@ export class BurstStream extends WaveStream {
 
   /** Sends a batch of PIR lookups if one is due for `track`, a queue of RPC calls. Returns when to poll again. */
   private advanceOn(track: TrackKind): number {
-    const next = this.sending.has(track) ? Infinity : this.schedule.poll(track, this.clock.now());
+    const next = this.schedule.poll(track, this.clock.now());
     if (typeof next === 'number') {
       return next;
     }
-    this.sending.add(track);
-    void (next.needsStorageRoots ? this.loadStorageRoots(next) : this.send(next)).finally(() => {
-      this.sending.delete(track);
-      this.serveAll();
-      this.advance();
-    });
-    return Infinity;
+    void (next.needsStorageRoots ? this.loadStorageRoots(next) : this.send(next)).finally(() => this.advance());
+    return next.canOverlap ? next.due : Infinity;
   }
 
   private async loadStorageRoots(burst: Burst): Promise<void> {
-    const wasFetched = await this.contracts.loadStorageRoots(burst.block);
+    const wasFetched = await this.contracts.loadStorageRoots(burst.block).catch(() => false);
     burst.recordStorageRoots(wasFetched, this.clock.now());
+    this.serveAll();
   }
 
   private fill(burst: Burst): FilledWave {
+    const inFlight = new Set([...this.flying].flatMap(([{ leaves }, of]) => (of === burst ? leaves : [])));
+    const isExcluded = (leaf: Leaf): boolean =>
+      inFlight.has(leaf) || (burst.precedesCode && !this.contracts.has(accountOf(leaf)));
     return this.waves.fill(
-      this.waves.filler(burst.nextShape.capacity, burst.block),
+      this.waves.filler(burst.shape.capacity, burst.block, { has: isExcluded }),
       this.readsOf(burst.nextCalls).filter(({ block }) => isSame(block, burst.block)),
       // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a contract, and
       // prefetches would fill the room that this call leaves. From the lookups saved later, the servers could infer how
@@ -223,14 +222,30 @@ export class BurstStream extends WaveStream {
   }
 
   private async send(burst: Burst): Promise<void> {
+    let filled: FilledWave | undefined;
     try {
-      const filled = this.fill(burst);
-      this.onAnswered(burst, filled, await this.waves.send(burst.block, filled.wave));
+      filled = this.fill(burst);
+      this.flying.set(filled, burst);
+      const onSecondRoundTrip = (): void => this.onSecondRoundTrip(burst);
+      this.onAnswered(burst, filled, await this.waves.send(burst.block, { ...filled.wave, onSecondRoundTrip }));
     } catch (error) {
       const why = asFailure(error);
-      if (!isBlockUnavailable(why) || !(await this.tryMoveToLatest(burst, why))) {
+      burst.flights.stopOverlap();
+      const mayMove = isBlockUnavailable(why) && burst.flights.count === 1;
+      if (!mayMove || !(await this.tryMoveToLatest(burst, why).catch(() => false))) {
         this.onRefused(burst, why);
       }
+    }
+    this.flying.delete(filled!);
+    this.serveAll();
+  }
+
+  private onSecondRoundTrip(burst: Burst): void {
+    if (burst.shape === PORTFOLIO) {
+      // Overlapping waves share the line, so the first may take longer than calls wait without a sign of progress.
+      this.answeredAt = this.clock.now();
+      burst.recordSecondRoundTrip(this.answeredAt);
+      this.advance();
     }
   }
 
@@ -238,17 +253,17 @@ export class BurstStream extends WaveStream {
     this.answeredAt = this.clock.now();
     this.refusal = '';
     const outcome = outcomeOf(proven);
-    burst.recordOutcome(outcome, this.answeredAt);
     if (outcome === 'wrong seal') {
       this.fail(burst, wrongSeal());
       this.listener.wrongAnswer(wrongSeal());
-    }
-    if (outcome === 'unproven') {
+    } else if (outcome === 'unproven') {
       this.listener.wrongAnswer(unproven());
     }
-    if (!burst.hasWrongSeal) {
+    if (outcome !== 'wrong seal' && !burst.hasWrongSeal) {
       this.waves.cacheResults(filled, proven);
     }
+    // This comes last, since an exception above counts as a refusal, and a wave has only one outcome.
+    burst.recordOutcome(outcome, this.answeredAt);
   }
 
   /**

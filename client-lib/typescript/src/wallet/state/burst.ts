@@ -1,10 +1,12 @@
 import type { Block } from '../../read/account.js';
 import type { ProvenWave } from '../../read/wave.js';
 import { isSame } from '../head/head.js';
-import { type Demand, needPortfolioWave, wavesIn } from './demand.js';
-import { FollowUp } from './follow-up.js';
+import { BurstPart } from './burst-part.js';
+import { type Demand, needLargeWave, needPortfolioWave } from './demand.js';
+import { Flights } from './flights.js';
+import { postponed, suffices } from './follow-up.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { covers, hasCode, isSmall, PORTFOLIO, type Shape, SMALL } from './shape.js';
+import { hasCode, PORTFOLIO, type Shape, SMALL } from './shape.js';
 
 const MAX_REFUSALS = 3;
 const RETRY_DELAY_MILLIS = 250;
@@ -37,15 +39,17 @@ export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
 }
 
 /**
- * A burst is a series of equally sized waves (padded batches of PIR lookups) at one block. The planned number of waves
- * can grow but never shrinks, so the servers cannot tell when the user's RPC calls were answered.
+ * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of equally sized waves,
+ * and perhaps a second one: the follow-up.
  */
 export class Burst {
   /** The unfinished RPC calls whose state this series of PIR batches fetches, oldest first. */
   readonly calls = new Set<ScheduledCall>();
   /** The time at which the next batch of PIR lookups is due, in milliseconds. */
   due = 0;
+  /** How many waves of the running part have returned. */
   sent = 0;
+  readonly flights = new Flights();
   phase: Phase = 'sending';
   /**
    * Whether the wallet must load the storage roots of well-known contracts, such as popular tokens, before the next PIR
@@ -57,16 +61,14 @@ export class Burst {
    * opened since then may be the wallet's reaction to an answer, whose time the padding is still hiding.
    */
   paddingSince: number;
-  private readonly maxLength: number;
-  private readonly gap: number;
   /**
    * The ways in which PIR batches have failed so far. After any failure, only the batches already planned are sent:
    * extra ones would tell a malicious server that an RPC call still lacks state.
    */
   private readonly faults = new Set<Outcome>();
-  private followUp: FollowUp | undefined;
-  private length = 0;
-  private reserved = 0;
+  private readonly first: BurstPart;
+  private followUp: BurstPart | undefined;
+  private part: BurstPart;
   private headStartGaps = 0;
   private idleGaps = 0;
   private consecutiveRefusals = 0;
@@ -74,26 +76,38 @@ export class Burst {
 
   constructor(
     public block: Block,
-    readonly shape: Shape,
+    demand: Demand,
     maxLength: number,
-    roundPause: number,
+    private readonly roundPause: number,
     now: number,
   ) {
     this.paddingSince = now;
-    this.maxLength = Math.min(maxLength, shape.lengths.at(-1)!);
-    this.needsStorageRoots = shape === PORTFOLIO;
-    this.gap = shape.gap * roundPause;
+    this.first = this.part = new BurstPart(demand, maxLength);
+    this.followUp = demand.followUp && new BurstPart(demand.followUp, maxLength);
+    this.needsStorageRoots = this.shape === PORTFOLIO;
   }
 
-  /** The size of the next batch of PIR lookups. */
-  get nextShape(): Shape {
-    return this.followUp?.isDue ? SMALL : this.shape;
+  /** The size of the running part's waves. */
+  get shape(): Shape {
+    return this.part.shape;
   }
 
   /** The RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
   get nextCalls(): ScheduledCall[] {
-    const postponed = this.followUp?.postponed(this.calls) ?? [];
-    return [...this.calls].filter((call) => !postponed.includes(call));
+    const later = this.nextPart ? postponed([...this.calls]) : [];
+    return [...this.calls].filter((call) => !later.includes(call));
+  }
+
+  /** Whether a wave may leave beside those in flight. Only a portfolio's planned waves do, as none needs another's answer. */
+  get canOverlap(): boolean {
+    const { flights } = this;
+    const isPlanned = this.sent + flights.count < this.part.length;
+    return this.shape === PORTFOLIO && !this.needsStorageRoots && isPlanned && flights.hasRoom;
+  }
+
+  /** Whether waves with code follow the running part. It then reads public contracts only. */
+  get precedesCode(): boolean {
+    return this.nextPart !== undefined && hasCode(this.nextPart.shape);
   }
 
   get hasWrongSeal(): boolean {
@@ -108,8 +122,16 @@ export class Burst {
     return this.faults.has('refused');
   }
 
+  private get nextPart(): BurstPart | undefined {
+    return this.part === this.first ? this.followUp : undefined;
+  }
+
+  private get gap(): number {
+    return this.shape.gap * this.roundPause;
+  }
+
   private get canGrow(): boolean {
-    return this.faults.size === 0 && this.length < this.maxLength;
+    return this.faults.size === 0 && this.part.canGrow;
   }
 
   private get hasExecutingCall(): boolean {
@@ -120,73 +142,69 @@ export class Burst {
   private get hasMatchingDemand(): boolean {
     const calls = [...this.calls];
     const areMany = needPortfolioWave(calls);
-    return this.shape === PORTFOLIO ? areMany : calls.some((call) => (areMany ? call.needsCode : call.isWaiting));
+    if (this.shape === PORTFOLIO) {
+      return areMany;
+    }
+    return hasCode(this.shape)
+      ? calls.some((call) => (areMany ? call.needsCode : call.isWaiting))
+      : !areMany &&
+          (this.precedesCode || needLargeWave(calls) || calls.some((call) => call.isWaiting && !call.needsCode));
   }
 
   /**
    * Returns whether an RPC call can stay in this series of PIR batches. A call must leave if it waits for state at
-   * another block, or for bytecode that the batches have no room for. Exception: if the batches hold 256 slots each
-   * (`PORTFOLIO`), a call that lacks bytecode stays to fetch its slots first.
+   * another block. One that lacks bytecode leaves small waves, but stays in larger ones to fetch its slots first.
    */
   canServe({ isWaiting, block, needsCode }: ScheduledCall): boolean {
-    return !isWaiting || (isSame(block, this.block) && (hasCode(this.shape) || this.shape === PORTFOLIO || !needsCode));
+    return !isWaiting || (isSame(block, this.block) && !(needsCode && this.shape === SMALL));
   }
 
+  /** No call joins before the follow-up: in spare places it would get further the sooner it came. */
   hasRoom(demand: Demand): boolean {
-    const { followUp } = this;
-    // A large request waits for the follow-up. In spare places it would get further the sooner it came, and so need
-    // fewer waves of its own.
-    if (followUp && (demand.hasFollowUp || !isSmall(demand.shape))) {
-      return false;
-    }
-    const reserved = followUp ? this.length + followUp.deferredWaves : this.reserved;
-    const fitsLength = Math.max(this.sent + 1, reserved + wavesIn(this.shape, demand)) <= this.maxLength;
-    return this.faults.size === 0 && covers(this.shape, demand.shape) && fitsLength;
+    return this.faults.size === 0 && !this.nextPart && !demand.followUp && this.part.hasRoom(demand, this.sent);
   }
 
-  /**
-   * Adds RPC calls to this series of PIR batches. Reserves extra batches for the new calls even if the planned batches
-   * have spare room. The servers thus cannot infer from the batch count how soon earlier calls were answered.
-   */
-  add(more: readonly ScheduledCall[], demand: Demand): void {
-    more.forEach((call) => this.calls.add(call));
-    if (this.followUp) {
-      this.followUp.deferredWaves += wavesIn(this.shape, demand);
-    } else {
-      this.reserve(wavesIn(this.shape, demand));
-      this.followUp = demand.hasFollowUp ? new FollowUp(more) : undefined;
-    }
+  /** Reserves waves for RPC calls that join. */
+  reserve(demand: Demand): void {
+    this.part.reserve(demand);
   }
 
-  private reserve(waves: number): void {
-    this.reserved = Math.min(this.reserved + waves, this.maxLength);
-    const padded = this.shape.lengths.find((length) => length >= this.reserved)!;
-    this.length = Math.max(this.length, padded);
-  }
-
-  /**
-   * Decides whether to send another batch of PIR lookups, wait for EVM execution, or end. If RPC calls still lack state
-   * after the last planned batch, raises the planned batch count by one step of a fixed scale (1, 2, 4, ...).
-   */
+  /** Decides whether to send another wave, wait for EVM execution, or end. No wave may be in flight. */
   advance(now: number): void {
-    const { followUp } = this;
-    if (this.sent === this.length && followUp && (followUp.isDue || followUp.suffices)) {
-      this.lingerOrFollowUp(followUp);
+    const next = this.nextPart;
+    this.phase = 'sending';
+    if (this.sent < this.part.length) {
       return;
     }
-    if (this.sent === this.length && this.canGrow && this.hasMatchingDemand) {
-      this.length = this.shape.lengths.find((length) => length > this.length)!;
-      this.reserved = this.length;
+    const hasWorkLeft = next === undefined || !suffices(next.shape, [...this.calls]);
+    if (hasWorkLeft && this.canGrow && this.hasMatchingDemand) {
+      this.part.grow();
       this.paddingSince = now;
-    } else if (this.sent === this.length && followUp) {
-      // The RPC calls go on in another burst, and get their follow-up there.
-      this.endFollowUp(followUp);
-    }
-    if (this.sent < this.length) {
-      this.phase = 'sending';
+    } else if (next !== undefined && this.precedesCode) {
+      this.begin(next);
+    } else if (!hasWorkLeft) {
+      // The single wave is of use only once the RPC calls have run again.
+      if (!this.tryLinger(MAX_HEAD_START_GAPS)) {
+        this.begin(next);
+      }
     } else {
-      this.lingerOrEnd();
+      // The RPC calls go on in another burst, and get their follow-up there.
+      this.followUp = next === undefined ? this.followUp : undefined;
+      if (!this.canGrow || !this.tryLinger(MAX_IDLE_GAPS)) {
+        this.phase = 'ended';
+      }
     }
+  }
+
+  /** Records that a wave leaves, or that the storage roots are being loaded in its place. */
+  depart(now: number): void {
+    this.flights.begin();
+    this.due = now + this.gap;
+  }
+
+  recordSecondRoundTrip(now: number): void {
+    this.flights.beginSecondRoundTrip();
+    this.due = Math.max(this.due, now + this.gap);
   }
 
   /**
@@ -196,11 +214,12 @@ export class Burst {
    *   calls re-execute with the downloaded state
    */
   recordStorageRoots(wasFetched: boolean, now: number): void {
+    this.flights.end();
     this.needsStorageRoots = false;
+    this.due = wasFetched ? now + this.gap : now;
     if (wasFetched) {
       this.phase = 'head start';
       this.headStartGaps = MAX_HEAD_START_GAPS;
-      this.due = now + this.gap;
     }
   }
 
@@ -220,30 +239,20 @@ export class Burst {
     }
   }
 
-  /**
-   * Runs after the last planned PIR batch. Ends this series of batches, or postpones the end by `gap` milliseconds
-   * because an RPC call is still executing in the EVM and may need more state.
-   */
-  private lingerOrEnd(): void {
+  /** Waits one more gap if an RPC call is still executing in the EVM and may need more state; returns whether it does. */
+  private tryLinger(maxGaps: number): boolean {
+    if (!this.hasExecutingCall || this.idleGaps >= maxGaps) {
+      return false;
+    }
+    this.phase = 'lingering';
     this.due += this.gap;
     this.idleGaps++;
-    this.phase = this.canGrow && this.hasExecutingCall && this.idleGaps <= MAX_IDLE_GAPS ? 'lingering' : 'ended';
+    return true;
   }
 
-  /** Makes the follow-up wave due once its RPC calls have run again in the EVM, or at a time limit. */
-  private lingerOrFollowUp(followUp: FollowUp): void {
-    followUp.isDue ||= !followUp.hasExecutingCall || this.idleGaps >= MAX_HEAD_START_GAPS;
-    this.phase = followUp.isDue ? 'sending' : 'lingering';
-    if (!followUp.isDue) {
-      this.due += this.gap;
-      this.idleGaps++;
-    }
-  }
-
-  private endFollowUp({ deferredWaves }: FollowUp): void {
-    this.followUp = undefined;
-    this.reserved = this.length;
-    this.reserve(deferredWaves);
+  private begin(part: BurstPart): void {
+    this.part = part;
+    this.sent = 0;
   }
 
   /**
@@ -251,9 +260,12 @@ export class Burst {
    * if it held only dummy lookups, so that a retry does not reveal which batches are real.
    */
   recordOutcome(outcome: Outcome, now: number): void {
+    this.flights.end();
     this.idleGaps = 0;
     if (outcome === 'refused' && !this.hasExhaustedRetries) {
-      this.consecutiveRefusals++;
+      this.flights.stopOverlap();
+      // One lost connection refuses all waves in flight, and must not use up their retries.
+      this.consecutiveRefusals += this.flights.count === 0 ? 1 : 0;
       if (this.consecutiveRefusals < MAX_REFUSALS) {
         this.due = now + RETRY_DELAY_MILLIS;
         return;
@@ -263,11 +275,7 @@ export class Burst {
       this.faults.add(outcome);
     }
     this.consecutiveRefusals = 0;
-    if (this.followUp?.isDue) {
-      this.endFollowUp(this.followUp);
-    } else {
-      this.sent++;
-    }
+    this.sent++;
     this.due = now + this.gap;
   }
 
@@ -277,17 +285,15 @@ export class Burst {
 
   /**
    * Restarts this series of PIR batches at block `other`, because the servers no longer serve the original block. The
-   * planned number of batches stays the same.
+   * planned number of batches stays the same. The wave that was refused must be the only one in flight.
    */
   moveTo(other: Block, now: number): void {
+    this.flights.end();
     this.moves++;
     this.block = other;
+    this.begin(this.first);
     this.needsStorageRoots = this.shape === PORTFOLIO;
-    this.sent = 0;
     this.calls.forEach((call) => (call.rounds = 0));
-    if (this.followUp) {
-      this.followUp.isDue = false;
-    }
     this.due = now + RETRY_DELAY_MILLIS;
     [...this.calls].filter(({ followsLatest }) => followsLatest).forEach((call) => (call.block = other));
   }

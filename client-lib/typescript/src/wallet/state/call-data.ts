@@ -19,15 +19,15 @@ const MULTICALLS = new Map([
   ['174dea71', [0, 3]],
 ]);
 
-/** A contract address and a function selector, in hex without 0x. */
+/** A call to a contract, in hex without 0x. */
 export interface Target {
   readonly contract: string;
-  readonly selector: string;
+  readonly data: string;
 }
 
 export const selectorOf = (data: string): string => data.slice(0, SELECTOR);
 
-/** Returns the contract and selector of each subcall, if the calldata is for Multicall3. Skips malformed subcalls. */
+/** Returns the subcalls, if the calldata is for Multicall3. Skips malformed subcalls. */
 export function innerCalls(data: string): Target[] {
   const layout = MULTICALLS.get(selectorOf(data));
   if (layout === undefined) {
@@ -41,12 +41,18 @@ export function innerCalls(data: string): Target[] {
   };
   const [argument, field] = layout;
   const list = SELECTOR + 2 * number(SELECTOR + argument * WORD);
+  // Subcalls may share their data. Together they get no more than there is, which bounds the work of reading them.
+  let left = data.length;
   return Array.from({ length: Math.min(MAX_INNER_CALLS, number(list) || 0) }, (_, i) => {
     const call = list + WORD + 2 * number(list + (1 + i) * WORD);
     const inner = call + 2 * number(call + field * WORD);
-    const end = inner + WORD + Math.min(SELECTOR, 2 * number(inner));
-    const contract = data.slice(call + WORD - ADDRESS, call + WORD);
-    return Number.isNaN(end) ? [] : [{ contract, selector: data.slice(inner + WORD, end) }];
+    const end = inner + WORD + Math.min(Math.max(SELECTOR, left), 2 * number(inner));
+    if (Number.isNaN(end)) {
+      return [];
+    }
+    const target = { contract: data.slice(call + WORD - ADDRESS, call + WORD), data: data.slice(inner + WORD, end) };
+    left -= target.data.length;
+    return [target];
   }).flat();
 }
 

@@ -3,7 +3,7 @@ import type { Hex } from '../../hex.js';
 import { hashOfBytes } from '../blocks/rlp-shape.js';
 import { CODE_OF, type Leaf } from '../evm/leaves.js';
 import { addressesIn, innerCalls, selectorOf, type Target } from './call-data.js';
-import type { CallSize } from './call-size.js';
+import { type CallSize, sizeOfCalls } from './call-size.js';
 import { accountOf, isCode, isLeaf } from './leaf.js';
 
 /** The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data. */
@@ -43,16 +43,13 @@ const itemsOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : [
 export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile {
   const ofListed = (leaf: Leaf): boolean => listed.has(accountOf(leaf));
   const codes = leaves.filter(isCode);
+  const targets = leaves.filter((leaf) => leaf !== accountOf(leaf));
   return {
     key: keyOf(leaves.join('')),
     targets: codes,
     called: [],
     named: [],
-    size: {
-      dataBytes: 32 * leaves.length,
-      targets: leaves.filter((leaf) => leaf !== accountOf(leaf)).length,
-      listed: leaves.filter(ofListed).length,
-    },
+    size: { selector: '', targets: targets.length, listed: targets.filter(ofListed).length },
     isListed: codes.every(ofListed),
   };
 }
@@ -71,33 +68,28 @@ export function profileOfCalls(method: string, parameters: readonly unknown[], l
   const isListed = (address: string): boolean => listed.has(`0x${address}`);
   const targets = calls.flatMap(({ outer, inner }) => [outer, ...inner]);
   const called = [...new Set(targets.map(({ contract }) => contract))];
-  const innermost = calls.flatMap(({ outer, inner }) => (inner.length > 0 ? inner : [outer]));
-  const inData = [...new Set(calls.flatMap(({ data }) => [...addressesIn(data, isListed)]))];
-  const listedInData = inData.filter(isListed);
+  const listedInData = calls.flatMap(({ outer }) => [...addressesIn(outer.data, isListed)]).filter(isListed);
+  const hasCode = (address: string): boolean => isListed(address) || withOwnCode.has(address);
   const named = [
     ...calls.map(({ from }) => `0x${from || '0'.repeat(ADDRESS)}`),
     ...called.flatMap((one) => [`0x${one}`, `${CODE_OF}0x${one}`]),
     ...listedInData.map((one) => `0x${one}`),
   ];
   return {
-    key: keyOf(calls.map(({ from, outer, data }) => `${from} ${outer.contract} ${data}`).join('\n')),
-    targets: [...new Set(targets.map(({ contract, selector }) => contract + selector))],
+    key: keyOf(calls.map(({ from, outer }) => `${from} ${outer.contract} ${outer.data}`).join('\n')),
+    targets: [...new Set(targets.map(({ contract, data }) => contract + selectorOf(data)))],
     called: called.map((one): Hex => `0x${one}`).filter(isLeaf),
     named: [...new Set(named)].filter(isLeaf),
-    size: {
-      dataBytes: calls.reduce((sum, { data }) => sum + (data.length >> 1), 0),
-      targets: Math.max(innermost.length, inData.length),
-      listed: Math.max(innermost.filter(({ contract }) => isListed(contract)).length, listedInData.length),
-    },
-    isListed: called.every((one) => isListed(one) || withOwnCode.has(one)),
+    size: sizeOfCalls(calls, isListed, hasCode),
+    isListed: called.every(hasCode),
   };
 }
 
-function callOf(call: unknown): { from: string; data: string; outer: Target; inner: Target[] } {
+function callOf(call: unknown): { from: string; outer: Target; inner: Target[] } {
   const fields = fieldsOf(call);
   const data = digits(fields.input ?? fields.data);
-  const outer = { contract: digits(fields.to).slice(0, ADDRESS), selector: selectorOf(data) };
-  return { from: digits(fields.from), data, outer, inner: innerCalls(data) };
+  const outer = { contract: digits(fields.to).slice(0, ADDRESS), data };
+  return { from: digits(fields.from), outer, inner: innerCalls(data) };
 }
 
 function overriddenCode(overrides: unknown): string[] {

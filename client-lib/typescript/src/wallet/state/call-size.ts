@@ -1,20 +1,50 @@
-/**
- * Maximum number of subcalls, addresses or slots in an ordinary RPC request. A request above this limit, such as a scan
- * of token balances, is called a portfolio and is queued separately.
- */
-export const MAX_ORDINARY = 64;
+import { addressesIn, selectorOf, type Target } from './call-data.js';
 
-/** The size of an RPC request, estimated from its parameters without executing it. */
+/** Requests with up to this many targets in all are served in small waves (batches of PIR lookups). */
+export const MAX_SMALL = 8;
+/** Requests with more targets than this, such as a scan of token balances, are a portfolio and have their own queue. */
+export const MAX_ORDINARY = 64;
+/** Up to this many addresses in a call's data are taken for holders and payees, and not for targets. */
+const MAX_ADDRESS_ARGUMENTS = 3;
+/** A call with more data is taken for a large one, unless public contracts account for its length. */
+const MAX_SMALL_DATA_BYTES = 1024;
+/** `decimals`, `symbol` and `name`. A public contract's warm-up has read all that they need. */
+const WARMED_UP = ['313ce567', '95d89b41', '06fdde03'];
+
+/**
+ * The size of an RPC request, estimated from its parameters without executing it. Sizes add up: the pieces into which a
+ * library cuts a Multicall3 are together as large as the whole.
+ */
 export interface CallSize {
-  readonly dataBytes: number;
-  /**
-   * The greater of two counts: the EVM calls in the RPC request, and the addresses in their calldata. Each Multicall3
-   * subcall counts as one call. For a request that needs no EVM, the number of slots and bytecodes read.
-   */
+  /** The function that the request calls, by which the pieces of one request are recognised. */
+  readonly selector: string;
+  /** The contracts, slots and codes that the request is expected to read. 0 for a balance or a nonce. */
   readonly targets: number;
-  /**
-   * How many of the targets counted above belong to the configured well-known contracts, whose code the wallet
-   * preloads.
-   */
+  /** How many of the targets are public contracts that the request reaches without code that is looked up by PIR. */
   readonly listed: number;
+}
+
+/**
+ * Returns the size of a request that runs in the EVM. Each subcall of a Multicall3 counts like a request of its own.
+ *
+ * @param hasCode whether a contract is public or has its code in the request
+ */
+export function sizeOfCalls(
+  calls: readonly { readonly outer: Target; readonly inner: readonly Target[] }[],
+  isListed: (address: string) => boolean,
+  hasCode: (address: string) => boolean,
+): CallSize {
+  let [listed, others] = [0, 0];
+  for (const { outer, inner } of calls) {
+    for (const { contract, data } of inner.length > 0 ? inner : [outer]) {
+      const runs = hasCode(outer.contract) && hasCode(contract);
+      const addresses = [...addressesIn(data, isListed)];
+      const tokens = runs ? addresses.filter(isListed).length : 0;
+      const rest = addresses.length - tokens;
+      const isLong = data.length > 2 * MAX_SMALL_DATA_BYTES && tokens <= MAX_SMALL;
+      listed += Math.max(tokens, runs && isListed(contract) && !WARMED_UP.includes(selectorOf(data)) ? 1 : 0);
+      others += Math.max(runs ? 0 : 1, rest > MAX_ADDRESS_ARGUMENTS ? rest : 0, isLong ? MAX_SMALL + 1 : 0);
+    }
+  }
+  return { selector: selectorOf(calls.at(0)?.outer.data ?? ''), targets: Math.max(1, listed + others), listed };
 }

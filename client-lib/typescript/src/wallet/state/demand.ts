@@ -1,39 +1,46 @@
-import { MAX_ORDINARY } from './call-size.js';
-import { FollowUp } from './follow-up.js';
+import { MAX_ORDINARY, MAX_SMALL } from './call-size.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, PORTFOLIO, type Shape, shapeOf } from './shape.js';
+import { hasCode, PORTFOLIO, type Shape, shapeOf, SMALL } from './shape.js';
 
-const MAX_SMALL_CALLS = 8;
-const MAX_SMALL_BYTES = 1024;
-
-/** The batches of PIR lookups that a group of RPC calls needs. `shape` is the size of each batch. */
+/** The waves (batches of PIR lookups) that a group of RPC calls needs. */
 export interface Demand {
   readonly shape: Shape;
-  /** The minimum number of waves (batches of PIR lookups) to send. */
+  /** The minimum number of waves. */
   readonly waves: number;
-  /** Whether one small batch must follow them, as `FollowUp` explains. */
-  readonly hasFollowUp: boolean;
+  /** The waves that must follow in the same burst, as `follow-up.ts` explains. */
+  readonly followUp?: Demand | undefined;
 }
 
-const sum = (calls: readonly ScheduledCall[], count: (call: ScheduledCall) => number): number =>
+type Count = (call: ScheduledCall) => number;
+
+export const sum = (calls: readonly ScheduledCall[], count: Count): number =>
   calls.reduce((total, call) => total + count(call), 0);
 
+const allTargets: Count = ({ size }) => Math.max(1, size.targets);
+const otherTargets: Count = ({ size }) => size.targets - size.listed;
+
+function withCode(calls: readonly ScheduledCall[], targets: Count): Demand {
+  const shape = shapeOf(sum(calls, targets) > MAX_SMALL, true);
+  return { shape, waves: shape.minLength };
+}
+
+/** Many public contracts get waves without code first, so that the shape with code need only fit the other targets. */
 export function demandOf(calls: readonly ScheduledCall[]): Demand {
-  const demand = (shape: Shape, waves: number): Demand => ({
-    shape,
-    waves,
-    hasFollowUp: FollowUp.isRequired(calls, shape),
-  });
-  const areNew = calls.some(({ requiredBurst }) => requiredBurst !== 'none');
-  const haveCode = calls.some(({ requiredBurst }) => requiredBurst === 'with code');
-  const listed = areNew ? sum(calls, (call) => (call.isInPortfolio ? call.size.listed : 0)) : 0;
-  if (!haveCode && (listed > MAX_ORDINARY || needPortfolioWave(calls))) {
-    const waves = Math.ceil(listed / PORTFOLIO.capacity.slots);
-    return demand(PORTFOLIO, Math.min(Math.max(1, waves), PORTFOLIO.lengths.at(-1)!));
+  const unserved = calls.filter(({ bursts }) => bursts === 0);
+  const listed = unserved.some(({ isNew }) => isNew) ? sum(unserved, ({ size }) => size.listed) : 0;
+  const needCode = calls.some(({ requiredBurst }) => requiredBurst === 'with code');
+  if (needCode && listed <= MAX_SMALL) {
+    return withCode(calls, (call) => (call.bursts === 0 ? allTargets(call) : otherTargets(call)));
   }
-  const areMany = calls.length > MAX_SMALL_CALLS || sum(calls, ({ size }) => size.dataBytes) > MAX_SMALL_BYTES;
-  const shape = shapeOf(areMany, haveCode);
-  return demand(shape, areNew ? shape.minLength : 1);
+  const isPortfolio = calls.some(({ isInPortfolio }) => isInPortfolio);
+  const isLarge = sum(calls, allTargets) > MAX_SMALL;
+  // The spare waves of a small burst have room for a checkpoint, but the remainder of a portfolio has none.
+  const mayHideHolding = (isLarge || isPortfolio) && calls.some(({ isFirstRun }) => isFirstRun);
+  const followUp = needCode ? withCode(calls, otherTargets) : mayHideHolding ? { shape: SMALL, waves: 1 } : undefined;
+  const areMany = (isPortfolio && listed > MAX_ORDINARY) || (!needCode && needPortfolioWave(calls));
+  const shape = areMany ? PORTFOLIO : shapeOf(isLarge, false);
+  const minLength = calls.some(({ requiredBurst }) => requiredBurst !== 'none') ? shape.minLength : 1;
+  return { shape, waves: Math.max(minLength, Math.ceil(listed / shape.capacity.slots)), followUp };
 }
 
 /**
@@ -42,6 +49,11 @@ export function demandOf(calls: readonly ScheduledCall[]): Demand {
  */
 export function needPortfolioWave(calls: readonly ScheduledCall[]): boolean {
   return sum(calls, (call) => (call.isInPortfolio ? call.listedNeeds : 0)) > MAX_ORDINARY;
+}
+
+/** Returns whether the RPC calls lack more accounts and slots of public contracts than a small wave holds. */
+export function needLargeWave(calls: readonly ScheduledCall[]): boolean {
+  return sum(calls, ({ listedNeeds }) => listedNeeds) > MAX_SMALL;
 }
 
 /**

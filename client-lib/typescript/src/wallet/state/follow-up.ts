@@ -1,55 +1,34 @@
+// The follow-up is the second part of a burst that reads many tokens, and is sent whether it is needed or not. If the
+// request also calls contracts that are not public, it is the waves with code. Otherwise it is one small wave: a token
+// that keeps balances in checkpoints reads a second slot only for a holder, so a wave on demand would show the holding.
+import { needLargeWave, sum } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, isSmall, type Shape, SMALL } from './shape.js';
-
-const readsTokens = ({ isFirstRun, size }: ScheduledCall): boolean => isFirstRun && size.listed > 0;
-
-/** A small burst has a wave to spare for a checkpoint while its calls name no more listed tokens than this. */
-const MAX_TOKENS_WITH_SPARE_WAVE = (SMALL.minLength - 1) * SMALL.capacity.slots;
+import { hasCode, type Shape, SMALL } from './shape.js';
 
 const fitsSmallWave = (calls: readonly ScheduledCall[]): boolean =>
-  calls.reduce((sum, { roundSize }) => sum + roundSize, 0) <= SMALL.capacity.slots;
+  sum(calls, ({ roundSize }) => roundSize) <= SMALL.capacity.slots;
 
 /**
- * The follow-up wave: one small batch of PIR lookups that follows the first read of many tokens, needed or not. A token
- * that keeps balances in checkpoints reads a second slot only for a holder, so a wave on demand would show the holding.
+ * Returns whether the RPC calls have the state that they first asked for, and one small wave holds what they lack now.
+ * Before waves with code, only public contracts count, so that the first part shows nothing of the others.
  */
-export class FollowUp {
-  /** Whether the follow-up is the next wave to be sent. */
-  isDue = false;
-  /** The waves reserved by RPC calls that joined later. They come after the follow-up, whenever those calls came. */
-  deferredWaves = 0;
+export function suffices(followUp: Shape, calls: readonly ScheduledCall[]): boolean {
+  const precedesCode = hasCode(followUp);
+  const waiting = calls.filter(({ isWaiting, listedNeeds }) => (precedesCode ? listedNeeds > 0 : isWaiting));
+  const fits = precedesCode
+    ? !needLargeWave(waiting)
+    : fitsSmallWave(waiting) && !waiting.some(({ needsCode }) => needsCode);
+  return fits && waiting.every(({ rounds }) => rounds > 1);
+}
 
-  constructor(private readonly calls: readonly ScheduledCall[]) {}
-
-  /** Returns whether RPC calls that are served in this shape get a follow-up. That follows from their parameters. */
-  static isRequired(calls: readonly ScheduledCall[], shape: Shape): boolean {
-    const reading = calls.filter(readsTokens);
-    const tokens = reading.reduce((sum, { size }) => sum + size.listed, 0);
-    const hasSpareWave =
-      isSmall(shape) && tokens <= MAX_TOKENS_WITH_SPARE_WAVE && !reading.some((call) => call.isInPortfolio);
-    return !hasCode(shape) && reading.length > 0 && !hasSpareWave;
-  }
-
-  get hasExecutingCall(): boolean {
-    return this.calls.some(({ isExecuting }) => isExecuting);
-  }
-
-  /** Whether the RPC calls have the state that they first asked for, and one small wave holds what they lack now. */
-  get suffices(): boolean {
-    const waiting = this.calls.filter(({ isWaiting }) => isWaiting);
-    return waiting.every(({ rounds, needsCode }) => rounds > 1 && !needsCode) && fitsSmallWave(waiting);
-  }
-
-  /**
-   * Returns the RPC calls whose few further slots must wait until the other calls have caught up. Otherwise a holder's
-   * checkpoint could take the last place in a full wave, and so cause another.
-   *
-   * @param inBurst the calls that the burst still serves. One that has left it for its code would never catch up
-   */
-  postponed(inBurst: ReadonlySet<ScheduledCall>): ScheduledCall[] {
-    const waiting = this.calls.filter((call) => call.isWaiting && readsTokens(call) && inBurst.has(call));
-    const fewestRounds = Math.min(...waiting.map(({ rounds }) => rounds));
-    const further = waiting.filter((call) => call.rounds > fewestRounds && fitsSmallWave([call]));
-    return fitsSmallWave(further) ? further : [];
-  }
+/**
+ * Returns the RPC calls whose few further slots must wait until the other calls have caught up. Otherwise a holder's
+ * checkpoint could take the last place in a full wave, and so cause another.
+ */
+export function postponed(calls: readonly ScheduledCall[]): ScheduledCall[] {
+  // A call that waits for code would never catch up.
+  const waiting = calls.filter(({ isWaiting, isFirstRun, needsCode }) => isWaiting && isFirstRun && !needsCode);
+  const fewestRounds = Math.min(...waiting.map(({ rounds }) => rounds));
+  const further = waiting.filter((call) => call.rounds > fewestRounds && fitsSmallWave([call]));
+  return fitsSmallWave(further) ? further : [];
 }

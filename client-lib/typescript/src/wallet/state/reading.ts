@@ -3,7 +3,6 @@ import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { CallProfile } from './call-profile.js';
-import { MAX_ORDINARY } from './call-size.js';
 import { accountOf, isCode } from './leaf.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
@@ -38,7 +37,7 @@ export class Reading {
     this.sources.stream.abandon(read);
     // Client libraries cancel and retry a slow RPC request, such as a scan of many well-known tokens. Record the
     // request as finished, so that retries skip the dummy PIR lookups that pad every first-time request.
-    if (this.profile.isListed && read.call.size.listed > MAX_ORDINARY) {
+    if (this.profile.isListed && read.call.isInPortfolio && read.call.size.listed > 0) {
       this.done(this.remembered);
     }
   };

@@ -1,6 +1,8 @@
 import type { Block } from '../../read/account.js';
 import { BackOff } from './back-off.js';
 import type { Burst } from './burst.js';
+import { MAX_ORDINARY } from './call-size.js';
+import { sum } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import { isSmall } from './shape.js';
 import { type Step, Track, type TrackKind } from './track.js';
@@ -64,12 +66,20 @@ export class Schedule {
     return this.ordinary.size + this.portfolios.size;
   }
 
-  /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
+  /**
+   * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup.
+   * Queued calls of one function become a portfolio once they are large enough together.
+   */
   update(call: ScheduledCall): void {
     this.trackOf(call).update(call);
-    for (const one of this.ordinary.drainPortfolio()) {
-      one.isInPortfolio = true;
-      this.portfolios.update(one);
+    const pieces = this.ordinary.piecesBeside(call);
+    const all = pieces.length > 0 ? [...pieces, ...this.portfolios.piecesBeside(call)] : [];
+    if (sum(all, ({ size }) => size.targets) > MAX_ORDINARY) {
+      for (const piece of pieces) {
+        this.ordinary.dequeue(piece);
+        piece.isInPortfolio = true;
+        this.portfolios.update(piece);
+      }
     }
   }
 
@@ -91,10 +101,18 @@ export class Schedule {
   }
 
   /**
-   * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. Must not be called while
-   * that track has lookups in flight.
+   * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. A wave that is to be sent
+   * counts as in flight until the burst is told its outcome.
    */
   poll(kind: TrackKind, now: number): Step {
+    const step = this.advance(kind, now);
+    if (typeof step !== 'number') {
+      step.depart(now);
+    }
+    return step;
+  }
+
+  private advance(kind: TrackKind, now: number): Step {
     const track = this[kind];
     if (track.burst !== undefined) {
       const { paddingSince } = track.burst;

@@ -23,8 +23,8 @@ export class ScheduledCall {
   isWaiting = false;
   needsCode = false;
   /**
-   * How many accounts, slots and bytecodes the RPC call still needs from listed contracts (well-known ones, preloaded
-   * without PIR).
+   * How many accounts and slots the RPC call still needs from listed contracts (well-known ones, preloaded without
+   * PIR).
    */
   listedNeeds = 0;
   /** Whether the RPC call runs in the EVM, and the wallet does not remember which state the same request read. */
@@ -35,6 +35,8 @@ export class ScheduledCall {
   roundSize = 0;
   /** How many bursts (series of PIR batches) the RPC call has asked for new state. */
   bursts = 0;
+  /** Whether the RPC call was the user's first to one of its functions. */
+  readonly isNew: boolean;
   readonly openedAt: number;
   private countedRound = -1;
 
@@ -47,6 +49,7 @@ export class ScheduledCall {
     public since: number,
   ) {
     this.isInPortfolio = size.targets > MAX_ORDINARY;
+    this.isNew = requiredBurst !== 'none';
     this.openedAt = since;
   }
 

@@ -1,10 +1,9 @@
 import type { Block } from '../../read/account.js';
 import { isSame } from '../head/head.js';
 import { Burst } from './burst.js';
-import { MAX_ORDINARY } from './call-size.js';
-import { type Demand, demandOf } from './demand.js';
+import { demandOf } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { isSmall } from './shape.js';
+import { hasCode, isSmall } from './shape.js';
 
 /** Delay before the first PIR lookups, in milliseconds, so that RPC calls which arrive close together are batched. */
 const BATCH_WINDOW_MILLIS = 20;
@@ -35,11 +34,11 @@ export const TRACKS: readonly TrackKind[] = ['ordinary', 'portfolios'];
 export type Step = Burst | number;
 
 /**
- * Returns whether to delay the first PIR batch until this RPC call has run once in the EVM. If the contract's bytecode
- * is cached, that run finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
+ * Returns whether to delay a first PIR batch without bytecode until this RPC call has run once in the EVM. That run
+ * finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
  */
 const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio }: ScheduledCall): boolean =>
-  isExecuting && (requiredBurst === 'without code' || (isInPortfolio && requiredBurst === 'none'));
+  isExecuting && (requiredBurst !== 'none' || isInPortfolio);
 
 const pendingOf = (calls: readonly ScheduledCall[]): ScheduledCall[] => calls.filter(({ wantsBurst }) => wantsBurst);
 
@@ -99,16 +98,13 @@ export class Track {
     [...this.queue].filter(({ followsLatest }) => followsLatest).forEach((call) => (call.block = latest));
   }
 
-  /**
-   * Removes and returns the queued RPC calls if they are numerous enough to count as a portfolio (a bulk read, such as
-   * a scan of token balances). Reads of nonces and ether balances always stay in this queue.
-   */
-  drainPortfolio(): ScheduledCall[] {
-    const open =
-      this.queue.size > MAX_ORDINARY ? [...this.queue].filter((call) => call.isOpen && call.size.targets > 0) : [];
-    const calls = open.length > MAX_ORDINARY ? open : [];
-    calls.forEach((call) => this.queue.delete(call));
-    return calls;
+  /** Returns the open, queued RPC calls that may be pieces of one request with this one. A nonce is never among them. */
+  piecesBeside({ size: { selector } }: ScheduledCall): ScheduledCall[] {
+    return [...this.queue].filter(({ isOpen, size }) => isOpen && size.targets > 0 && size.selector === selector);
+  }
+
+  dequeue(call: ScheduledCall): void {
+    this.queue.delete(call);
   }
 
   /**
@@ -117,8 +113,14 @@ export class Track {
    */
   advance(now: number, beside: Burst | undefined): Step | undefined {
     const burst = this.burst!;
+    if (burst.flights.count > 0 && !burst.canOverlap) {
+      return Infinity;
+    }
     if (now < burst.due) {
       return burst.due;
+    }
+    if (burst.flights.count > 0) {
+      return burst;
     }
     burst.advanceHeadStart();
     if (burst.phase !== 'head start') {
@@ -152,15 +154,15 @@ export class Track {
     }
     const { maxLength, headStartGap, maxHeadStartGaps } = KINDS[this.kind];
     const calls = callsAt(eligible, first.block);
-    if (this.headStartGaps < maxHeadStartGaps && calls.some(needsHeadStart)) {
+    const demand = demandOf(calls);
+    if (this.headStartGaps < maxHeadStartGaps && !hasCode(demand.shape) && calls.some(needsHeadStart)) {
       this.headStartGaps++;
       this.headStartUntil = now + headStartGap * this.roundPause;
       return this.headStartUntil;
     }
     this.headStartGaps = 0;
-    const demand = demandOf(calls);
-    this.burst = new Burst(first.block, demand.shape, maxLength, this.roundPause, now);
-    this.assign(this.burst, calls, demand);
+    this.burst = new Burst(first.block, demand, maxLength, this.roundPause, now);
+    this.assign(this.burst, calls);
     return this.burst;
   }
 
@@ -185,15 +187,13 @@ export class Track {
     const areAllAtBlock = pending.length > 0 && pending.every(({ block }) => isSame(block, burst.block));
     const demand = demandOf(calls);
     if (areAllAtBlock && burst.hasRoom(demand)) {
-      this.assign(burst, calls, demand);
+      burst.reserve(demand);
+      this.assign(burst, calls);
     }
   }
 
-  private assign(into: Burst, calls: readonly ScheduledCall[], demand: Demand): void {
-    into.add(
-      calls.filter(({ isOpen }) => isOpen),
-      demand,
-    );
+  private assign(into: Burst, calls: readonly ScheduledCall[]): void {
+    calls.filter(({ isOpen }) => isOpen).forEach((call) => into.calls.add(call));
     for (const call of calls) {
       call.joinBurst();
       this.queue.delete(call);

@@ -21,7 +21,7 @@ export class WaveFiller {
     private readonly shape: WaveShape,
     readonly block: Block,
     private readonly cache: StateCache,
-    private readonly excluded: ReadonlySet<Leaf>,
+    private readonly excluded: Pick<ReadonlySet<Leaf>, 'has'>,
   ) {}
 
   private get hasRoomForAccount(): boolean {

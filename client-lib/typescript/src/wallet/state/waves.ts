@@ -40,7 +40,7 @@ export class Waves {
   }
 
   /** Returns a builder for a new wave (batch of PIR lookups), which skips the state in `excluded`. */
-  filler(shape: WaveShape, block: Block, excluded: ReadonlySet<Leaf> = new Set()): WaveFiller {
+  filler(shape: WaveShape, block: Block, excluded: Pick<ReadonlySet<Leaf>, 'has'>): WaveFiller {
     return new WaveFiller(shape, block, this.cache, excluded);
   }
 

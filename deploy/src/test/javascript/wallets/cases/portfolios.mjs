@@ -3,12 +3,13 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { chromium } from 'playwright-core';
-import { decodeFunctionResult } from 'viem';
+import { createPublicClient, decodeFunctionResult, erc20Abi, http } from 'viem';
 import { browserBundle } from '../lib/bundle.mjs';
 import { expect } from '../lib/context.mjs';
 import { openMetaMask } from '../lib/metamask.mjs';
 import { callOf, GUESSED, HOLDER, portfolioWorld, sent } from '../lib/portfolio-world.mjs';
 import { accountOf, listen, require, rpc } from '../lib/util.mjs';
+import { chainAt, MULTICALL } from '../lib/world.mjs';
 
 const BROWSER = process.env.BROWSER_PATH ?? '/usr/bin/chromium';
 /** MetaMask adds its own stablecoin whatever the balance is. */
@@ -133,6 +134,32 @@ export const alone = {
       const before = await waves();
       await c.sameAt(url, 'eth_call', world.balances(holder, tokens), 'latest', overrides);
       expect("the portfolio's wave and its follow-up", (await waves()) - before, 2);
+    }
+  },
+
+  async 'portfolio-cut-or-mixed'(c) {
+    const tokens = portfolioWorld(c).tokens.slice(0, 70);
+    const contracts = tokens.map((address) => ({ address, abi: erc20Abi, functionName: 'balanceOf', args: [HOLDER] }));
+    // In one JSON-RPC batch, the pieces arrive together on a busy machine too.
+    const read = (url, batchSize) =>
+      createPublicClient({ chain: chainAt(url), transport: http(url, { batch: true, timeout: 0 }) }).multicall({
+        contracts,
+        batchSize,
+        allowFailure: false,
+      });
+    const [whole, viemsDefault] = [0, 1024];
+    for (const batchSize of [whole, viemsDefault]) {
+      // One of the last three stands behind a proxy.
+      for (const listed of [tokens, tokens.slice(0, -3)]) {
+        const { url, waves, stop } = await c.another({ publicContracts: [MULTICALL, ...listed] });
+        await c.settled(url);
+        const before = await waves();
+        expect('balances', await read(url, batchSize), await read(c.node, batchSize));
+        const sentWaves = (await waves()) - before;
+        // How many waves with code a mixed one needs depends on the EVM's speed. The bursts' traces have their number.
+        if (listed === tokens) expect("the portfolio's wave and its follow-up", sentWaves, 2);
+        await stop();
+      }
     }
   },
 

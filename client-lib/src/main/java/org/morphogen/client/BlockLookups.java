@@ -122,7 +122,17 @@ public final class BlockLookups {
      * @throws MorphogenException if an answer is missing; see {@link #lookup}
      */
     public ProvenWave wave(Wave wave) {
-        return counts.counted(() -> state.wave(wave, block));
+        return wave(wave, () -> {});
+    }
+
+    /**
+     * Like {@link #wave(Wave)}, for a caller whose waves overlap.
+     *
+     * @param onSecondRoundTrip runs as the second round trip leaves, a moment that the parties see anyway. It must return at
+     *     once
+     */
+    public ProvenWave wave(Wave wave, Runnable onSecondRoundTrip) {
+        return counts.counted(() -> state.wave(wave, block, onSecondRoundTrip));
     }
 
     /**

@@ -130,8 +130,11 @@ final class WalletService implements AutoCloseable {
     }
 
     private void start(BurstStream bursts) {
-        repeat("waves", Duration.ZERO, bursts::sendNextWave);
-        repeat("portfolio-waves", Duration.ZERO, bursts::sendNextPortfolioWave);
+        // A large wave computes for long, which on a virtual thread would keep others from running.
+        repeat(
+                "waves",
+                Duration.ZERO,
+                () -> bursts.sendNextWave(Thread.ofPlatform().daemon().name("wave")::start));
         // Fetch the state of well-known contracts, without PIR, on a timer and at each new block. A fetch on demand
         // would tell the PIR servers when the user makes a call.
         HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);

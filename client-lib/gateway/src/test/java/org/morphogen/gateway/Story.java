@@ -84,7 +84,7 @@ final class Story implements AutoCloseable {
     private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
     private final ObjectNode settings = JSON.createObjectNode();
     private final Subscriptions subscriptions;
-    private final List<Thread> flights = new ArrayList<>();
+    private final List<Thread> flights = new CopyOnWriteArrayList<>();
     private volatile String source = "honest";
     private volatile JsonNode relayReply = JSON.createObjectNode().put("result", "0x");
     private volatile JsonNode relayChain = JSON.nullNode();
@@ -331,6 +331,7 @@ final class Story implements AutoCloseable {
     private void ask(JsonNode step) {
         parties.waves.clear();
         parties.times.clear();
+        parties.maxInFlight = 0;
         parties.events = step.path("waves");
         upstreamAsked.clear();
         CompletableFuture<Void> calls = startCalls(step);
@@ -359,6 +360,8 @@ final class Story implements AutoCloseable {
                                 .mapToObj(i -> (int) (parties.times.get(i) - parties.times.get(i - 1)))
                                 .distinct()
                                 .toList(),
+                        "inFlight",
+                        parties.maxInFlight,
                         "replicas",
                         replicas,
                         "upstreamAsked",
@@ -468,7 +471,7 @@ final class Story implements AutoCloseable {
         }
     }
 
-    /** Sends waves until the calls are answered and the last burst is over. */
+    /** Sends waves until the calls are answered and the last burst is over. A wave hangs until nothing else can happen. */
     private void sendWaves(CompletableFuture<Void> calls) {
         while (true) {
             awaitCalls(calls);
@@ -476,6 +479,11 @@ final class Story implements AutoCloseable {
             OptionalLong due = sendDueWave();
             if (due.isPresent()) {
                 millis.accumulateAndGet(startedAt + due.getAsLong(), Math::max);
+            } else if (parties.hanging.hasQueuedThreads()) {
+                Thread oldest =
+                        flights.stream().filter(Thread::isAlive).findFirst().orElseThrow();
+                parties.hanging.release();
+                Uninterruptibles.joinUninterruptibly(oldest);
             } else if (wereAnswered) {
                 return;
             }
@@ -483,11 +491,8 @@ final class Story implements AutoCloseable {
     }
 
     private OptionalLong sendDueWave() {
-        try {
-            return wallet.state().bursts().orElseThrow().sendDueWaves();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        boolean mayHang = parties.events.findValue("hangs") != null;
+        return wallet.state().bursts().orElseThrow().sendDueWave(mayHang ? this::fly : Runnable::run);
     }
 
     private List<String> bursts() {

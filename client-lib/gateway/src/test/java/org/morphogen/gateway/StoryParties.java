@@ -56,7 +56,9 @@ final class StoryParties implements Parties {
     /** When each wave came, in milliseconds. */
     final List<Long> times = new CopyOnWriteArrayList<>();
     /** Holds the waves that hang. */
-    final Semaphore hanging = new Semaphore(0);
+    final Semaphore hanging = new Semaphore(0, true);
+
+    int maxInFlight;
     /** The blocks whose lists were fetched. */
     final List<String> lists = new CopyOnWriteArrayList<>();
 
@@ -250,7 +252,7 @@ final class StoryParties implements Parties {
     }
 
     @Override
-    public ProvenWave wave(BlockInfo at, Wave wave) {
+    public ProvenWave wave(BlockInfo at, Wave wave, Runnable onSecondRoundTrip) {
         StoryChain.Block block = block(at.hash());
         JsonNode event = events.has("each") ? events.path("each") : events.path(Integer.toString(waves.size()));
         sent.add(wave);
@@ -262,6 +264,10 @@ final class StoryParties implements Parties {
                 List.of(at));
         times.add(clock.millis());
         event.path("steps").forEach(play);
+        maxInFlight = Math.max(maxInFlight, hanging.getQueueLength() + 1);
+        if (event.path("hangs").asText().equals("in the second round trip")) {
+            onSecondRoundTrip.run();
+        }
         if (event.has("hangs")) {
             hanging.acquireUninterruptibly();
         }

@@ -35,8 +35,12 @@ public interface Parties extends PartyHistory {
     /** Fetches a block's state diff (change list), if both PIR servers announce the same digest for it. */
     Optional<byte[]> changeList(BlockInfo block);
 
-    /** Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing. */
-    ProvenWave wave(BlockInfo block, Wave wave);
+    /**
+     * Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing.
+     *
+     * @param onSecondRoundTrip runs as the second round trip leaves, and must return at once
+     */
+    ProvenWave wave(BlockInfo block, Wave wave, Runnable onSecondRoundTrip);
 
     /**
      * Returns a state reader that bypasses PIR, so the servers see every read. Use the reader only for the configured

@@ -106,8 +106,8 @@ public final class PartyConnection implements Parties, AutoCloseable {
     }
 
     @Override
-    public ProvenWave wave(BlockInfo block, Wave wave) {
-        return client().atBlock(block.hash()).wave(wave);
+    public ProvenWave wave(BlockInfo block, Wave wave, Runnable onSecondRoundTrip) {
+        return client().atBlock(block.hash()).wave(wave, onSecondRoundTrip);
     }
 
     @Override

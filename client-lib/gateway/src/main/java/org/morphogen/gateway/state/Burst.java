@@ -3,7 +3,6 @@ package org.morphogen.gateway.state;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -12,8 +11,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A burst is a series of equally sized waves (padded batches of PIR lookups) at one block. The planned number of waves
- * can grow but never shrinks, so the servers cannot tell when the user's RPC calls were answered. Not thread-safe.
+ * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of equally sized waves,
+ * and perhaps a second one: the {@link FollowUp}. Not thread-safe.
  */
 final class Burst {
     private static final int MAX_REFUSALS = 3;
@@ -22,9 +21,9 @@ final class Burst {
     private static final int MAX_IDLE_GAPS = 8;
     private static final int MAX_HEAD_START_GAPS = 80;
 
-    private final Shape shape;
-    private final int maxLength;
-    private final long gap;
+    private final BurstPart first;
+    private final long roundPause;
+    private final Flights flights = new Flights();
     private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
     /**
      * The ways in which PIR batches have failed so far. After any failure, only the batches already planned are sent:
@@ -33,10 +32,9 @@ final class Burst {
     private final Set<Outcome> faults = EnumSet.noneOf(Outcome.class);
 
     private BlockInfo block;
-    private Optional<FollowUp> followUp = Optional.empty();
+    private Optional<BurstPart> followUp;
+    private BurstPart part;
     private long paddingSince;
-    private int length;
-    private int reserved;
     private int sent;
     private long due;
     private int idleGaps;
@@ -78,13 +76,14 @@ final class Burst {
         }
     }
 
-    Burst(BlockInfo block, Shape shape, int maxLength, long roundPause, long now) {
+    Burst(BlockInfo block, Demand demand, int maxLength, long roundPause, long now) {
         this.paddingSince = now;
         this.block = block;
-        this.shape = shape;
-        this.maxLength = Math.min(maxLength, shape.lengths().last());
-        this.needsStorageRoots = shape == Shape.PORTFOLIO;
-        this.gap = shape.gap * roundPause;
+        this.first = new BurstPart(demand, maxLength);
+        this.followUp = demand.followUp().map(waves -> new BurstPart(waves, maxLength));
+        this.part = first;
+        this.needsStorageRoots = demand.shape() == Shape.PORTFOLIO;
+        this.roundPause = roundPause;
     }
 
     BlockInfo block() {
@@ -95,8 +94,13 @@ final class Burst {
         return phase;
     }
 
+    /** Returns the size of the running part's waves. */
     Shape shape() {
-        return shape;
+        return part.shape();
+    }
+
+    Flights flights() {
+        return flights;
     }
 
     /** Returns the unfinished RPC calls whose state this series of PIR batches fetches, oldest first. */
@@ -117,20 +121,32 @@ final class Burst {
         return paddingSince;
     }
 
-    /** Returns the size of the next batch of PIR lookups. */
-    Shape nextShape() {
-        return isFollowUpDue() ? Shape.SMALL : shape;
-    }
-
     /** Returns the RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
     List<ScheduledCall> nextCalls() {
-        List<ScheduledCall> postponed =
-                followUp.map(planned -> planned.postponed(calls)).orElse(List.of());
+        List<ScheduledCall> postponed = nextPart().isPresent() ? FollowUp.postponed(calls) : List.of();
         return calls.stream().filter(call -> !postponed.contains(call)).toList();
     }
 
-    private boolean isFollowUpDue() {
-        return followUp.isPresent() && followUp.get().isDue;
+    /**
+     * Returns whether a wave may leave beside those in flight. Only a portfolio's planned waves do, as none needs
+     * another's answer.
+     */
+    boolean canOverlap() {
+        boolean isPlanned = sent + flights.count() < part.length();
+        return shape() == Shape.PORTFOLIO && !needsStorageRoots && isPlanned && flights.hasRoom();
+    }
+
+    /** Returns whether waves with code follow the running part. It then reads public contracts only. */
+    boolean precedesCode() {
+        return nextPart().filter(next -> next.shape().hasCode()).isPresent();
+    }
+
+    private Optional<BurstPart> nextPart() {
+        return part.equals(first) ? followUp : Optional.empty();
+    }
+
+    private long gap() {
+        return shape().gap * roundPause;
     }
 
     boolean hasWrongSeal() {
@@ -145,86 +161,84 @@ final class Burst {
         return faults.contains(Outcome.REFUSED);
     }
 
+    /** Returns how many waves of the running part have returned. */
     int sent() {
         return sent;
     }
 
     /**
      * Returns whether an RPC call can stay in this series of PIR batches. A call must leave if it waits for state at
-     * another block, or for bytecode that the batches have no room for. Exception: if the batches hold 256 slots each
-     * ({@code PORTFOLIO}), a call that lacks bytecode stays to fetch its slots first.
+     * another block. One that lacks bytecode leaves small waves, but stays in larger ones to fetch its slots first.
      */
     boolean canServe(ScheduledCall call) {
-        return !call.isWaiting
-                || (call.block.equals(block) && (shape.hasCode() || shape == Shape.PORTFOLIO || !call.needsCode));
+        return !call.isWaiting || (call.block.equals(block) && !(call.needsCode && shape() == Shape.SMALL));
     }
 
+    /** No call joins before the follow-up: in spare places it would get further the sooner it came. */
     boolean hasRoom(Demand demand) {
-        // A large request waits for the follow-up. In spare places it would get further the sooner it came, and so need
-        // fewer waves of its own.
-        if (followUp.isPresent() && (demand.hasFollowUp() || !demand.shape().isSmall())) {
-            return false;
-        }
-        int taken = followUp.map(planned -> length + planned.deferredWaves).orElse(reserved);
-        boolean fitsLength = Math.max(sent + 1, taken + demand.wavesIn(shape)) <= maxLength;
-        return faults.isEmpty() && shape.covers(demand.shape()) && fitsLength;
+        return faults.isEmpty() && nextPart().isEmpty() && demand.followUp().isEmpty() && part.hasRoom(demand, sent);
     }
 
-    /**
-     * Adds RPC calls to this series of PIR batches. Reserves extra batches for the new calls even if the planned
-     * batches have spare room. The servers thus cannot infer from the batch count how soon earlier calls were answered.
-     */
-    void add(List<ScheduledCall> more, Demand demand) {
-        calls.addAll(more);
-        if (followUp.isPresent()) {
-            followUp.get().deferredWaves += demand.wavesIn(shape);
-        } else {
-            reserve(demand.wavesIn(shape));
-            followUp = demand.hasFollowUp() ? Optional.of(new FollowUp(more)) : Optional.empty();
-        }
-    }
-
-    private void reserve(int waves) {
-        reserved = Math.min(reserved + waves, maxLength);
-        length = Math.max(length, Objects.requireNonNull(shape.lengths().ceiling(reserved)));
+    /** Reserves waves for RPC calls that join. */
+    void reserve(Demand demand) {
+        part.reserve(demand);
     }
 
     void remove(ScheduledCall call) {
         calls.remove(call);
     }
 
-    /**
-     * Decides whether to send another batch of PIR lookups, wait for EVM execution, or end. If RPC calls still lack
-     * state after the last planned batch, raises the planned batch count by one step of a fixed scale (1, 2, 4, ...).
-     */
+    /** Decides whether to send another wave, wait for EVM execution, or end. No wave may be in flight. */
     void advance(long now) {
-        if (sent == length
-                && (isFollowUpDue() || followUp.filter(FollowUp::suffices).isPresent())) {
-            lingerOrFollowUp(followUp.orElseThrow());
+        phase = Phase.SENDING;
+        if (sent < part.length()) {
             return;
         }
-        if (sent == length && canGrow() && hasMatchingDemand()) {
-            length = Objects.requireNonNull(shape.lengths().higher(length));
-            reserved = length;
+        Optional<BurstPart> next = nextPart();
+        boolean hasWorkLeft = next.isEmpty() || !FollowUp.suffices(next.get().shape(), calls);
+        if (hasWorkLeft && canGrow() && hasMatchingDemand()) {
+            part.grow();
             paddingSince = now;
-        } else if (sent == length) {
-            // The RPC calls go on in another burst, and get their follow-up there.
-            followUp.ifPresent(this::endFollowUp);
-        }
-        if (sent < length) {
-            phase = Phase.SENDING;
+        } else if (precedesCode()) {
+            begin(next.orElseThrow());
+        } else if (!hasWorkLeft) {
+            // The single wave is of use only once the RPC calls have run again.
+            if (!tryLinger(MAX_HEAD_START_GAPS)) {
+                begin(next.orElseThrow());
+            }
         } else {
-            lingerOrEnd();
+            // The RPC calls go on in another burst, and get their follow-up there.
+            followUp = next.isEmpty() ? followUp : Optional.empty();
+            if (!canGrow() || !tryLinger(MAX_IDLE_GAPS)) {
+                phase = Phase.ENDED;
+            }
         }
     }
 
     /** Returns whether more PIR batches of the current size would suit the RPC calls that still lack state. */
     private boolean hasMatchingDemand() {
-        boolean needPortfolioWave = Demand.needPortfolioWave(calls);
-        if (shape == Shape.PORTFOLIO) {
-            return needPortfolioWave;
+        boolean areMany = Demand.needPortfolioWave(calls);
+        if (shape() == Shape.PORTFOLIO) {
+            return areMany;
         }
-        return calls.stream().anyMatch(call -> needPortfolioWave ? call.needsCode : call.isWaiting);
+        if (shape().hasCode()) {
+            return calls.stream().anyMatch(call -> areMany ? call.needsCode : call.isWaiting);
+        }
+        return !areMany
+                && (precedesCode()
+                        || Demand.needLargeWave(calls)
+                        || calls.stream().anyMatch(call -> call.isWaiting && !call.needsCode));
+    }
+
+    /** Records that a wave leaves, or that the storage roots are being loaded in its place. */
+    void depart(long now) {
+        flights.begin();
+        due = now + gap();
+    }
+
+    void recordSecondRoundTrip(long now) {
+        flights.beginSecondRoundTrip();
+        due = Math.max(due, now + gap());
     }
 
     /**
@@ -242,11 +256,12 @@ final class Burst {
      *     RPC calls re-execute with the downloaded state
      */
     void recordStorageRoots(boolean wasFetched, long now) {
+        flights.end();
         needsStorageRoots = false;
+        due = wasFetched ? now + gap() : now;
         if (wasFetched) {
             phase = Phase.HEAD_START;
             headStartGaps = MAX_HEAD_START_GAPS;
-            due = now + gap;
         }
     }
 
@@ -260,36 +275,26 @@ final class Burst {
         }
         if (headStartGaps > 0 && hasExecutingCall()) {
             headStartGaps--;
-            due += gap;
+            due += gap();
         } else {
             phase = Phase.SENDING;
         }
     }
 
-    /**
-     * Runs after the last planned PIR batch. Ends this series of batches, or postpones the end by {@code gap}
-     * milliseconds because an RPC call is still executing in the EVM and may need more state.
-     */
-    private void lingerOrEnd() {
-        due += gap;
-        idleGaps++;
-        phase = canGrow() && hasExecutingCall() && idleGaps <= MAX_IDLE_GAPS ? Phase.LINGERING : Phase.ENDED;
-    }
-
-    /** Makes the follow-up wave due once its RPC calls have run again in the EVM, or at a time limit. */
-    private void lingerOrFollowUp(FollowUp planned) {
-        planned.isDue = planned.isDue || !planned.hasExecutingCall() || idleGaps >= MAX_HEAD_START_GAPS;
-        phase = planned.isDue ? Phase.SENDING : Phase.LINGERING;
-        if (!planned.isDue) {
-            due += gap;
-            idleGaps++;
+    /** Waits one more gap if an RPC call is still executing in the EVM and may need more state; returns whether it does. */
+    private boolean tryLinger(int maxGaps) {
+        if (!hasExecutingCall() || idleGaps >= maxGaps) {
+            return false;
         }
+        phase = Phase.LINGERING;
+        due += gap();
+        idleGaps++;
+        return true;
     }
 
-    private void endFollowUp(FollowUp ended) {
-        followUp = Optional.empty();
-        reserved = length;
-        reserve(ended.deferredWaves);
+    private void begin(BurstPart next) {
+        part = next;
+        sent = 0;
     }
 
     private boolean hasExecutingCall() {
@@ -297,7 +302,7 @@ final class Burst {
     }
 
     private boolean canGrow() {
-        return faults.isEmpty() && length < maxLength;
+        return faults.isEmpty() && part.canGrow();
     }
 
     /**
@@ -305,9 +310,12 @@ final class Burst {
      * even if it held only dummy lookups, so that a retry does not reveal which batches are real.
      */
     void recordOutcome(Outcome outcome, long now) {
+        flights.end();
         idleGaps = 0;
         if (outcome == Outcome.REFUSED && !hasExhaustedRetries()) {
-            consecutiveRefusals++;
+            flights.stopOverlap();
+            // One lost connection refuses all waves in flight, and must not use up their retries.
+            consecutiveRefusals += flights.count() == 0 ? 1 : 0;
             if (consecutiveRefusals < MAX_REFUSALS) {
                 due = now + RETRY_DELAY_MILLIS;
                 return;
@@ -317,12 +325,8 @@ final class Burst {
             faults.add(outcome);
         }
         consecutiveRefusals = 0;
-        if (isFollowUpDue()) {
-            endFollowUp(followUp.orElseThrow());
-        } else {
-            sent++;
-        }
-        due = now + gap;
+        sent++;
+        due = now + gap();
     }
 
     boolean mayMoveTo(BlockInfo other) {
@@ -331,15 +335,15 @@ final class Burst {
 
     /**
      * Restarts this series of PIR batches at block {@code other}, because the servers no longer serve the original
-     * block. The planned number of batches stays the same.
+     * block. The planned number of batches stays the same. The wave that was refused must be the only one in flight.
      */
     void moveTo(BlockInfo other, long now) {
+        flights.end();
         moves++;
         block = other;
-        needsStorageRoots = shape == Shape.PORTFOLIO;
-        sent = 0;
+        begin(first);
+        needsStorageRoots = shape() == Shape.PORTFOLIO;
         calls.forEach(call -> call.rounds = 0);
-        followUp.ifPresent(planned -> planned.isDue = false);
         due = now + RETRY_DELAY_MILLIS;
         calls.stream().filter(call -> call.followsLatest).forEach(call -> call.block = other);
     }

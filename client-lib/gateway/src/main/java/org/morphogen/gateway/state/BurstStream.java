@@ -2,14 +2,17 @@ package org.morphogen.gateway.state;
 
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -39,12 +42,15 @@ public final class BurstStream extends WaveStream {
     private final Schedule schedule;
     private final WrongAnswers wrongAnswers = new WrongAnswers();
     private final Condition changed = lock.newCondition();
+    /** The waves in flight, each with its burst. */
+    private final Map<FilledWave, Burst> flying = new IdentityHashMap<>();
+
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
     /** Why the last wave was not answered, which names the party; empty if it was. */
     private String refusal = "";
-    /** The queues of RPC calls whose sender threads have not yet seen the latest change to the PIR schedule. */
-    private final Set<Track.Kind> tracksToPoll = EnumSet.noneOf(Track.Kind.class);
+    /** Whether the schedule has changed since it was last polled. */
+    private boolean mustPollAgain;
 
     BurstStream(
             Waves waves,
@@ -79,9 +85,8 @@ public final class BurstStream extends WaveStream {
 
             @Override
             public void onBurstEnded(Burst burst) {
-                // Call change() only to wake both threads that send PIR batches: one thread may be waiting for the
-                // other to finish.
-                change(() -> {});
+                // The other queue of RPC calls may be waiting for this burst to end.
+                onChanged();
                 if (burst.hasWrongSeal()) {
                     // Switch server replicas only now that the whole series of PIR batches is over. Switching right
                     // after a checksum failure would tell a malicious server which batch had read the corrupted
@@ -109,7 +114,7 @@ public final class BurstStream extends WaveStream {
 
     @Override
     void onChanged() {
-        tracksToPoll.addAll(EnumSet.allOf(Track.Kind.class));
+        mustPollAgain = true;
         changed.signalAll();
     }
 
@@ -150,14 +155,14 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Counts the accounts, slots and bytecodes that an RPC request still needs from well-known contracts, such as
+     * Counts the accounts and slots that an RPC request still needs from well-known contracts, such as
      * popular tokens. A high count makes the scheduler choose PIR batches with room for many slots but few accounts.
      * Such batches are a poor fit for account proofs, so a request for Merkle proofs counts only its slots.
      */
     private int listedNeeds(PendingRead read) {
         return (int) read.needs.stream()
                 .filter(leaf -> contracts.isLoaded() && contracts.has(leaf.account()))
-                .filter(leaf -> !read.withProofs || leaf.kind() == Leaf.Kind.SLOT)
+                .filter(leaf -> read.withProofs ? leaf.kind() == Leaf.Kind.SLOT : leaf.kind() != Leaf.Kind.CODE)
                 .count();
     }
 
@@ -173,48 +178,17 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Sends a batch of PIR lookups if one is due. If none is due, waits for the next send time or a schedule change.
-     * One thread calls this method in a loop. Bulk reads, such as token balance scans, are left to
-     * {@link #sendNextPortfolioWave}.
+     * Starts a wave (batch of PIR lookups) if one is due. If none is due, waits for the next send time or a schedule
+     * change. One thread calls this method in a loop.
+     *
+     * @param threads must start each task at once, in a thread that may block
      */
-    public void sendNextWave() throws InterruptedException {
-        sendNextWave(Track.Kind.ORDINARY);
-    }
-
-    /**
-     * Like {@link #sendNextWave()}, but sends the PIR lookups for bulk reads, such as token balance scans. Runs on its
-     * own thread.
-     */
-    public void sendNextPortfolioWave() throws InterruptedException {
-        sendNextWave(Track.Kind.PORTFOLIOS);
-    }
-
-    /**
-     * Sends one wave (batch of PIR lookups) if any is due. Returns when to call again, in milliseconds since startup;
-     * empty if nothing is scheduled.
-     */
-    public OptionalLong sendDueWaves() throws InterruptedException {
-        OptionalLong ordinary = sendDueWave(Track.Kind.ORDINARY);
-        if (ordinary.isPresent() && ordinary.getAsLong() <= clock.getAsLong()) {
-            return ordinary;
-        }
-        OptionalLong portfolios = sendDueWave(Track.Kind.PORTFOLIOS);
-        if (locked(() -> tracksToPoll.contains(Track.Kind.ORDINARY))) {
-            return OptionalLong.of(clock.getAsLong());
-        }
-        return Stream.of(ordinary, portfolios)
-                .flatMapToLong(OptionalLong::stream)
-                .min();
-    }
-
-    private void sendNextWave(Track.Kind track) throws InterruptedException {
-        long wait = sendDueWave(track).stream()
-                .map(due -> due - clock.getAsLong())
-                .findFirst()
-                .orElse(MAX_SILENCE);
+    public void sendNextWave(Executor threads) throws InterruptedException {
+        OptionalLong due = sendDueWave(threads);
         lock.lock();
         try {
-            for (long nanos = TimeUnit.MILLISECONDS.toNanos(wait); nanos > 0 && !tracksToPoll.contains(track); ) {
+            long wait = due.isPresent() ? due.getAsLong() - clock.getAsLong() : MAX_SILENCE;
+            for (long nanos = TimeUnit.MILLISECONDS.toNanos(wait); nanos > 0 && !mustPollAgain; ) {
                 nanos = changed.awaitNanos(nanos);
             }
         } finally {
@@ -223,75 +197,134 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Sends a batch of PIR lookups if one is due for {@code track}, a queue of RPC calls. Returns when to poll again;
-     * empty if nothing is scheduled.
+     * Starts one wave if any is due. Returns when to call again, in milliseconds since startup; empty if nothing is
+     * scheduled.
      */
-    private OptionalLong sendDueWave(Track.Kind track) throws InterruptedException {
-        Schedule.Step step = locked(() -> {
-            tracksToPoll.remove(track);
-            return schedule.poll(track, clock.getAsLong());
-        });
-        return switch (step) {
+    public OptionalLong sendDueWave(Executor threads) {
+        return switch (locked(this::poll)) {
             case Schedule.Step.Wait(long until) ->
                 until == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(until);
             case Schedule.Step.Send(Burst burst) -> {
-                if (locked(burst::needsStorageRoots)) {
-                    loadStorageRoots(burst);
-                } else {
-                    send(burst);
-                }
+                threads.execute(
+                        locked(burst::needsStorageRoots) ? () -> loadStorageRoots(burst) : () -> send(burst, threads));
                 yield OptionalLong.of(clock.getAsLong());
             }
         };
     }
 
-    private void loadStorageRoots(Burst burst) throws InterruptedException {
-        boolean wasFetched = contracts.loadStorageRoots(burst.block());
-        change(() -> burst.recordStorageRoots(wasFetched, clock.getAsLong()));
-        serveAll();
+    private Schedule.Step poll() {
+        mustPollAgain = false;
+        long now = clock.getAsLong();
+        long due = Long.MAX_VALUE;
+        for (Track.Kind track : Track.Kind.values()) {
+            Schedule.Step step = schedule.poll(track, now);
+            if (!(step instanceof Schedule.Step.Wait(long until))) {
+                return step;
+            }
+            due = Math.min(due, until);
+        }
+        return new Schedule.Step.Wait(mustPollAgain ? now : due);
+    }
+
+    /** Records how a wave has ended. The calls are served under the same lock, or the schedule would see them still waiting. */
+    private void land(Runnable record) {
+        change(() -> {
+            record.run();
+            serveAll();
+        });
+    }
+
+    /** A wave's own thread must record an outcome whatever happens, or its burst would never end. */
+    private static boolean orFalse(Attempt step) {
+        try {
+            return step.call();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            var _ = Waves.internal(e);
+        }
+        return false;
+    }
+
+    private interface Attempt {
+        boolean call() throws InterruptedException;
+    }
+
+    private void loadStorageRoots(Burst burst) {
+        boolean wasFetched = orFalse(() -> contracts.loadStorageRoots(burst.block()));
+        land(() -> burst.recordStorageRoots(wasFetched, clock.getAsLong()));
     }
 
     private FilledWave fill(Burst burst) {
-        return waves.fill(
-                waves.filler(burst.nextShape().capacity, burst.block(), Set.of()),
+        Set<Leaf> inFlight = flying.entrySet().stream()
+                .filter(entry -> entry.getValue().equals(burst))
+                .flatMap(entry -> entry.getKey().leaves().stream())
+                .collect(Collectors.toSet());
+        boolean isListedOnly = burst.precedesCode();
+        Predicate<Leaf> excluded = leaf -> inFlight.contains(leaf) || (isListedOnly && !contracts.has(leaf.account()));
+        FilledWave filled = waves.fill(
+                waves.filler(burst.shape().capacity, burst.block(), excluded),
                 burst.nextCalls().stream().map(this::readOf).filter(read -> read.block.equals(burst.block())),
                 // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a
                 // contract, and prefetches would fill the room that this call leaves. From the lookups saved later, the
                 // servers could infer how much state the call read.
                 !burst.shape().hasCode(),
                 replica);
+        flying.put(filled, burst);
+        return filled;
     }
 
-    private void send(Burst burst) throws InterruptedException {
+    private void send(Burst burst, Executor threads) {
         try {
             FilledWave filled = locked(() -> fill(burst));
-            ProvenWave proven = waves.send(burst.block(), filled.wave());
-            long now = clock.getAsLong();
-            change(() -> onAnswered(burst, filled, proven, now));
-        } catch (MorphogenException e) {
-            if (!PrivateState.isBlockUnavailable(e) || !tryMoveToLatest(burst, e)) {
-                change(() -> onRefused(burst, e));
+            ProvenWave proven;
+            try {
+                proven = waves.send(filled.block(), filled.wave(), () -> onSecondRoundTrip(burst, filled, threads));
+            } catch (RuntimeException e) {
+                change(() -> flying.remove(filled));
+                throw e;
             }
+            long now = clock.getAsLong();
+            land(() -> onAnswered(burst, filled, proven, now));
         } catch (RuntimeException e) {
-            MorphogenException why = Waves.internal(e);
-            change(() -> onRefused(burst, why));
+            MorphogenException why = e instanceof MorphogenException known ? known : Waves.internal(e);
+            boolean isAlone = locked(() -> {
+                burst.flights().stopOverlap();
+                return burst.flights().count() == 1;
+            });
+            if (!isAlone || !PrivateState.isBlockUnavailable(why) || !orFalse(() -> tryMoveToLatest(burst, why))) {
+                land(() -> onRefused(burst, why));
+            }
         }
-        serveAll();
+    }
+
+    /** Hands over to another thread: waiting for the lock would delay the round trip by a time that depends on the calls. */
+    private void onSecondRoundTrip(Burst burst, FilledWave filled, Executor threads) {
+        if (filled.wave().shape().equals(Shape.PORTFOLIO.capacity)) {
+            long now = clock.getAsLong();
+            threads.execute(() -> change(() -> {
+                // Overlapping waves share the line, so the first may take longer than calls wait without a sign of
+                // progress.
+                answeredAt = Math.max(answeredAt, now);
+                burst.recordSecondRoundTrip(now);
+            }));
+        }
     }
 
     private void onAnswered(Burst burst, FilledWave filled, ProvenWave proven, long now) {
+        flying.remove(filled);
         answeredAt = now;
         refusal = "";
         Burst.Outcome outcome = Burst.Outcome.of(proven);
-        burst.recordOutcome(outcome, now);
         if (outcome == Burst.Outcome.WRONG_SEAL) {
             fail(burst, FailureReason.PARTY_MISBEHAVES.because(WrongAnswers.wrongSeal(0)));
-        }
-        if (!burst.hasWrongSeal()) {
+        } else if (!burst.hasWrongSeal()) {
             wrongAnswers.forgetWrongSeal();
             waves.cacheResults(filled, proven);
         }
         wrongAnswers.note(outcome, now);
+        // This comes last, since an exception above counts as a refusal, and a wave has only one outcome.
+        burst.recordOutcome(outcome, now);
     }
 
     /**
@@ -308,7 +341,7 @@ public final class BurstStream extends WaveStream {
         // Fetch the new block's state diffs before PIR lookups resume. If lookups resumed first, a server could delay a
         // diff to cause cache misses. The extra lookups would tell that server that an RPC call was still open.
         stateDiffs.follow(latest);
-        change(() -> {
+        land(() -> {
             head.hold(target.get());
             burst.moveTo(latest, clock.getAsLong());
             schedule.moveLatest(latest);

@@ -1,5 +1,6 @@
 package org.morphogen.gateway.state;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -7,8 +8,6 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
@@ -37,8 +36,12 @@ final class CallData {
 
     private final String digits;
 
-    /** A contract address and a function selector, in hex without 0x. */
-    record Target(String contract, String selector) {
+    /** A call to a contract, whose address is hex without 0x. */
+    record Target(String contract, CallData data) {
+        String selector() {
+            return data.selector();
+        }
+
         @Override
         public String toString() {
             return "Target[hidden]";
@@ -56,36 +59,47 @@ final class CallData {
         return digits.substring(0, Math.min(SELECTOR_DIGITS, digits.length()));
     }
 
-    /**
-     * Returns the contract and selector of each subcall, if the calldata is for Multicall3. Skips malformed subcalls.
-     */
+    boolean isLongerThan(int bytes) {
+        return digits.length() > 2 * bytes;
+    }
+
+    /** Returns the subcalls, if the calldata is for Multicall3. Skips malformed subcalls. */
     List<Target> innerCalls() {
         Layout layout = MULTICALLS.get(selector());
         if (layout == null) {
             return List.of();
         }
-        return offset(SELECTOR_DIGITS + layout.argument() * WORD_DIGITS).stream()
-                .flatMap(list -> innerCalls(SELECTOR_DIGITS + list, layout))
-                .toList();
+        return offset(SELECTOR_DIGITS + layout.argument() * WORD_DIGITS)
+                .map(list -> innerCalls(SELECTOR_DIGITS + list, layout))
+                .orElse(List.of());
     }
 
-    private Stream<Target> innerCalls(int list, Layout layout) {
-        return IntStream.range(0, Math.min(MAX_INNER_CALLS, number(list).orElse(0)))
-                .mapToObj(i -> offset(list + (1 + i) * WORD_DIGITS)
-                        .flatMap(call -> innerCall(list + WORD_DIGITS + call, layout)))
-                .flatMap(Optional::stream);
+    private List<Target> innerCalls(int list, Layout layout) {
+        List<Target> calls = new ArrayList<>();
+        int count = Math.min(MAX_INNER_CALLS, number(list).orElse(0));
+        // Subcalls may share their data. Together they get no more than there is, which bounds the work of reading
+        // them.
+        int left = digits.length();
+        for (int i = 0; i < count; i++) {
+            int maxDigits = Math.max(SELECTOR_DIGITS, left);
+            Optional<Target> found = offset(list + (1 + i) * WORD_DIGITS)
+                    .flatMap(call -> innerCall(list + WORD_DIGITS + call, layout, maxDigits));
+            found.ifPresent(calls::add);
+            left -= found.map(target -> target.data().digits.length()).orElse(0);
+        }
+        return calls;
     }
 
-    private Optional<Target> innerCall(int call, Layout layout) {
+    private Optional<Target> innerCall(int call, Layout layout, int maxDigits) {
         Optional<Integer> data = offset(call + layout.field() * WORD_DIGITS).map(offset -> call + offset);
         Optional<Integer> length = data.flatMap(this::number);
         if (data.isEmpty() || length.isEmpty()) {
             return Optional.empty();
         }
         int begin = data.get() + WORD_DIGITS;
-        int end = Math.min(digits.length(), begin + Math.min(SELECTOR_DIGITS, 2 * length.get()));
-        return Optional.of(
-                new Target(digits.substring(call + PADDING_DIGITS, call + WORD_DIGITS), digits.substring(begin, end)));
+        int end = Math.min(digits.length(), begin + Math.min(maxDigits, 2 * length.get()));
+        String contract = digits.substring(call + PADDING_DIGITS, call + WORD_DIGITS);
+        return Optional.of(new Target(contract, new CallData(digits.substring(begin, end))));
     }
 
     /**

@@ -40,15 +40,15 @@ record CallProfile(
     static CallProfile of(List<Leaf> leaves, Predicate<Address> listed) {
         List<Leaf> codes =
                 leaves.stream().filter(leaf -> leaf.kind() == Leaf.Kind.CODE).toList();
-        int targets = (int)
-                leaves.stream().filter(leaf -> leaf.kind() != Leaf.Kind.ACCOUNT).count();
-        int ofListed = (int) leaves.stream().map(Leaf::account).filter(listed).count();
+        List<Leaf> targets =
+                leaves.stream().filter(leaf -> leaf.kind() != Leaf.Kind.ACCOUNT).toList();
+        int ofListed = (int) targets.stream().map(Leaf::account).filter(listed).count();
         return new CallProfile(
                 hash(leaves.stream().map(Leaf::name).collect(Collectors.joining())),
                 codes.stream().map(leaf -> hash(leaf.name())).toList(),
                 List.of(),
                 List.of(),
-                new CallSize(Bytes32.LENGTH * leaves.size(), targets, ofListed),
+                new CallSize("", targets.size(), ofListed),
                 codes.stream().map(Leaf::account).allMatch(listed));
     }
 
@@ -78,10 +78,9 @@ record CallProfile(
         private final Set<String> withOwnCode = new HashSet<>(Set.of(""));
         private final List<String> texts = new ArrayList<>();
         private final Set<String> senders = new LinkedHashSet<>();
-        private final Set<Target> targets = new LinkedHashSet<>();
-        private final List<String> innermost = new ArrayList<>();
+        private final List<Target> outer = new ArrayList<>();
+        private final List<Target> targets = new ArrayList<>();
         private final Set<String> inData = new LinkedHashSet<>();
-        private int dataBytes;
 
         Calls(Predicate<String> listed) {
             this.listed = listed;
@@ -99,22 +98,19 @@ record CallProfile(
                     call.path(call.hasNonNull("input") ? "input" : "data").asText(""));
             String from = digits(call.path("from").asText(""));
             CallData data = new CallData(digits);
-            List<Target> inner = data.innerCalls();
             texts.add(from + " " + to + " " + digits);
             senders.add(from.isEmpty() ? "0".repeat(Hex.ADDRESS_DIGITS) : from);
-            targets.add(new Target(to, data.selector()));
-            targets.addAll(inner);
-            innermost.addAll(
-                    inner.isEmpty()
-                            ? List.of(to)
-                            : inner.stream().map(Target::contract).toList());
+            outer.add(new Target(to, data));
+            targets.add(outer.getLast());
+            targets.addAll(data.innerCalls());
             inData.addAll(data.addresses(listed));
-            dataBytes += digits.length() / 2;
         }
 
         CallProfile profile() {
             List<String> listedInData = inData.stream().filter(listed).toList();
-            List<String> called = targets.stream().map(Target::contract).toList();
+            List<String> called =
+                    targets.stream().map(Target::contract).distinct().toList();
+            Predicate<String> hasCode = listed.or(withOwnCode::contains);
             Stream<Leaf> named = Stream.of(
                             accounts(senders.stream()),
                             called.stream()
@@ -125,15 +121,14 @@ record CallProfile(
             return new CallProfile(
                     hash(String.join("\n", texts)),
                     targets.stream()
-                            .map(target -> hash(target.contract() + target.selector()))
+                            .map(target -> target.contract() + target.selector())
+                            .distinct()
+                            .map(CallProfile::hash)
                             .toList(),
-                    called.stream().distinct().flatMap(CallProfile::address).toList(),
+                    called.stream().flatMap(CallProfile::address).toList(),
                     named.distinct().toList(),
-                    new CallSize(
-                            dataBytes,
-                            Math.max(innermost.size(), inData.size()),
-                            Math.max((int) innermost.stream().filter(listed).count(), listedInData.size())),
-                    called.stream().allMatch(listed.or(withOwnCode::contains)));
+                    CallSize.ofCalls(outer, listed, hasCode),
+                    called.stream().allMatch(hasCode));
         }
     }
 

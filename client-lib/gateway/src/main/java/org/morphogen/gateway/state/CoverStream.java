@@ -153,7 +153,7 @@ public final class CoverStream extends WaveStream {
         // Also fetch state for RPC requests that target "latest" but began at an older block. These requests are about
         // to restart, and will mostly need the same accounts and slots.
         FilledWave filled = waves.fill(
-                waves.filler(SHAPE, block, asked),
+                waves.filler(SHAPE, block, asked::contains),
                 reads().filter(read -> read.call.followsLatest || supplies(block, read)),
                 true,
                 // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a
@@ -210,7 +210,8 @@ public final class CoverStream extends WaveStream {
         try {
             return waves.send(
                     filled.block(),
-                    new Wave(SHAPE, wave.leaves(), wave.codes(), wave.known(), wave.hasCode(), wave.replica(), begin));
+                    new Wave(SHAPE, wave.leaves(), wave.codes(), wave.known(), wave.hasCode(), wave.replica(), begin),
+                    () -> {});
         } finally {
             flights.release();
         }

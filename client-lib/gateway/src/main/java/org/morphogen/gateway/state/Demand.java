@@ -1,33 +1,53 @@
 package org.morphogen.gateway.state;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 
 /**
- * The batches of PIR lookups that a group of RPC calls needs. {@code shape} is the size of each batch.
+ * The waves (batches of PIR lookups) that a group of RPC calls needs.
  *
- * @param waves the minimum number of batches
- * @param hasFollowUp whether one small batch must follow them, as {@link FollowUp} explains
+ * @param waves the minimum number of waves
+ * @param followUp the waves that must follow in the same burst, as {@link FollowUp} explains
  */
-record Demand(Shape shape, int waves, boolean hasFollowUp) {
-    private static final int MAX_SMALL_CALLS = 8;
-    private static final int MAX_SMALL_BYTES = 1024;
+record Demand(Shape shape, int waves, Optional<Demand> followUp) {
+    private static final Demand ONE_SMALL_WAVE = new Demand(Shape.SMALL, 1, Optional.empty());
 
+    /** Many public contracts get waves without code first, so that the shape with code need only fit the other targets. */
     static Demand of(Collection<ScheduledCall> calls) {
-        boolean areNew = calls.stream().anyMatch(call -> call.requiredBurst != RequiredBurst.NONE);
-        boolean haveCode = calls.stream().anyMatch(call -> call.requiredBurst == RequiredBurst.WITH_CODE);
-        long listed = areNew ? sum(calls, call -> call.isInPortfolio ? call.size.listed() : 0) : 0;
-        if (!haveCode && (listed > CallSize.MAX_ORDINARY || needPortfolioWave(calls))) {
-            long waves = Math.ceilDiv(listed, Shape.PORTFOLIO.capacity.slots());
-            return new Demand(
-                    Shape.PORTFOLIO,
-                    Math.clamp(waves, 1, Shape.PORTFOLIO.lengths().last()),
-                    FollowUp.isRequired(calls, Shape.PORTFOLIO));
+        List<ScheduledCall> unserved =
+                calls.stream().filter(call -> call.bursts == 0).toList();
+        int listed = unserved.stream().anyMatch(call -> call.isNew) ? sum(unserved, call -> call.size.listed()) : 0;
+        boolean needCode = calls.stream().anyMatch(call -> call.requiredBurst == RequiredBurst.WITH_CODE);
+        if (needCode && listed <= CallSize.MAX_SMALL) {
+            return withCode(calls, call -> call.bursts == 0 ? allTargets(call) : otherTargets(call));
         }
-        boolean areMany = calls.size() > MAX_SMALL_CALLS || sum(calls, call -> call.size.dataBytes()) > MAX_SMALL_BYTES;
-        Shape shape = Shape.of(areMany, haveCode);
-        return new Demand(shape, areNew ? shape.minLength : 1, FollowUp.isRequired(calls, shape));
+        boolean isPortfolio = calls.stream().anyMatch(call -> call.isInPortfolio);
+        boolean isLarge = sum(calls, Demand::allTargets) > CallSize.MAX_SMALL;
+        // The spare waves of a small burst have room for a checkpoint, but the remainder of a portfolio has none.
+        boolean mayHideHolding = (isLarge || isPortfolio) && calls.stream().anyMatch(call -> call.isFirstRun);
+        Optional<Demand> followUp = needCode
+                ? Optional.of(withCode(calls, Demand::otherTargets))
+                : Optional.of(ONE_SMALL_WAVE).filter(_ -> mayHideHolding);
+        boolean areMany = (isPortfolio && listed > CallSize.MAX_ORDINARY) || (!needCode && needPortfolioWave(calls));
+        Shape shape = areMany ? Shape.PORTFOLIO : Shape.of(isLarge, false);
+        int minLength = calls.stream().anyMatch(call -> call.requiredBurst != RequiredBurst.NONE) ? shape.minLength : 1;
+        return new Demand(shape, Math.max(minLength, Math.ceilDiv(listed, shape.capacity.slots())), followUp);
+    }
+
+    private static Demand withCode(Collection<ScheduledCall> calls, ToIntFunction<ScheduledCall> targets) {
+        Shape shape = Shape.of(sum(calls, targets) > CallSize.MAX_SMALL, true);
+        return new Demand(shape, shape.minLength, Optional.empty());
+    }
+
+    private static int allTargets(ScheduledCall call) {
+        return Math.max(1, call.size.targets());
+    }
+
+    private static int otherTargets(ScheduledCall call) {
+        return call.size.targets() - call.size.listed();
     }
 
     /**
@@ -38,8 +58,13 @@ record Demand(Shape shape, int waves, boolean hasFollowUp) {
         return sum(calls, call -> call.isInPortfolio ? call.listedNeeds : 0) > CallSize.MAX_ORDINARY;
     }
 
-    private static long sum(Collection<ScheduledCall> calls, ToIntFunction<ScheduledCall> count) {
-        return calls.stream().mapToInt(count).asLongStream().sum();
+    /** Returns whether the RPC calls lack more accounts and slots of public contracts than a small wave holds. */
+    static boolean needLargeWave(Collection<ScheduledCall> calls) {
+        return sum(calls, call -> call.listedNeeds) > CallSize.MAX_SMALL;
+    }
+
+    static int sum(Collection<ScheduledCall> calls, ToIntFunction<ScheduledCall> count) {
+        return Math.clamp(calls.stream().mapToInt(count).asLongStream().sum(), 0, Integer.MAX_VALUE);
     }
 
     /**

@@ -62,7 +62,9 @@ public final class Reading implements AutoCloseable {
         PendingRead read = pending.orElseThrow();
         // Client libraries cancel and retry a slow RPC request, such as a scan of many well-known tokens. Record the
         // request as finished, so that retries skip the dummy PIR lookups that pad every first-time request.
-        if (profile.isListed() && read.call.size.listed() > CallSize.MAX_ORDINARY) {
+        if (profile.isListed()
+                && read.call.size.listed() > 0
+                && sources.stream().locked(() -> read.call.isInPortfolio)) {
             done(remembered());
         }
         sources.stream().abandon(read);

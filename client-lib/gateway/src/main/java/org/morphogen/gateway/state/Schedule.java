@@ -1,5 +1,6 @@
 package org.morphogen.gateway.state;
 
+import java.util.List;
 import java.util.Optional;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -75,13 +76,24 @@ final class Schedule {
         return call.isInPortfolio ? portfolios : ordinary;
     }
 
-    /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
+    /**
+     * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup.
+     * Queued calls of one function become a portfolio once they are large enough together.
+     */
     void update(ScheduledCall call) {
         trackOf(call).update(call);
-        for (ScheduledCall one : ordinary.drainPortfolio()) {
-            one.isInPortfolio = true;
-            portfolios.update(one);
+        List<ScheduledCall> pieces = ordinary.piecesBeside(call);
+        if (!pieces.isEmpty() && targets(pieces) + targets(portfolios.piecesBeside(call)) > CallSize.MAX_ORDINARY) {
+            for (ScheduledCall piece : pieces) {
+                ordinary.dequeue(piece);
+                piece.isInPortfolio = true;
+                portfolios.update(piece);
+            }
         }
+    }
+
+    private static long targets(List<ScheduledCall> calls) {
+        return Demand.sum(calls, call -> call.size.targets());
     }
 
     /**
@@ -110,10 +122,18 @@ final class Schedule {
     }
 
     /**
-     * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. Must not be called while
-     * that track has lookups in flight.
+     * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. A wave that is to be sent
+     * counts as in flight until the burst is told its outcome.
      */
     Step poll(Track.Kind kind, long now) {
+        Step step = advance(kind, now);
+        if (step instanceof Step.Send(Burst burst)) {
+            burst.depart(now);
+        }
+        return step;
+    }
+
+    private Step advance(Track.Kind kind, long now) {
         Track track = kind == Track.Kind.ORDINARY ? ordinary : portfolios;
         if (track.burst().isPresent()) {
             Burst running = track.burst().get();

@@ -7,6 +7,9 @@ final class ScheduledCall {
     final boolean followsLatest;
     final CallSize size;
     final long openedAt;
+    /** Whether the RPC call was the user's first to one of its functions. */
+    final boolean isNew;
+
     BlockInfo block;
     RequiredBurst requiredBurst;
     /**
@@ -19,8 +22,8 @@ final class ScheduledCall {
     boolean isWaiting;
     boolean needsCode;
     /**
-     * How many accounts, slots and bytecodes the RPC call still needs from listed contracts (well-known ones, preloaded
-     * without PIR).
+     * How many accounts and slots the RPC call still needs from listed contracts (well-known ones, preloaded without
+     * PIR).
      */
     int listedNeeds;
     /** The time at which the RPC call began to need PIR lookups, in milliseconds. */
@@ -62,6 +65,7 @@ final class ScheduledCall {
         this.isInPortfolio = size.isPortfolio();
         this.since = now;
         this.openedAt = now;
+        this.isNew = requiredBurst != RequiredBurst.NONE;
     }
 
     void beginRound(int missing) {

@@ -104,19 +104,16 @@ final class Track {
         queue.stream().filter(call -> call.followsLatest).forEach(call -> call.block = latest);
     }
 
-    /**
-     * Removes and returns the queued RPC calls if they are numerous enough to count as a portfolio (a bulk read, such
-     * as a scan of token balances). Reads of nonces and ether balances always stay in this queue.
-     */
-    List<ScheduledCall> drainPortfolio() {
-        List<ScheduledCall> open = queue.size() > CallSize.MAX_ORDINARY
-                ? queue.stream()
-                        .filter(call -> call.isOpen && call.size.targets() > 0)
-                        .toList()
-                : List.of();
-        List<ScheduledCall> calls = open.size() > CallSize.MAX_ORDINARY ? open : List.of();
-        calls.forEach(queue::remove);
-        return calls;
+    /** Returns the open, queued RPC calls that may be pieces of one request with this one. A nonce is never among them. */
+    List<ScheduledCall> piecesBeside(ScheduledCall one) {
+        return queue.stream()
+                .filter(call -> call.isOpen && call.size.targets() > 0)
+                .filter(call -> call.size.selector().equals(one.size.selector()))
+                .toList();
+    }
+
+    void dequeue(ScheduledCall call) {
+        queue.remove(call);
     }
 
     /**
@@ -125,8 +122,15 @@ final class Track {
      */
     Optional<Step> advance(long now, Optional<Burst> beside) {
         Burst running = burst.orElseThrow();
+        boolean isFlying = running.flights().count() > 0;
+        if (isFlying && !running.canOverlap()) {
+            return Optional.of(Step.Wait.UNTIL_CHANGE);
+        }
         if (now < running.due()) {
             return Optional.of(new Step.Wait(running.due()));
+        }
+        if (isFlying) {
+            return Optional.of(new Step.Send(running));
         }
         running.advanceHeadStart();
         if (running.phase() != Burst.Phase.HEAD_START) {
@@ -156,27 +160,27 @@ final class Track {
             return new Step.Wait(start);
         }
         List<ScheduledCall> calls = callsAt(eligible, first.get().block);
-        if (headStartGaps < kind.maxHeadStartGaps && calls.stream().anyMatch(Track::needsHeadStart)) {
+        Demand demand = Demand.of(calls);
+        if (headStartGaps < kind.maxHeadStartGaps
+                && !demand.shape().hasCode()
+                && calls.stream().anyMatch(Track::needsHeadStart)) {
             headStartGaps++;
             headStartUntil = now + kind.headStartGap * roundPause;
             return new Step.Wait(headStartUntil);
         }
         headStartGaps = 0;
-        Demand demand = Demand.of(calls);
-        Burst started = new Burst(first.get().block, demand.shape(), kind.maxLength, roundPause, now);
-        assign(started, calls, demand);
+        Burst started = new Burst(first.get().block, demand, kind.maxLength, roundPause, now);
+        assign(started, calls);
         burst = Optional.of(started);
         return new Step.Send(started);
     }
 
     /**
-     * Returns whether to delay the first PIR batch until this RPC call has run once in the EVM. If the contract's
-     * bytecode is cached, that run finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
+     * Returns whether to delay a first PIR batch without bytecode until this RPC call has run once in the EVM. That run
+     * finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
      */
     private static boolean needsHeadStart(ScheduledCall call) {
-        return call.isExecuting()
-                && (call.requiredBurst == RequiredBurst.WITHOUT_CODE
-                        || (call.isInPortfolio && call.requiredBurst == RequiredBurst.NONE));
+        return call.isExecuting() && (call.requiredBurst != RequiredBurst.NONE || call.isInPortfolio);
     }
 
     /**
@@ -191,12 +195,13 @@ final class Track {
                 !pending.isEmpty() && pending.stream().allMatch(call -> call.block.equals(running.block()));
         Demand demand = Demand.of(calls);
         if (areAllAtBlock && running.hasRoom(demand)) {
-            assign(running, calls, demand);
+            running.reserve(demand);
+            assign(running, calls);
         }
     }
 
-    private void assign(Burst into, List<ScheduledCall> calls, Demand demand) {
-        into.add(calls.stream().filter(call -> call.isOpen).toList(), demand);
+    private void assign(Burst into, List<ScheduledCall> calls) {
+        calls.stream().filter(call -> call.isOpen).forEach(into.calls()::add);
         for (ScheduledCall call : calls) {
             call.joinBurst();
             queue.remove(call);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.StateVersion;
@@ -27,14 +28,14 @@ final class WaveFiller {
     private final WaveShape shape;
     private final BlockInfo block;
     private final StateCache cache;
-    private final Set<Leaf> excluded;
+    private final Predicate<Leaf> excluded;
     private final Map<Address, Set<Bytes32>> slots = new LinkedHashMap<>();
     private final Map<Address, ProvenAccount> known = new HashMap<>();
     private final Set<Address> codes = new LinkedHashSet<>();
     private final long begin = System.nanoTime();
     private int slotCount;
 
-    WaveFiller(WaveShape shape, BlockInfo block, StateCache cache, Set<Leaf> excluded) {
+    WaveFiller(WaveShape shape, BlockInfo block, StateCache cache, Predicate<Leaf> excluded) {
         this.shape = shape;
         this.block = block;
         this.cache = cache;
@@ -56,7 +57,7 @@ final class WaveFiller {
                 case SLOT -> slotCount < shape.slots();
                 case CODE -> true;
             };
-            if (fits && !excluded.contains(leaf) && isMissing(leaf, withProofs) && tryReserveAccount(leaf)) {
+            if (fits && !excluded.test(leaf) && isMissing(leaf, withProofs) && tryReserveAccount(leaf)) {
                 add(leaf);
             }
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
@@ -53,7 +54,7 @@ final class Waves {
     }
 
     /** Returns a builder for a new wave (batch of PIR lookups), which skips the state in {@code excluded}. */
-    WaveFiller filler(WaveShape shape, BlockInfo block, Set<Leaf> excluded) {
+    WaveFiller filler(WaveShape shape, BlockInfo block, Predicate<Leaf> excluded) {
         return new WaveFiller(shape, block, cache, excluded);
     }
 
@@ -79,8 +80,8 @@ final class Waves {
     }
 
     /** Sends a wave (batch of PIR lookups) to both servers. Throws MorphogenException if an answer is missing. */
-    ProvenWave send(BlockInfo block, Wave wave) {
-        ProvenWave proven = outages.watch(() -> parties.wave(block, wave));
+    ProvenWave send(BlockInfo block, Wave wave, Runnable onSecondRoundTrip) {
+        ProvenWave proven = outages.watch(() -> parties.wave(block, wave, onSecondRoundTrip));
         // The proofs were checked against a state root that the servers supplied. That root must match the root that
         // the wallet already knows for this block.
         if (!proven.asOf().block().equals(block)) {

@@ -1,6 +1,5 @@
 package org.morphogen.gateway.state;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +60,7 @@ class ScheduleTest {
             if (i == 16) {
                 schedule.setBackOff(BackOff.NONE);
             }
-            ScheduledCall call = new ScheduledCall(block(1), true, RequiredBurst.NONE, new CallSize(0, 1, 0), now);
+            ScheduledCall call = new ScheduledCall(block(1), true, RequiredBurst.NONE, new CallSize("", 1, 0), now);
             call.setWaiting(true, false, 0, now);
             schedule.update(call);
             ((Schedule.Step.Send) schedule.poll(Track.Kind.ORDINARY, now + 20))
@@ -100,15 +98,21 @@ class ScheduleTest {
         }
     }
 
+    private record Departure(Burst burst, Shape shape, long at) {}
+
     private static final class Run {
         private final Schedule schedule = new Schedule(20, new Schedule.Listener() {});
         private final List<Caller> callers = new ArrayList<>();
-        private final Map<Burst, List<Long>> departures = new LinkedHashMap<>();
+        private final List<Departure> departures = new ArrayList<>();
         private final JsonNode faults;
+        private final int waveMillis;
+        private final int secondMillis;
         private int sent;
 
         Run(JsonNode trace, int firstWaves) {
             faults = trace.path("faults");
+            waveMillis = trace.path("waveMillis").asInt(WAVE_MILLIS);
+            secondMillis = trace.path("secondMillis").asInt(-1);
             for (JsonNode plan : trace.path("calls")) {
                 for (int i = 0; i < plan.path("count").asInt(1); i++) {
                     callers.add(new Caller(
@@ -119,37 +123,45 @@ class ScheduleTest {
         }
 
         List<String> bursts() {
-            Map<Track.Kind, Burst> flying = new EnumMap<>(Track.Kind.class);
+            List<Departure> flying = new ArrayList<>();
             for (long now = 0; now < 12_000; now++) {
-                for (Track.Kind track : Track.Kind.values()) {
-                    Burst burst = flying.get(track);
-                    if (burst != null
-                            && now == requireNonNull(departures.get(burst)).getLast() + WAVE_MILLIS) {
+                for (Departure wave : List.copyOf(flying)) {
+                    if (now == wave.at() + secondMillis) {
+                        wave.burst().recordSecondRoundTrip(now);
+                    } else if (now == wave.at() + waveMillis) {
                         recordOutcome(
-                                burst, faults.path(Integer.toString(sent++)).asText("answered"), now);
-                        flying.remove(track);
+                                wave.burst(),
+                                faults.path(Integer.toString(sent++)).asText("answered"),
+                                now);
+                        flying.remove(wave);
                     }
                 }
                 for (Caller caller : callers) {
                     act(caller, now);
                 }
                 for (Track.Kind track : Track.Kind.values()) {
-                    if (!flying.containsKey(track)
-                            && schedule.poll(track, now) instanceof Schedule.Step.Send(Burst burst)) {
-                        departures
-                                .computeIfAbsent(burst, _ -> new ArrayList<>())
-                                .add(now);
-                        flying.put(track, burst);
+                    Schedule.Step step = schedule.poll(track, now);
+                    if (step instanceof Schedule.Step.Send(Burst burst) && burst.needsStorageRoots()) {
+                        burst.recordStorageRoots(false, now);
+                        step = schedule.poll(track, now);
+                    }
+                    if (step instanceof Schedule.Step.Send(Burst burst)) {
+                        departures.add(new Departure(burst, burst.shape(), now));
+                        flying.add(departures.getLast());
                     }
                 }
             }
-            return departures.entrySet().stream()
-                    .map(entry -> text(entry.getKey(), entry.getValue()))
-                    .toList();
+            Map<List<Object>, List<Departure>> parts = new LinkedHashMap<>();
+            departures.forEach(
+                    wave -> parts.computeIfAbsent(List.of(wave.burst(), wave.shape()), _ -> new ArrayList<>())
+                            .add(wave));
+            return parts.values().stream().map(Run::text).toList();
         }
 
-        private static String text(Burst burst, List<Long> times) {
-            WaveShape shape = burst.shape().capacity;
+        private static String text(List<Departure> waves) {
+            Burst burst = waves.getFirst().burst();
+            WaveShape shape = waves.getFirst().shape().capacity;
+            List<Long> times = waves.stream().map(Departure::at).toList();
             return "%d x %d,%d,%d at block %d, %d to %d"
                     .formatted(
                             times.size(),
@@ -171,10 +183,12 @@ class ScheduleTest {
                         block(plan.path("block").asInt(1)),
                         !plan.has("block"),
                         plan.has("new")
-                                ? (plan.has("listed") ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE)
+                                ? (plan.has("listed") && !plan.has("mixed")
+                                        ? RequiredBurst.WITHOUT_CODE
+                                        : RequiredBurst.WITH_CODE)
                                 : RequiredBurst.NONE,
                         new CallSize(
-                                plan.path("bytes").asInt(),
+                                plan.path("selector").asText(),
                                 plan.path("targets").asInt(1),
                                 plan.path("listed").asInt()),
                         now);

@@ -2,7 +2,6 @@ package org.morphogen.client.internal.query;
 
 import io.grpc.Deadline;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -59,6 +59,9 @@ public final class Lookups {
     private final CorruptionLimit corruption = new CorruptionLimit(InstantSource.system());
     private final SecureRandom random = new SecureRandom();
     private final Semaphore batches = new Semaphore(MAX_BATCHES, true);
+    /** How long the answers that are awaited would take on a slow line. A further message queues behind them. */
+    private final AtomicLong queuedMillis = new AtomicLong();
+
     private final AtomicReference<CommonView> lastView = new AtomicReference<>();
 
     /**
@@ -226,7 +229,8 @@ public final class Lookups {
         try {
             KeyBatch batch = keys.get();
             Deadline deadline = deadline();
-            Duration transfer = plan.transferTime(batch);
+            long transfer = plan.transferTime(batch).toMillis();
+            long queued = queuedMillis.get();
             for (ShardPlan shard : plan.shards()) {
                 NodeStreams nodes = streams.get(shard.party());
                 List<ShardReplica> attempts = replicas.attempts(shard.replicas(), nodes);
@@ -236,9 +240,15 @@ public final class Lookups {
                         (long) shard.skeleton().getWaysCount() * batch.wayBytes(),
                         attempts,
                         nodes,
-                        deadline.offset(transfer.toNanos() * attempts.size(), TimeUnit.NANOSECONDS)));
+                        deadline.offset((queued + transfer) * attempts.size(), TimeUnit.MILLISECONDS),
+                        queued));
             }
-            return new SentBatch(plan, batch, calls, executor, batches::release);
+            SentBatch sent = new SentBatch(plan, batch, calls, executor, () -> {
+                queuedMillis.addAndGet(-transfer);
+                batches.release();
+            });
+            queuedMillis.addAndGet(transfer);
+            return sent;
         } catch (RuntimeException e) {
             calls.forEach(ShardCall::cancel);
             batches.release();

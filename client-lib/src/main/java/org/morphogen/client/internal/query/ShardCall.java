@@ -63,6 +63,7 @@ final class ShardCall {
      *
      * @param answerBytes length of the answer's rows
      * @param replicas at least one, in the order in which to ask them
+     * @param queuedMillis how long the client's own earlier queries may delay this one. No hedge is sent for that
      */
     ShardCall(
             ShardPlan plan,
@@ -70,13 +71,14 @@ final class ShardCall {
             long answerBytes,
             List<ShardReplica> replicas,
             NodeStreams streams,
-            Deadline deadline) {
+            Deadline deadline,
+            long queuedMillis) {
         this.plan = plan;
         this.request = request;
         this.shape = new Hedging.Shape(request.getTable(), request.getSerializedSize() + answerBytes);
         this.streams = streams;
         this.deadline = deadline;
-        this.hedgeMillis = streams.hedging().begin(shape);
+        this.hedgeMillis = streams.hedging().begin(shape) + queuedMillis;
         this.unasked = new ArrayDeque<>(replicas);
         askNext();
     }

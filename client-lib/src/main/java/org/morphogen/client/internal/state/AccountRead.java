@@ -44,7 +44,7 @@ final class AccountRead {
      */
     Optional<List<ProvenAccount>> ask() throws InterruptedException {
         CompletableFuture<Optional<Bytes32>> header = headers.begin(asOf.block());
-        FoundPieces found = rounds.ask(() -> {});
+        FoundPieces found = rounds.ask(() -> {}, () -> {});
         headers.finish(header, asOf.block());
         if (!found.areIntact()) {
             return Optional.empty();

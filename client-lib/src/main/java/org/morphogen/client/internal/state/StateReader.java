@@ -62,8 +62,8 @@ public final class StateReader {
     }
 
     /** Sends one wave. It is never repeated here, and what it finds counts towards no limit. */
-    public ProvenWave wave(Wave wave, BlockChoice block) throws InterruptedException {
-        return new WaveRead(lookups.forWave(block, wave.replica()), wave, headers, settings).ask();
+    public ProvenWave wave(Wave wave, BlockChoice block, Runnable onSecondRoundTrip) throws InterruptedException {
+        return new WaveRead(lookups.forWave(block, wave.replica()), wave, headers, settings).ask(onSecondRoundTrip);
     }
 
     /**

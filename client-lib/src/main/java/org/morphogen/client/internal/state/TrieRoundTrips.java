@@ -102,12 +102,15 @@ final class TrieRoundTrips {
     }
 
     /** Performs both rounds, whatever the first one finds. */
-    FoundPieces ask(Wait first) throws InterruptedException {
+    FoundPieces ask(Wait first, Runnable onSecond) throws InterruptedException {
         List<TableAnswers> branches = ask(
                 TrieManifest::branches, branches(accounts, tables.accounts()), branches(slots, tables.slots()), first);
         found.addWithoutRow(key ->
                 (key.trie().contract().isPresent() ? branches.getLast() : branches.getFirst()).withoutRow(key.bytes()));
-        ask(TrieManifest::groups, groups(accounts), groups(slots), () -> pause.await(answeredAt));
+        ask(TrieManifest::groups, groups(accounts), groups(slots), () -> {
+            pause.await(answeredAt);
+            onSecond.run();
+        });
         return found;
     }
 

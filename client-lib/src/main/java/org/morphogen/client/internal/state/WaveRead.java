@@ -47,14 +47,14 @@ final class WaveRead {
         }
     }
 
-    ProvenWave ask() throws InterruptedException {
+    ProvenWave ask(Runnable onSecondRoundTrip) throws InterruptedException {
         RoundTripPause base = new RoundTripPause(settings.roundPause());
         WaveShape shape = wave.shape();
         RoundTripPause pause = base.forLeaves(shape.accounts() + shape.slots());
         TrieRoundTrips rounds =
                 new TrieRoundTrips(lookups, pause, accountLeaves(), shape.accounts(), slotLeaves(), shape.slots());
         CompletableFuture<Optional<Bytes32>> header = headers.begin(asOf.block());
-        FoundPieces found = rounds.ask(() -> base.beforeWave(shape.slots()).await(wave.begin()));
+        FoundPieces found = rounds.ask(() -> base.beforeWave(shape.slots()).await(wave.begin()), onSecondRoundTrip);
         headers.finish(header, asOf.block());
         LeafProofs proofs = new LeafProofs(asOf, headers.root(), found);
         wave.leaves().forEach(one -> prove(one, proofs, found));

@@ -81,7 +81,8 @@ final class SentBatchTest {
                         0,
                         shard.replicas(),
                         nodes,
-                        Deadline.after(1, TimeUnit.HOURS)));
+                        Deadline.after(1, TimeUnit.HOURS),
+                        0));
             }
         }
         return new SentBatch(plan, batch, calls, executor, () -> {});
