@@ -98,7 +98,12 @@ function checkScripts() {
 }
 
 function checkFormat(mode = '--check') {
-  return run('prettier', ['--config', `${HERE}/package.json`, mode, '--log-level=warn'], scripts);
+  // The client's tests check the format of its older files too, so --fix must reach them.
+  const formatted = new Set([
+    ...scripts,
+    ...files.filter((file) => file.startsWith(`${CLIENT}/`) && SCRIPT.test(file)),
+  ]);
+  return run('prettier', ['--config', `${HERE}/package.json`, mode, '--log-level=warn'], [...formatted]);
 }
 
 /** Checks every project that has a tsconfig.json, and as one more the TypeScript and shipped JavaScript outside them. */
