@@ -25,7 +25,7 @@ function burstsOf({ calls, faults, waveMillis = 100, secondMillis }: any, firstW
         block(caller.block ?? 1),
         !caller.block,
         caller.new ? (caller.listed && !caller.mixed ? 'without code' : 'with code') : 'none',
-        { selector: caller.selector ?? '', targets: caller.targets ?? 1, listed: caller.listed ?? 0 },
+        { selector: caller.selector ?? '', targets: caller.targets ?? 1, listed: caller.listed ?? 0, warmedUp: 0 },
         now,
       );
       caller.call.isFirstRun = Boolean(caller.unremembered);
@@ -42,7 +42,7 @@ function burstsOf({ calls, faults, waveMillis = 100, secondMillis }: any, firstW
       schedule.close(caller.call);
       caller.endedAt = now;
     } else {
-      caller.call.beginRound(1);
+      caller.call.beginRound(caller.lacks?.[caller.served] ?? 1);
       caller.call.setWaiting(true, caller.served + 1 === caller.codeIn, caller.listedNeeds?.[caller.served] ?? 0, now);
       schedule.update(caller.call);
     }

@@ -68,6 +68,19 @@ test('a full wave looks like an empty one, whatever the parties answer', async (
   assert.deepEqual(await traffic(client, FULL), empty);
 });
 
+test('a wave tells of its second round trip after the first has been sent, and before that one arrives', async () => {
+  const client = await both.connect();
+  const seen = new Set<string>();
+  parties[0].behaviour.received = (_process, method, message) => {
+    if (method.endsWith('/Query')) seen.add(fromBinary(QueryRequestSchema, message).table);
+  };
+  const told: string[][] = [];
+
+  await client.wave(BLOCK, { ...FULL, onSecondRoundTrip: () => told.push([...seen].sort()) });
+
+  assert.deepEqual(told, [['account-branches', 'slot-branches']]);
+});
+
 test('a wrong seal spoils all of a wave, and silences nothing', async () => {
   const client = await both.connect();
   for (const spoiled of ['account-branches', 'slot-groups', 'code', 'code']) {

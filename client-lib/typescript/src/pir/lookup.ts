@@ -21,6 +21,8 @@ const MOST_MESSAGES = 32;
 const MOST_MESSAGES_OF_ONE_CALL = 4;
 /** 8 Mbit/s. */
 const SLOW_LINE_BYTES_PER_MILLI = 1000;
+/** Earlier messages put a hedge off by at most this many times the message's own transfer, so a small one is hedged soon. */
+const MAX_HEDGE_DELAY_TRANSFERS = 16;
 
 /** Keys to look up in one table. Secret. */
 export interface TableKeys {
@@ -138,9 +140,9 @@ export class Lookups {
     const sums = pairs.map(() => new Uint32Array(Math.ceil(wayBytes / 4)));
     // Both parties' answers in lanes have up to 7 MB, which on a slow line would use up a replica's part of the deadline.
     const transferMillis = code.lanes + code.folds === 0 ? 0 : (2 * sums.length * wayBytes) / SLOW_LINE_BYTES_PER_MILLI;
-    const { queuedMillis } = this;
+    const queuedMillis = Math.min(this.queuedMillis, MAX_HEDGE_DELAY_TRANSFERS * transferMillis);
+    const millisEach = this.queuedMillis + transferMillis;
     this.queuedMillis += Math.ceil(transferMillis);
-    const millisEach = queuedMillis + transferMillis;
     await Promise.all(
       shards.map(async (shard) => {
         const nodes = this.nodes[shard.party];

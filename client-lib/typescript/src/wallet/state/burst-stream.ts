@@ -203,11 +203,16 @@ export class BurstStream extends WaveStream {
   }
 
   private fill(burst: Burst): FilledWave {
-    const inFlight = new Set([...this.flying].flatMap(([{ leaves }, of]) => (of === burst ? leaves : [])));
-    const isExcluded = (leaf: Leaf): boolean =>
+    const inFlight = new Set<Leaf>();
+    const has = (leaf: Leaf): boolean =>
       inFlight.has(leaf) || (burst.precedesCode && !this.contracts.has(accountOf(leaf)));
+    // The filler comes first, since the pause that hides this work counts from its creation.
+    const filler = this.waves.filler(burst.shape.capacity, burst.block, { has });
+    [...this.flying]
+      .filter(([, of]) => of === burst)
+      .forEach(([{ leaves }]) => leaves.forEach((leaf) => inFlight.add(leaf)));
     return this.waves.fill(
-      this.waves.filler(burst.shape.capacity, burst.block, { has: isExcluded }),
+      filler,
       this.readsOf(burst.nextCalls).filter(({ block }) => isSame(block, burst.block)),
       // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a contract, and
       // prefetches would fill the room that this call leaves. From the lookups saved later, the servers could infer how
@@ -245,7 +250,8 @@ export class BurstStream extends WaveStream {
       // Overlapping waves share the line, so the first may take longer than calls wait without a sign of progress.
       this.answeredAt = this.clock.now();
       burst.recordSecondRoundTrip(this.answeredAt);
-      this.advance();
+      // Polling takes a time that depends on the calls, and must not delay the round trip.
+      this.clock.after(0, () => this.advance());
     }
   }
 

@@ -4,7 +4,7 @@ import { isSame } from '../head/head.js';
 import { BurstPart } from './burst-part.js';
 import { type Demand, needLargeWave, needPortfolioWave } from './demand.js';
 import { Flights } from './flights.js';
-import { postponed, suffices } from './follow-up.js';
+import { fitsSmallWave, postponed, suffices } from './follow-up.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode, PORTFOLIO, type Shape, SMALL } from './shape.js';
 
@@ -94,8 +94,9 @@ export class Burst {
 
   /** The RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
   get nextCalls(): ScheduledCall[] {
-    const later = this.nextPart ? postponed([...this.calls]) : [];
-    return [...this.calls].filter((call) => !later.includes(call));
+    const calls = this.callsOfPart;
+    const later = this.nextPart ? postponed(calls) : [];
+    return calls.filter((call) => !later.includes(call));
   }
 
   /** Whether a wave may leave beside those in flight. Only a portfolio's planned waves do, as none needs another's answer. */
@@ -126,6 +127,10 @@ export class Burst {
     return this.part === this.first ? this.followUp : undefined;
   }
 
+  private get callsOfPart(): ScheduledCall[] {
+    return [...this.calls].filter(({ size }) => !this.precedesCode || size.listed > 0);
+  }
+
   private get gap(): number {
     return this.shape.gap * this.roundPause;
   }
@@ -140,7 +145,7 @@ export class Burst {
 
   /** Whether more PIR batches of the current size would suit the RPC calls that still lack state. */
   private get hasMatchingDemand(): boolean {
-    const calls = [...this.calls];
+    const calls = this.callsOfPart;
     const areMany = needPortfolioWave(calls);
     if (this.shape === PORTFOLIO) {
       return areMany;
@@ -171,12 +176,22 @@ export class Burst {
 
   /** Decides whether to send another wave, wait for EVM execution, or end. No wave may be in flight. */
   advance(now: number): void {
-    const next = this.nextPart;
     this.phase = 'sending';
     if (this.sent < this.part.length) {
       return;
     }
-    const hasWorkLeft = next === undefined || !suffices(next.shape, [...this.calls]);
+    if (
+      this.part !== this.first &&
+      this.shape === SMALL &&
+      !fitsSmallWave(this.callsOfPart.filter(({ isWaiting }) => isWaiting))
+    ) {
+      // The calls have found much more to read, for which small waves would be slow.
+      this.part = this.first;
+      this.sent = this.first.length;
+      this.followUp = undefined;
+    }
+    const next = this.nextPart;
+    const hasWorkLeft = next === undefined || !suffices(next.shape, this.callsOfPart);
     if (hasWorkLeft && this.canGrow && this.hasMatchingDemand) {
       this.part.grow();
       this.paddingSince = now;

@@ -49,7 +49,7 @@ export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile 
     targets: codes,
     called: [],
     named: [],
-    size: { selector: '', targets: targets.length, listed: targets.filter(ofListed).length },
+    size: { selector: '', targets: targets.length, listed: targets.filter(ofListed).length, warmedUp: 0 },
     isListed: codes.every(ofListed),
   };
 }

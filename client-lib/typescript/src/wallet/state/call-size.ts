@@ -22,6 +22,13 @@ export interface CallSize {
   readonly targets: number;
   /** How many of the targets are public contracts that the request reaches without code that is looked up by PIR. */
   readonly listed: number;
+  /** Further calls to public contracts, which need no lookup where the warm-up's leaves are known. */
+  readonly warmedUp: number;
+}
+
+/** Returns the size at a block for which the warm-up's leaves are not known. */
+export function withoutWarmUp({ selector, targets, listed, warmedUp }: CallSize): CallSize {
+  return { selector, targets: targets + warmedUp, listed: listed + warmedUp, warmedUp: 0 };
 }
 
 /**
@@ -34,7 +41,7 @@ export function sizeOfCalls(
   isListed: (address: string) => boolean,
   hasCode: (address: string) => boolean,
 ): CallSize {
-  let [listed, others] = [0, 0];
+  let [listed, others, warmedUp] = [0, 0, 0];
   for (const { outer, inner } of calls) {
     for (const { contract, data } of inner.length > 0 ? inner : [outer]) {
       const runs = hasCode(outer.contract) && hasCode(contract);
@@ -42,9 +49,17 @@ export function sizeOfCalls(
       const tokens = runs ? addresses.filter(isListed).length : 0;
       const rest = addresses.length - tokens;
       const isLong = data.length > 2 * MAX_SMALL_DATA_BYTES && tokens <= MAX_SMALL;
-      listed += Math.max(tokens, runs && isListed(contract) && !WARMED_UP.includes(selectorOf(data)) ? 1 : 0);
+      const callsListed = runs && isListed(contract);
+      const isWarmedUp = callsListed && WARMED_UP.includes(selectorOf(data));
+      warmedUp += isWarmedUp ? 1 : 0;
+      listed += Math.max(tokens, callsListed && !isWarmedUp ? 1 : 0);
       others += Math.max(runs ? 0 : 1, rest > MAX_ADDRESS_ARGUMENTS ? rest : 0, isLong ? MAX_SMALL + 1 : 0);
     }
   }
-  return { selector: selectorOf(calls.at(0)?.outer.data ?? ''), targets: Math.max(1, listed + others), listed };
+  return {
+    selector: selectorOf(calls.at(0)?.outer.data ?? ''),
+    targets: Math.max(1, listed + others),
+    listed,
+    warmedUp,
+  };
 }

@@ -26,7 +26,7 @@ function withCode(calls: readonly ScheduledCall[], targets: Count): Demand {
 
 /** Many public contracts get waves without code first, so that the shape with code need only fit the other targets. */
 export function demandOf(calls: readonly ScheduledCall[]): Demand {
-  const unserved = calls.filter(({ bursts }) => bursts === 0);
+  const unserved = calls.filter(({ bursts, isNew, isFirstRun }) => bursts === 0 && (isNew || isFirstRun));
   const listed = unserved.some(({ isNew }) => isNew) ? sum(unserved, ({ size }) => size.listed) : 0;
   const needCode = calls.some(({ requiredBurst }) => requiredBurst === 'with code');
   if (needCode && listed <= MAX_SMALL) {

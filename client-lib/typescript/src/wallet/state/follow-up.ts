@@ -5,7 +5,7 @@ import { needLargeWave, sum } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode, type Shape, SMALL } from './shape.js';
 
-const fitsSmallWave = (calls: readonly ScheduledCall[]): boolean =>
+export const fitsSmallWave = (calls: readonly ScheduledCall[]): boolean =>
   sum(calls, ({ roundSize }) => roundSize) <= SMALL.capacity.slots;
 
 /**

@@ -3,6 +3,7 @@ import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { CallProfile } from './call-profile.js';
+import { withoutWarmUp } from './call-size.js';
 import { accountOf, isCode } from './leaf.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
@@ -68,7 +69,7 @@ export class Reading {
    * @param followsLatest whether the RPC request asked for "latest", and so may be restarted at a newer block
    */
   async begin(block: Block, followsLatest: boolean): Promise<void> {
-    const { stream, contracts, remembered } = this.sources;
+    const { stream, contracts, cache, remembered } = this.sources;
     await stream.prepare(block);
     if (this.signal?.aborted) {
       throw failed('The client has left.');
@@ -82,7 +83,8 @@ export class Reading {
     const requiredBurst = remembered.isNew(this.profile) ? burstIfNew : 'none';
     // Only a request that runs in the EVM has named accounts.
     const isFirstRun = named.length > 0 && this.remembered.length === 0;
-    const usableSize = contracts.isLoaded ? size : { ...size, listed: 0 };
+    const sizeAtBlock = cache.publicLeaves(block) === undefined ? withoutWarmUp(size) : size;
+    const usableSize = contracts.isLoaded ? sizeAtBlock : { ...sizeAtBlock, listed: 0 };
     this.pending = stream.open(block, followsLatest, requiredBurst, usableSize, isFirstRun);
     this.signal?.addEventListener('abort', this.abandon);
   }

@@ -12,6 +12,8 @@ import { type Step, Track, type TrackKind } from './track.js';
  * such as a scan of token balances.
  */
 const MAX_WAVES_AHEAD = 8;
+/** A call that comes this soon after a queued portfolio with its selector is taken for a piece of it. */
+const PIECE_WINDOW_MILLIS = 100;
 
 /** Notified when bursts (series of PIR batches) start and end. Called synchronously from `Schedule.poll`. */
 export interface ScheduleListener {
@@ -73,8 +75,12 @@ export class Schedule {
   update(call: ScheduledCall): void {
     this.trackOf(call).update(call);
     const pieces = this.ordinary.piecesBeside(call);
-    const all = pieces.length > 0 ? [...pieces, ...this.portfolios.piecesBeside(call)] : [];
-    if (sum(all, ({ size }) => size.targets) > MAX_ORDINARY) {
+    const isLatePiece = (): boolean =>
+      pieces.includes(call) &&
+      this.portfolios
+        .piecesBeside(call)
+        .some(({ openedAt }) => Math.abs(call.openedAt - openedAt) <= PIECE_WINDOW_MILLIS);
+    if (sum(pieces, ({ size }) => size.targets) > MAX_ORDINARY || isLatePiece()) {
       for (const piece of pieces) {
         this.ordinary.dequeue(piece);
         piece.isInPortfolio = true;

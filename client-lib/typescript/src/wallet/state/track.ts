@@ -37,8 +37,8 @@ export type Step = Burst | number;
  * Returns whether to delay a first PIR batch without bytecode until this RPC call has run once in the EVM. That run
  * finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
  */
-const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio }: ScheduledCall): boolean =>
-  isExecuting && (requiredBurst !== 'none' || isInPortfolio);
+const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio, size }: ScheduledCall): boolean =>
+  isExecuting && (requiredBurst === 'with code' ? size.listed > 0 : requiredBurst !== 'none' || isInPortfolio);
 
 const pendingOf = (calls: readonly ScheduledCall[]): ScheduledCall[] => calls.filter(({ wantsBurst }) => wantsBurst);
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,23 @@ final class WaveTest {
 
     private Transcripts traffic(Wave wave) {
         return Transcripts.ofNewClient(parties, client -> send(client, wave));
+    }
+
+    @Test
+    void aWaveTellsOfItsSecondRoundTripBetweenTheTwo() {
+        List<List<String>> told = new ArrayList<>();
+        Runnable onSecondRoundTrip = () -> told.add(parties.party0().nodes().stream()
+                .flatMap(node -> node.received().stream())
+                .map(one -> one.query().getTable())
+                .distinct()
+                .sorted()
+                .toList());
+
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+            assertWhole(client.atBlock(BlockChoice.LATEST).wave(full(), onSecondRoundTrip));
+        }
+
+        assertThat(told).containsExactly(List.of("account-branches", "slot-branches"));
     }
 
     @Test

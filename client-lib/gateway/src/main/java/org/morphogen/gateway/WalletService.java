@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -38,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WalletService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
+    private static final int WAVES_STOP_SECONDS = 5;
     private static final Duration HEAD_POLL = Duration.ofMillis(50);
     private static final Duration SOURCE_POLL = Duration.ofSeconds(4);
     private static final Duration HEALTH_POLL = Duration.ofSeconds(1);
@@ -131,10 +135,13 @@ final class WalletService implements AutoCloseable {
 
     private void start(BurstStream bursts) {
         // A large wave computes for long, which on a virtual thread would keep others from running.
-        repeat(
-                "waves",
-                Duration.ZERO,
-                () -> bursts.sendNextWave(Thread.ofPlatform().daemon().name("wave")::start));
+        ExecutorService threads = Executors.newThreadPerTaskExecutor(
+                Thread.ofPlatform().daemon().name("wave").factory());
+        parts.add((AutoCloseable) () -> {
+            threads.shutdownNow();
+            var _ = threads.awaitTermination(WAVES_STOP_SECONDS, TimeUnit.SECONDS);
+        });
+        repeat("waves", Duration.ZERO, () -> bursts.sendNextWave(threads));
         // Fetch the state of well-known contracts, without PIR, on a timer and at each new block. A fetch on demand
         // would tell the PIR servers when the user makes a call.
         HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);

@@ -123,8 +123,9 @@ final class Burst {
 
     /** Returns the RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
     List<ScheduledCall> nextCalls() {
-        List<ScheduledCall> postponed = nextPart().isPresent() ? FollowUp.postponed(calls) : List.of();
-        return calls.stream().filter(call -> !postponed.contains(call)).toList();
+        List<ScheduledCall> ofPart = callsOfPart();
+        List<ScheduledCall> postponed = nextPart().isPresent() ? FollowUp.postponed(ofPart) : List.of();
+        return ofPart.stream().filter(call -> !postponed.contains(call)).toList();
     }
 
     /**
@@ -143,6 +144,13 @@ final class Burst {
 
     private Optional<BurstPart> nextPart() {
         return part.equals(first) ? followUp : Optional.empty();
+    }
+
+    private List<ScheduledCall> callsOfPart() {
+        boolean isListedOnly = precedesCode();
+        return calls.stream()
+                .filter(call -> !isListedOnly || call.size.listed() > 0)
+                .toList();
     }
 
     private long gap() {
@@ -194,8 +202,16 @@ final class Burst {
         if (sent < part.length()) {
             return;
         }
+        List<ScheduledCall> waiting =
+                calls.stream().filter(call -> call.isWaiting).toList();
+        if (!part.equals(first) && shape() == Shape.SMALL && !FollowUp.fitsSmallWave(waiting)) {
+            // The calls have found much more to read, for which small waves would be slow.
+            part = first;
+            sent = first.length();
+            followUp = Optional.empty();
+        }
         Optional<BurstPart> next = nextPart();
-        boolean hasWorkLeft = next.isEmpty() || !FollowUp.suffices(next.get().shape(), calls);
+        boolean hasWorkLeft = next.isEmpty() || !FollowUp.suffices(next.get().shape(), callsOfPart());
         if (hasWorkLeft && canGrow() && hasMatchingDemand()) {
             part.grow();
             paddingSince = now;
@@ -217,7 +233,7 @@ final class Burst {
 
     /** Returns whether more PIR batches of the current size would suit the RPC calls that still lack state. */
     private boolean hasMatchingDemand() {
-        boolean areMany = Demand.needPortfolioWave(calls);
+        boolean areMany = Demand.needPortfolioWave(callsOfPart());
         if (shape() == Shape.PORTFOLIO) {
             return areMany;
         }

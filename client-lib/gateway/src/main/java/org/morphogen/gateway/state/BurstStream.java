@@ -3,16 +3,13 @@ package org.morphogen.gateway.state;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -43,7 +40,7 @@ public final class BurstStream extends WaveStream {
     private final WrongAnswers wrongAnswers = new WrongAnswers();
     private final Condition changed = lock.newCondition();
     /** The waves in flight, each with its burst. */
-    private final Map<FilledWave, Burst> flying = new IdentityHashMap<>();
+    private final IdentityHashMap<FilledWave, Burst> flying = new IdentityHashMap<>();
 
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
@@ -230,7 +227,11 @@ public final class BurstStream extends WaveStream {
     private void land(Runnable record) {
         change(() -> {
             record.run();
-            serveAll();
+            // A failure here must not count as a second outcome of the wave.
+            var _ = orFalse(() -> {
+                serveAll();
+                return true;
+            });
         });
     }
 
@@ -256,12 +257,11 @@ public final class BurstStream extends WaveStream {
     }
 
     private FilledWave fill(Burst burst) {
-        Set<Leaf> inFlight = flying.entrySet().stream()
-                .filter(entry -> entry.getValue().equals(burst))
-                .flatMap(entry -> entry.getKey().leaves().stream())
-                .collect(Collectors.toSet());
         boolean isListedOnly = burst.precedesCode();
-        Predicate<Leaf> excluded = leaf -> inFlight.contains(leaf) || (isListedOnly && !contracts.has(leaf.account()));
+        Predicate<Leaf> excluded = leaf -> (isListedOnly && !contracts.has(leaf.account()))
+                || flying.entrySet().stream()
+                        .anyMatch(wave -> wave.getValue().equals(burst)
+                                && wave.getKey().leaves().contains(leaf));
         FilledWave filled = waves.fill(
                 waves.filler(burst.shape().capacity, burst.block(), excluded),
                 burst.nextCalls().stream().map(this::readOf).filter(read -> read.block.equals(burst.block())),

@@ -48,7 +48,7 @@ record CallProfile(
                 codes.stream().map(leaf -> hash(leaf.name())).toList(),
                 List.of(),
                 List.of(),
-                new CallSize("", targets.size(), ofListed),
+                new CallSize("", targets.size(), ofListed, 0),
                 codes.stream().map(Leaf::account).allMatch(listed));
     }
 

@@ -13,8 +13,9 @@ import org.morphogen.gateway.state.CallData.Target;
  * @param targets the contracts, slots and codes that the request is expected to read; 0 for a balance or a nonce
  * @param listed how many of the targets are public contracts that the request reaches without code that is looked up by
  *     PIR
+ * @param warmedUp further calls to public contracts, which need no lookup where the warm-up's leaves are known
  */
-record CallSize(String selector, int targets, int listed) {
+record CallSize(String selector, int targets, int listed, int warmedUp) {
     /** Requests with up to this many targets in all are served in small waves (batches of PIR lookups). */
     static final int MAX_SMALL = 8;
     /**
@@ -37,6 +38,7 @@ record CallSize(String selector, int targets, int listed) {
     static CallSize ofCalls(List<Target> calls, Predicate<String> isListed, Predicate<String> hasCode) {
         int listed = 0;
         int others = 0;
+        int warmedUp = 0;
         for (Target outer : calls) {
             List<Target> inner = outer.data().innerCalls();
             for (Target call : inner.isEmpty() ? List.of(outer) : inner) {
@@ -45,20 +47,28 @@ record CallSize(String selector, int targets, int listed) {
                 int tokens = runs ? (int) addresses.stream().filter(isListed).count() : 0;
                 int rest = addresses.size() - tokens;
                 boolean isLong = call.data().isLongerThan(MAX_SMALL_DATA_BYTES) && tokens <= MAX_SMALL;
-                boolean readsOwnSlot = runs && isListed.test(call.contract()) && !WARMED_UP.contains(call.selector());
-                listed += Math.max(tokens, readsOwnSlot ? 1 : 0);
+                boolean callsListed = runs && isListed.test(call.contract());
+                boolean isWarmedUp = callsListed && WARMED_UP.contains(call.selector());
+                warmedUp += isWarmedUp ? 1 : 0;
+                listed += Math.max(tokens, callsListed && !isWarmedUp ? 1 : 0);
                 others += Math.max(rest > MAX_ADDRESS_ARGUMENTS ? rest : 0, isLong ? MAX_SMALL + 1 : runs ? 0 : 1);
             }
         }
-        return new CallSize(calls.isEmpty() ? "" : calls.getFirst().selector(), Math.max(1, listed + others), listed);
+        return new CallSize(
+                calls.isEmpty() ? "" : calls.getFirst().selector(), Math.max(1, listed + others), listed, warmedUp);
     }
 
     boolean isPortfolio() {
         return targets > MAX_ORDINARY;
     }
 
+    /** Returns the size at a block for which the warm-up's leaves are not known. */
+    CallSize withoutWarmUp() {
+        return new CallSize(selector, targets + warmedUp, listed + warmedUp, 0);
+    }
+
     CallSize withoutPublicContracts() {
-        return new CallSize(selector, targets, 0);
+        return new CallSize(selector, targets, 0, warmedUp);
     }
 
     @Override

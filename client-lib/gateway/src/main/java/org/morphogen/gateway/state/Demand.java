@@ -17,8 +17,9 @@ record Demand(Shape shape, int waves, Optional<Demand> followUp) {
 
     /** Many public contracts get waves without code first, so that the shape with code need only fit the other targets. */
     static Demand of(Collection<ScheduledCall> calls) {
-        List<ScheduledCall> unserved =
-                calls.stream().filter(call -> call.bursts == 0).toList();
+        List<ScheduledCall> unserved = calls.stream()
+                .filter(call -> call.bursts == 0 && (call.isNew || call.isFirstRun))
+                .toList();
         int listed = unserved.stream().anyMatch(call -> call.isNew) ? sum(unserved, call -> call.size.listed()) : 0;
         boolean needCode = calls.stream().anyMatch(call -> call.requiredBurst == RequiredBurst.WITH_CODE);
         if (needCode && listed <= CallSize.MAX_SMALL) {

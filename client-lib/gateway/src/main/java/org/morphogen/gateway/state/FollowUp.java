@@ -42,7 +42,7 @@ final class FollowUp {
         return fitsSmallWave(further) ? further : List.of();
     }
 
-    private static boolean fitsSmallWave(List<ScheduledCall> calls) {
+    static boolean fitsSmallWave(List<ScheduledCall> calls) {
         return Demand.sum(calls, call -> call.roundSize) <= Shape.SMALL.capacity.slots();
     }
 }

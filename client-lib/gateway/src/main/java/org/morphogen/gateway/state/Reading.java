@@ -51,7 +51,9 @@ public final class Reading implements AutoCloseable {
         RequiredBurst burstIfNew =
                 arePublicLoaded && profile.isListed() ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE;
         RequiredBurst requiredBurst = sources.remembered().isNew(profile) ? burstIfNew : RequiredBurst.NONE;
-        CallSize size = arePublicLoaded ? profile.size() : profile.size().withoutPublicContracts();
+        CallSize atBlock =
+                sources.cache().publicLeaves(block).isEmpty() ? profile.size().withoutWarmUp() : profile.size();
+        CallSize size = arePublicLoaded ? atBlock : atBlock.withoutPublicContracts();
         // Only a request that runs in the EVM has named accounts.
         boolean isFirstRun = !profile.named().isEmpty() && remembered().isEmpty();
         pending = Optional.of(sources.stream().open(block, followsLatest, requiredBurst, size, isFirstRun));

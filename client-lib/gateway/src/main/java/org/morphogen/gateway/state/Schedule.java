@@ -17,6 +17,8 @@ final class Schedule {
      * such as a scan of token balances.
      */
     private static final int MAX_WAVES_AHEAD = 8;
+    /** A call that comes this soon after a queued portfolio with its selector is taken for a piece of it. */
+    private static final long PIECE_WINDOW_MILLIS = 100;
 
     private final Listener listener;
     private final Track ordinary;
@@ -83,17 +85,16 @@ final class Schedule {
     void update(ScheduledCall call) {
         trackOf(call).update(call);
         List<ScheduledCall> pieces = ordinary.piecesBeside(call);
-        if (!pieces.isEmpty() && targets(pieces) + targets(portfolios.piecesBeside(call)) > CallSize.MAX_ORDINARY) {
+        boolean isLatePiece = pieces.contains(call)
+                && portfolios.piecesBeside(call).stream()
+                        .anyMatch(piece -> Math.abs(call.openedAt - piece.openedAt) <= PIECE_WINDOW_MILLIS);
+        if (Demand.sum(pieces, piece -> piece.size.targets()) > CallSize.MAX_ORDINARY || isLatePiece) {
             for (ScheduledCall piece : pieces) {
                 ordinary.dequeue(piece);
                 piece.isInPortfolio = true;
                 portfolios.update(piece);
             }
         }
-    }
-
-    private static long targets(List<ScheduledCall> calls) {
-        return Demand.sum(calls, call -> call.size.targets());
     }
 
     /**

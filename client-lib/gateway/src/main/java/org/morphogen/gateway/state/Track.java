@@ -180,7 +180,12 @@ final class Track {
      * finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
      */
     private static boolean needsHeadStart(ScheduledCall call) {
-        return call.isExecuting() && (call.requiredBurst != RequiredBurst.NONE || call.isInPortfolio);
+        return call.isExecuting()
+                && switch (call.requiredBurst) {
+                    case NONE -> call.isInPortfolio;
+                    case WITHOUT_CODE -> true;
+                    case WITH_CODE -> call.size.listed() > 0;
+                };
     }
 
     /**

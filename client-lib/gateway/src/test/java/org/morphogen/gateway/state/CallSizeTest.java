@@ -46,11 +46,12 @@ class CallSizeTest {
         CallSize size = CallProfile.ofCalls("eth_call", JSON.createArrayNode().add(request), LISTED::contains)
                 .size();
 
-        assertThat(List.<Object>of(size.selector(), size.targets(), size.listed()))
+        assertThat(List.<Object>of(size.selector(), size.targets(), size.listed(), size.warmedUp()))
                 .containsExactly(
                         data.substring(0, 8),
                         vector.path("targets").asInt(),
-                        vector.path("listed").asInt());
+                        vector.path("listed").asInt(),
+                        vector.path("warmedUp").asInt());
     }
 
     private static String dataOf(JsonNode call) {

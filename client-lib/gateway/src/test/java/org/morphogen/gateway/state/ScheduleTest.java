@@ -60,7 +60,7 @@ class ScheduleTest {
             if (i == 16) {
                 schedule.setBackOff(BackOff.NONE);
             }
-            ScheduledCall call = new ScheduledCall(block(1), true, RequiredBurst.NONE, new CallSize("", 1, 0), now);
+            ScheduledCall call = new ScheduledCall(block(1), true, RequiredBurst.NONE, new CallSize("", 1, 0, 0), now);
             call.setWaiting(true, false, 0, now);
             schedule.update(call);
             ((Schedule.Step.Send) schedule.poll(Track.Kind.ORDINARY, now + 20))
@@ -190,7 +190,8 @@ class ScheduleTest {
                         new CallSize(
                                 plan.path("selector").asText(),
                                 plan.path("targets").asInt(1),
-                                plan.path("listed").asInt()),
+                                plan.path("listed").asInt(),
+                                0),
                         now);
                 caller.call.isFirstRun = plan.has("unremembered");
                 caller.runsUntil = now + plan.path("firstRun").asLong();
@@ -206,7 +207,7 @@ class ScheduleTest {
                 schedule.close(caller.call);
                 caller.endedAt = now;
             } else {
-                caller.call.beginRound(1);
+                caller.call.beginRound(plan.path("lacks").path(caller.served).asInt(1));
                 caller.call.setWaiting(
                         true,
                         caller.served + 1 == plan.path("codeIn").asInt(),

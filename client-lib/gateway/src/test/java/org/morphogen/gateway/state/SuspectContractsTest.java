@@ -15,7 +15,7 @@ class SuspectContractsTest {
                 .mapToObj(i -> Address.parse("%040x".formatted(i)))
                 .toList();
         CallProfile multicall =
-                new CallProfile(Bytes32.ZERO, List.of(), called, List.of(), new CallSize("", 0, 0), false);
+                new CallProfile(Bytes32.ZERO, List.of(), called, List.of(), new CallSize("", 0, 0, 0), false);
         SuspectContracts suspects = new SuspectContracts();
         for (Address token : called.subList(1, 7)) {
             assertThat(suspects.warnings()).isEmpty();

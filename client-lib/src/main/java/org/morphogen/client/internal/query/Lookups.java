@@ -46,6 +46,9 @@ import org.morphogen.transport.Endpoint;
 public final class Lookups {
     private static final int MAX_BATCHES = 32;
     private static final int MAX_BATCHES_OF_ONE_CALL = 4;
+    /** Earlier messages put a hedge off by at most this many times the message's own transfer, so a small one is hedged soon. */
+    private static final int MAX_HEDGE_DELAY_TRANSFERS = 16;
+
     private static final int ADDRESS_BYTES = 20;
 
     private final CommonViewFollower views;
@@ -241,7 +244,7 @@ public final class Lookups {
                         attempts,
                         nodes,
                         deadline.offset((queued + transfer) * attempts.size(), TimeUnit.MILLISECONDS),
-                        queued));
+                        Math.min(queued, MAX_HEDGE_DELAY_TRANSFERS * transfer)));
             }
             SentBatch sent = new SentBatch(plan, batch, calls, executor, () -> {
                 queuedMillis.addAndGet(-transfer);
