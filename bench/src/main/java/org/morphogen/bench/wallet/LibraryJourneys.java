@@ -9,6 +9,8 @@ record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
     private static final int MANY = 200;
     private static final int OTHERS = 5;
     private static final int BLOCKS_AWAY = 10;
+    /** Stored values are carried from a multiple of 32 blocks, and the parties have no header of the snapshot's block 0. */
+    private static final int FIRST_RESTORABLE_BLOCK = 32;
 
     void play(Set<Journey> chosen) throws IOException, InterruptedException {
         if (chosen.contains(Journey.VIEM)) {
@@ -54,6 +56,10 @@ record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
     }
 
     private void reload() throws IOException, InterruptedException {
+        long head;
+        do {
+            head = stage.addBlock(List.of(), false);
+        } while (head < FIRST_RESTORABLE_BLOCK);
         Holdings holdings = Holdings.of(0, 0, MANY);
         String[] flags = build.remembersValues() ? new String[] {GatewayBuild.VALUES_FLAG} : new String[0];
         try (Visit visit = Visit.withListRead(stage, build, costs, MANY, flags)) {
