@@ -90,12 +90,12 @@ class WalletNodeTest {
     @Test
     void aSlotTakesNoPlaceForAnAccountThatIsProvenAtThatBlock() throws IOException {
         try (Story story = story("")) {
-            story.play("{'call': ['eth_getStorageValues', {'@a1': {'range': 16}}]}");
+            story.play("{'call': ['eth_getStorageValues', {'@a1': {'range': 64}}]}");
 
             List<Wave> waves = story.parties().sent;
             assertThat(waves.stream().map(wave -> wave.known().size())).containsExactly(0, 1);
             assertThat(waves.stream().flatMap(wave -> wave.leaves().getFirst().slots().stream()))
-                    .hasSize(16)
+                    .hasSize(64)
                     .doesNotHaveDuplicates();
         }
     }
