@@ -49,8 +49,13 @@ final class CrowdCommand implements Callable<Integer> {
             description = "A party is measured for each number of shards, one node each (${DEFAULT-VALUE}).")
     private List<Integer> shards = List.of();
 
-    @Option(names = "--wallets", defaultValue = "200", description = "The first crowd to try (${DEFAULT-VALUE}).")
-    private int wallets;
+    @Option(
+            names = "--wallets",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "200",
+            description = "The first crowds to try (${DEFAULT-VALUE}).")
+    private List<Integer> crowds = List.of();
 
     @Option(names = "--seconds", defaultValue = "180", description = "How long each crowd stays (${DEFAULT-VALUE}).")
     private int seconds;
@@ -70,8 +75,8 @@ final class CrowdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (wallets < 1
-                || wallets > CapacitySearch.MAX_WALLETS
+        if (crowds.isEmpty()
+                || crowds.stream().anyMatch(wallets -> wallets < 1 || wallets > CapacitySearch.MAX_WALLETS)
                 || seconds < 1
                 || seconds > MAX_SECONDS
                 || overloadSeconds < 0
@@ -113,7 +118,10 @@ final class CrowdCommand implements Callable<Integer> {
     private List<Trial> search(CrowdBench bench, int count, CrowdResults results) throws Exception {
         String name = count + (count == 1 ? " shard" : " shards");
         report.progress(name + ": the party is ready");
-        List<Trial> trials = new ArrayList<>(List.of(trial(bench, wallets, seconds)));
+        List<Trial> trials = new ArrayList<>();
+        for (int wallets : crowds) {
+            trials.add(trial(bench, wallets, seconds));
+        }
         while (trials.size() < report.rounds()) {
             trials.add(trial(bench, new CapacitySearch(trials).next(), seconds));
         }

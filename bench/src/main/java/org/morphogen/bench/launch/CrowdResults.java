@@ -93,7 +93,7 @@ final class CrowdResults {
         rows.add(Result.ratio(
                 "  a portfolio at a queue full of small queries",
                 new Spread(small.least() / alone, small.median() / alone, small.most() / alone),
-                Optional.empty(),
+                Optional.of(Goal.atMost(4)),
                 format("%.0f ms; idle %.0f ms", small.median(), alone)));
         rows.add(new Result(
                 "  refusals and failures of those wallets",

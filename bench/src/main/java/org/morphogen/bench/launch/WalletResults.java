@@ -157,6 +157,16 @@ record WalletResults(
                         Unit.RATIO,
                         Optional.empty(),
                         detail(Journey.SESSION, Played::loopback)),
+                row(
+                        "  its views",
+                        whole,
+                        _ -> own.loopback().views().differences() / 1e6,
+                        Unit.MEGABYTES,
+                        Optional.of(Goal.atMost(0.5)),
+                        String.format(
+                                Locale.ROOT,
+                                "whole views: %.2f MB",
+                                own.loopback().views().whole() / 1e6)),
                 ratio(
                         "  its keys over those with access lists",
                         whole,

@@ -11,6 +11,7 @@ public final class Costs {
     private final Map<Journey, List<Cost>> all = new EnumMap<>(Journey.class);
     private final BiConsumer<Journey, Cost> listener;
     private long peakBytes;
+    private ViewMeter.Bytes views = new ViewMeter.Bytes(0, 0);
 
     /** The listener hears of each journey when it has ended. */
     public Costs(BiConsumer<Journey, Cost> listener) {
@@ -32,6 +33,15 @@ public final class Costs {
                 .flatMap(List::stream)
                 .filter(cost -> cost.problem().isPresent())
                 .count();
+    }
+
+    void noteViews(ViewMeter.Bytes bytes) {
+        views = bytes;
+    }
+
+    /** Returns the bytes of views during the last session. */
+    public ViewMeter.Bytes views() {
+        return views;
     }
 
     void notePeak(long bytes) {

@@ -28,6 +28,7 @@ final class Meter implements AutoCloseable {
     private final LongAdder coordinatorBytes = new LongAdder();
     private final List<ServerSocket> relays = new CopyOnWriteArrayList<>();
     private final List<Endpoint> coordinators = new CopyOnWriteArrayList<>();
+    private final List<Endpoint> unmeteredCoordinators = new CopyOnWriteArrayList<>();
     private final List<MeteredNode> nodes = new CopyOnWriteArrayList<>();
     private final AtomicInteger network = new AtomicInteger();
 
@@ -66,6 +67,11 @@ final class Meter implements AutoCloseable {
             nodes.add(node);
         }
         coordinators.add(relay(party.coordinator(), coordinatorBytes));
+        unmeteredCoordinators.add(party.coordinator());
+    }
+
+    ViewMeter watchViews() {
+        return new ViewMeter(unmeteredCoordinators);
     }
 
     /** Returns the text of client settings that lead through the relays. */

@@ -127,7 +127,8 @@ public final class WalletBench implements AutoCloseable {
             GatewayBuild build, int minutes, int unplayed, boolean withAccessLists, IntConsumer clock, Costs costs)
             throws IOException, InterruptedException {
         Portfolio portfolio = stage.portfolio();
-        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, withAccessLists)) {
+        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, withAccessLists);
+                ViewMeter views = stage.meter().watchViews()) {
             Usage before = stage.meter().usage();
             List<Cost> all = new ArrayList<>(List.of(visit.readList(), visit.ask(portfolio.byMulticall(OF_SESSION))));
             for (int minute = 1; minute <= minutes; minute++) {
@@ -142,6 +143,7 @@ public final class WalletBench implements AutoCloseable {
                     all.add(visit.ask(portfolio.quote()));
                 }
             }
+            costs.noteViews(views.bytes());
             Cost last = costs.of(Journey.REFRESH).getLast();
             costs.add(
                     Journey.SESSION,

@@ -166,7 +166,8 @@ class BenchCommandTest {
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString())
-                .contains("1,000 tokens by checker", "on the line", "the session: keys a row", "most resident memory");
+                .contains("1,000 tokens by checker", "on the line", "the session: keys a row", "most resident memory")
+                .containsPattern("its views +0\\.\\d+ MB .* whole views: (?!0\\.00)");
     }
 
     @Test
