@@ -25,8 +25,8 @@ function answersFor(folds: number, rows: number[], content: (row: number) => Uin
 }
 
 test('folds are those of the vectors', () => {
-  for (const { lookups, rowsPerWay, rowBytes, folds } of VECTORS.choices) {
-    assert.equal(foldsFor(lookups, rowsPerWay, rowBytes), folds);
+  for (const { lookups, rowsPerWay, rowBytes, cover, folds } of VECTORS.choices) {
+    assert.equal(foldsFor(lookups, rowsPerWay, rowBytes, cover), folds);
   }
   for (const { folds, rowBytes, rows, answers } of VECTORS.answers) {
     assert.deepEqual(decode(folds, rows, new Uint8Array(Buffer.from(answers, 'base64')), rowBytes), {

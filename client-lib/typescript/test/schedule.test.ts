@@ -11,7 +11,7 @@ import { vectors } from './vectors.js';
 
 const block = (number: number): Block => ({ number, hash: '0x', stateRoot: '0x' });
 
-function burstsOf({ calls, faults, waveMillis = 100, secondMillis }: any, firstWaves: number): string[] {
+function burstsOf({ calls, faults, waveMillis = 100, branchKeysMillis }: any, firstWaves: number): string[] {
   const schedule = new Schedule(20, {});
   const callers: any[] = calls.flatMap((plan: any) =>
     Array.from({ length: plan.count ?? 1 }, () => ({ ...plan, served: 0 })),
@@ -66,8 +66,8 @@ function burstsOf({ calls, faults, waveMillis = 100, secondMillis }: any, firstW
   let sent = 0;
   for (let now = 0; now < 12_000; now++) {
     for (const wave of flying) {
-      if (now === wave.at + secondMillis) {
-        wave.burst.recordSecondRoundTrip(now);
+      if (now === wave.at + branchKeysMillis) {
+        wave.burst.recordBranchKeysSent(now);
       } else if (now === wave.at + waveMillis) {
         recordOutcome(wave.burst, faults[sent++] ?? 'answered', now);
         flying.delete(wave);

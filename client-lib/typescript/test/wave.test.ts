@@ -68,17 +68,18 @@ test('a full wave looks like an empty one, whatever the parties answer', async (
   assert.deepEqual(await traffic(client, FULL), empty);
 });
 
-test('a wave tells of its second round trip after the first has been sent, and before that one arrives', async () => {
+test('a wave tells once that its branch keys are sent, before it asks for groups', async () => {
   const client = await both.connect();
-  const seen = new Set<string>();
+  const seen: string[] = [];
   parties[0].behaviour.received = (_process, method, message) => {
-    if (method.endsWith('/Query')) seen.add(fromBinary(QueryRequestSchema, message).table);
+    if (method.endsWith('/Query')) seen.push(fromBinary(QueryRequestSchema, message).table);
   };
   const told: string[][] = [];
 
-  await client.wave(BLOCK, { ...FULL, onSecondRoundTrip: () => told.push([...seen].sort()) });
+  await client.wave(BLOCK, { ...FULL, onBranchKeysSent: () => told.push([...seen]) });
 
-  assert.deepEqual(told, [['account-branches', 'slot-branches']]);
+  // Both messages leave at once, so none has arrived yet.
+  assert.deepEqual(told, [[]]);
 });
 
 test('a wrong seal spoils all of a wave, and silences nothing', async () => {
@@ -118,6 +119,17 @@ slowTest('folds are used only if all nodes have them, and a node that skips them
 
   parties[1].behaviour.withoutLanes = 'node 1';
   assert.ok((await traffic(await withFolds(), FULL)).every((line) => line.includes(' 0 folds')));
+});
+
+slowTest('only the groups of cover traffic take its folds', async () => {
+  const client = await both.connect();
+  const chooseFolds = (lookups: number, _rows: number, _bytes: number, isCover: boolean) => (isCover ? lookups : 0);
+  Object.assign(client['lookups'], { chooseFolds });
+
+  assert.ok((await traffic(client, FULL)).every((line) => line.includes(' 0 folds')));
+  for (const line of await traffic(client, { ...FULL, isCover: true })) {
+    assert.equal(line.includes(' 0 folds'), !line.includes('-groups '), line);
+  }
 });
 
 slowTest('a change of the padding of a fold spoils a wave', async () => {

@@ -5,7 +5,10 @@ import { lanesFor, stripeRows } from './lanes.js';
 
 const MAX_KEYS = 32;
 const MIN_ROW_BYTES = 2048;
+/** In a burst, a misfit can add a wave, which would tell the parties some bits of an address. */
 const MESSAGES_PER_MISFIT = 100_000_000n;
+/** Under cover traffic, a misfit changes nothing that a party sees. */
+const COVER_MESSAGES_PER_MISFIT = 25n;
 
 /** Returns the length of each key's answer: the next prime after a row's. */
 export function foldedBytes(rowBytes: number): number {
@@ -21,8 +24,9 @@ export function foldedBytes(rowBytes: number): number {
 const rotationOf = (row: number, rowBytes: number): number =>
   Math.floor(row / stripeRows(rowBytes)) % foldedBytes(rowBytes);
 
-/** Returns the fewest folds with which a misfit is rarer than 10^-8; 0 if lanes or plain keys cost no more. */
-export function foldsFor(lookups: number, rowsPerWay: number, rowBytes: number): number {
+/** Returns the fewest folds with which a misfit is rare enough; 0 if lanes or plain keys cost no more. */
+export function foldsFor(lookups: number, rowsPerWay: number, rowBytes: number, isCover = false): number {
+  const messagesPerMisfit = isCover ? COVER_MESSAGES_PER_MISFIT : MESSAGES_PER_MISFIT;
   const whole = Math.floor(rowsPerWay / stripeRows(rowBytes));
   // Stripes whose numbers are equal modulo an answer's length count as one. The last stripe may be partial.
   const stripes = Math.floor(whole / (Math.floor(whole / foldedBytes(rowBytes)) + 1));
@@ -32,7 +36,7 @@ export function foldsFor(lookups: number, rowsPerWay: number, rowBytes: number):
   const otherwise = lanesFor(lookups, rowsPerWay, rowBytes)?.lanes ?? lookups;
   for (let folds = 1, subsets = lookups; folds < otherwise; folds++) {
     subsets = (subsets * (lookups - folds)) / (folds + 1);
-    if (BigInt(subsets) * MESSAGES_PER_MISFIT < BigInt(stripes) ** BigInt(folds)) {
+    if (BigInt(subsets) * messagesPerMisfit < BigInt(stripes) ** BigInt(folds)) {
       return folds;
     }
   }

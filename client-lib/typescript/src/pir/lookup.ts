@@ -28,10 +28,12 @@ const MAX_HEDGE_DELAY_TRANSFERS = 16;
 export interface TableKeys {
   readonly table: string;
   readonly keys: readonly Uint8Array[];
+  /** Whether a wave takes the folds of cover traffic for them. */
+  readonly isCover?: boolean | undefined;
 }
 
-/** Lookups that are ready to be sent, once. */
-export type Prepared = () => Promise<TableAnswers[]>;
+/** Lookups that are ready to be sent, once. `onSent` is called as the last message leaves. */
+export type Prepared = (onSent?: () => void) => Promise<TableAnswers[]>;
 
 export interface TableAnswers {
   /** When the last answer of the call arrived, as `performance.now()` tells it. */
@@ -76,7 +78,7 @@ export class Lookups {
   /** Prepares lookups in several tables at once. Their answers are read when all of them are there. */
   async prepare(view: CommonView, epoch: Epoch, tables: readonly TableKeys[], waveReplica?: number): Promise<Prepared> {
     const isWave = waveReplica !== undefined;
-    const asked = await mapYielding(tables, async ({ table, keys }) => {
+    const asked = await mapYielding(tables, async ({ table, keys, isCover = false }) => {
       const plan = planOf(view, epoch, table);
       const { seeds, rowsPerWay } = plan.table;
       // Keys are in random order: a party that lies about one row would have to guess its place in the message too.
@@ -84,16 +86,24 @@ export class Lookups {
       const targets = await mapYielding(order, (place) => targetOf(seeds, rowsPerWay, keys[place]));
       // Only a wave can leave a misfit for the next one.
       const messages = isWave
-        ? (await this.batchesOfWave(plan, targets)).map((made) => () => made)
+        ? (await this.batchesOfWave(plan, targets, isCover)).map((made) => () => made)
         : dividedBy(plan.keysPerMessage, targets).map((some) => () => KeyBatch.of(plan.table, some));
       return { plan, order, messages };
     });
-    return async () => {
+    return async (onSent) => {
+      let unsent = asked.flatMap(({ messages }) => messages).length;
+      const send = (plan: TablePlan, batch: KeyBatch): Promise<Sum> => {
+        const sum = this.send(plan, batch, waveReplica);
+        if (--unsent === 0) {
+          onSent?.();
+        }
+        return sum;
+      };
       const turns = new Turns(MOST_MESSAGES_OF_ONE_CALL);
       const unplaced = this.overflows.of(view, epoch);
       const sent = asked.map(({ plan, messages }) =>
         Promise.all(
-          messages.map((keys) => turns.run(() => this.turns.run(() => this.send(plan, keys(), waveReplica)))),
+          messages.map((keys) => turns.run(() => this.turns.run(() => send(plan, keys())))),
         ),
       );
       try {
@@ -111,18 +121,18 @@ export class Lookups {
   }
 
   /** Lookups that are too many for any lanes are divided into messages, each with lanes of its own. */
-  private batchesOfWave(plan: TablePlan, targets: readonly Target[]): Promise<KeyBatch[]> {
+  private batchesOfWave(plan: TablePlan, targets: readonly Target[], isCover: boolean): Promise<KeyBatch[]> {
     const isOneMessage = targets.length <= MAX_LOOKUPS_IN_LANES && this.lanesOf(plan, targets.length) !== undefined;
     return mapYielding(isOneMessage ? [targets] : dividedBy(plan.keysPerMessage, targets), (some) => {
-      const folds = this.foldsOf(plan, some.length);
+      const folds = this.foldsOf(plan, some.length, isCover);
       return KeyBatch.yielding(plan.table, some, folds > 0 ? undefined : this.lanesOf(plan, some.length), folds);
     });
   }
 
   /** Returns the folds for a message's lookups, if all replicas of both parties have folds, and they pay; else 0. */
-  private foldsOf({ table, shards }: TablePlan, lookups: number): number {
+  private foldsOf({ table, shards }: TablePlan, lookups: number, isCover: boolean): number {
     const allHaveFolds = shards.every(({ replicas }) => replicas.every(({ hasFolds }) => hasFolds));
-    return allHaveFolds ? this.chooseFolds(lookups, table.rowsPerWay, table.schema.rowBytes) : 0;
+    return allHaveFolds ? this.chooseFolds(lookups, table.rowsPerWay, table.schema.rowBytes, isCover) : 0;
   }
 
   /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */

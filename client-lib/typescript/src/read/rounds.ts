@@ -48,7 +48,7 @@ export async function askForPieces(
   slots: readonly LeafKey[],
   places: { readonly accounts: number; readonly slots: number },
   beforeSending?: () => Promise<void>,
-  onSecondRound?: () => void,
+  { onBranchKeysSent, isCover }: { readonly onBranchKeysSent?: () => void; readonly isCover?: boolean } = {},
 ): Promise<FoundPieces> {
   const { manifest, epoch } = at;
   const randomHash = () => bytesToHex(randomBytes(32));
@@ -70,7 +70,7 @@ export async function askForPieces(
     tries.map(({ tables }, i) => ({ table: tables.branches, keys: branchKeys[i].map(hexToBytes) })),
   );
   await beforeSending?.();
-  const first = await sendFirst();
+  const first = await sendFirst(onBranchKeysSent);
   const branches = itemsOf(branchKeys, first);
 
   const groupFor = ({ trie, root, key }: LeafKey) => groupOf(trie, root, key, branches);
@@ -80,10 +80,10 @@ export async function askForPieces(
     tries.map(({ tables }, i) => ({
       table: tables.groups,
       keys: groupKeys[i].map((key) => (key === undefined ? randomKey() : hexToBytes(key))),
+      isCover,
     })),
   );
   await pauseAfter(first[0].answeredAt, leaves, at.roundPause);
-  onSecondRound?.();
   const second = await sendSecond();
   const all = [...first, ...second].flatMap(({ found }) => found);
   return {

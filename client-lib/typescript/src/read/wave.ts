@@ -43,10 +43,15 @@ export interface Wave {
    */
   readonly begin?: number;
   /**
-   * Called as the second round trip leaves, a moment that the parties see anyway. A caller whose waves overlap can start
-   * another one then. It must return at once.
+   * Called as the last message of the first round trip leaves, a moment that the parties see anyway. Most of the wave's
+   * upload is then on its way, so another wave may follow. It must return at once.
    */
-  readonly onSecondRoundTrip?: () => void;
+  readonly onBranchKeysSent?: () => void;
+  /**
+   * Whether the caller's later waves leave whatever this one finds. The wave then takes fewer folds, with which a leaf is
+   * more often left for the next wave.
+   */
+  readonly isCover?: boolean;
 }
 
 /**
@@ -100,7 +105,7 @@ export class WaveRead {
     );
     const pause = () => pauseBeforeWave(begin, shape.slots, at.roundPause);
     const [found] = await Promise.all([
-      askForPieces(at, accounts, slots, shape, pause, this.wave.onSecondRoundTrip),
+      askForPieces(at, accounts, slots, shape, pause, this.wave),
       this.headers.require(at.epoch.block),
     ]);
     await mapYielding(wanted, (one) => this.prove(one, found));

@@ -142,7 +142,7 @@ export class StoryParties implements Parties {
     return this.withholds('lists') ? undefined : accessList;
   }
 
-  async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0, onSecondRoundTrip }: Wave) {
+  async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0, onBranchKeysSent }: Wave) {
     const block = this.blocks.byHash.get(hash)!;
     const {
       steps = [],
@@ -159,8 +159,8 @@ export class StoryParties implements Parties {
       await this.play(step);
     }
     this.inFlight = Math.max(this.inFlight, this.hanging.length + 1);
-    if (hangs === 'in the second round trip') {
-      onSecondRoundTrip?.();
+    if (hangs === 'after its branch keys') {
+      onBranchKeysSent?.();
     }
     if (hangs) {
       await new Promise<void>((end) => this.hanging.push(end));

@@ -231,8 +231,8 @@ export class BurstStream extends WaveStream {
     try {
       filled = this.fill(burst);
       this.flying.set(filled, burst);
-      const onSecondRoundTrip = (): void => this.onSecondRoundTrip(burst);
-      this.onAnswered(burst, filled, await this.waves.send(burst.block, { ...filled.wave, onSecondRoundTrip }));
+      const onBranchKeysSent = (): void => this.onBranchKeysSent(burst);
+      this.onAnswered(burst, filled, await this.waves.send(burst.block, { ...filled.wave, onBranchKeysSent }));
     } catch (error) {
       const why = asFailure(error);
       burst.flights.stopOverlap();
@@ -245,11 +245,11 @@ export class BurstStream extends WaveStream {
     this.serveAll();
   }
 
-  private onSecondRoundTrip(burst: Burst): void {
+  private onBranchKeysSent(burst: Burst): void {
     if (burst.shape === PORTFOLIO) {
       // Overlapping waves share the line, so the first may take longer than calls wait without a sign of progress.
       this.answeredAt = this.clock.now();
-      burst.recordSecondRoundTrip(this.answeredAt);
+      burst.recordBranchKeysSent(this.answeredAt);
       // Polling takes a time that depends on the calls, and must not delay the round trip.
       this.clock.after(0, () => this.advance());
     }

@@ -22,11 +22,9 @@ export type Outcome = 'answered' | 'unproven' | 'wrong seal' | 'refused';
 
 /** The life-cycle stage of a burst (series of PIR batches). */
 type Phase =
-  /** The next batch of PIR lookups is postponed while RPC calls execute in the EVM to find the slots they need. */
-  | 'head start'
   /** Batches of PIR lookups are being sent, with a fixed pause between them. */
   | 'sending'
-  /** All planned PIR lookups are sent, but an RPC call that is still executing in the EVM may need more. */
+  /** What comes next depends on an RPC call that is still executing in the EVM. */
   | 'lingering'
   /** This series of PIR batches is over; further lookups need a new one. */
   | 'ended';
@@ -69,7 +67,8 @@ export class Burst {
   private readonly first: BurstPart;
   private followUp: BurstPart | undefined;
   private part: BurstPart;
-  private headStartGaps = 0;
+  /** Whether the next wave waits for the RPC calls to run again, with public contracts that have just been read. */
+  private awaitsRerun = false;
   private idleGaps = 0;
   private consecutiveRefusals = 0;
   private moves = 0;
@@ -178,6 +177,7 @@ export class Burst {
   advance(now: number): void {
     this.phase = 'sending';
     if (this.sent < this.part.length) {
+      this.awaitsRerun &&= this.tryLinger(MAX_HEAD_START_GAPS);
       return;
     }
     if (
@@ -217,8 +217,8 @@ export class Burst {
     this.due = now + this.gap;
   }
 
-  recordSecondRoundTrip(now: number): void {
-    this.flights.beginSecondRoundTrip();
+  recordBranchKeysSent(now: number): void {
+    this.flights.recordBranchKeysSent();
     this.due = Math.max(this.due, now + this.gap);
   }
 
@@ -232,26 +232,8 @@ export class Burst {
     this.flights.end();
     this.needsStorageRoots = false;
     this.due = wasFetched ? now + this.gap : now;
-    if (wasFetched) {
-      this.phase = 'head start';
-      this.headStartGaps = MAX_HEAD_START_GAPS;
-    }
-  }
-
-  /**
-   * Keeps postponing the next PIR batch while RPC calls execute in the EVM to find the slots they need. This head start
-   * ends once no call is executing, or at a time limit.
-   */
-  advanceHeadStart(): void {
-    if (this.phase !== 'head start') {
-      return;
-    }
-    if (this.headStartGaps > 0 && this.hasExecutingCall) {
-      this.headStartGaps--;
-      this.due += this.gap;
-    } else {
-      this.phase = 'sending';
-    }
+    this.awaitsRerun = wasFetched;
+    this.idleGaps = 0;
   }
 
   /** Waits one more gap if an RPC call is still executing in the EVM and may need more state; returns whether it does. */

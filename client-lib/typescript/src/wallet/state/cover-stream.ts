@@ -227,7 +227,7 @@ export class CoverStream extends WaveStream {
   private async exchange(filled: FilledWave, begin: number): Promise<void> {
     this.flights++;
     try {
-      const proven = await this.waves.send(filled.block, { ...filled.wave, begin });
+      const proven = await this.waves.send(filled.block, { ...filled.wave, begin, isCover: true });
       const outcome = outcomeOf(proven);
       if (outcome === 'wrong seal' || outcome === 'unproven') {
         this.reportFault(outcome === 'unproven' ? unproven() : wrongSeal());

@@ -1,30 +1,28 @@
-/** A wave's first round trip has most of its upload. With two in it at once, the uplink works during their pauses. */
-const MAX_IN_FIRST_ROUND_TRIP = 2;
 /** Bounds the memory, and the work that a party which withholds answers is sent. */
 const MAX_IN_FLIGHT = 4;
 
 /** Counts the waves (batches of PIR lookups) of one burst that are on their way. The servers see all that it counts. */
 export class Flights {
   count = 0;
-  private inFirstRoundTrip = 0;
+  /** The keys for branches are most of a wave's upload. Two waves that sent them at once would both end late. */
+  private isSendingBranchKeys = false;
   private mayOverlap = true;
 
   get hasRoom(): boolean {
-    return this.mayOverlap && this.count < MAX_IN_FLIGHT && this.inFirstRoundTrip < MAX_IN_FIRST_ROUND_TRIP;
+    return this.mayOverlap && this.count < MAX_IN_FLIGHT && !this.isSendingBranchKeys;
   }
 
   begin(): void {
     this.count++;
-    this.inFirstRoundTrip++;
+    this.isSendingBranchKeys = true;
   }
 
-  beginSecondRoundTrip(): void {
-    this.inFirstRoundTrip = Math.max(0, this.inFirstRoundTrip - 1);
+  recordBranchKeysSent(): void {
+    this.isSendingBranchKeys = false;
   }
 
   end(): void {
     this.count--;
-    this.inFirstRoundTrip = Math.min(this.inFirstRoundTrip, this.count);
   }
 
   /** From now on, waves leave one at a time. A refusal then counts once, and no wave is under way during a restart. */

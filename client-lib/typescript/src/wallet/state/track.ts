@@ -122,13 +122,9 @@ export class Track {
     if (burst.flights.count > 0) {
       return burst;
     }
-    burst.advanceHeadStart();
-    if (burst.phase !== 'head start') {
-      this.admitQueued(burst, this.eligible(beside));
-      burst.advance(now);
-    }
+    this.admitQueued(burst, this.eligible(beside));
+    burst.advance(now);
     switch (burst.phase) {
-      case 'head start':
       case 'lingering':
         return burst.due;
       case 'sending':

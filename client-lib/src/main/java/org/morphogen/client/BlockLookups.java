@@ -19,6 +19,7 @@ import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
 import org.morphogen.failure.MorphogenException;
@@ -122,17 +123,12 @@ public final class BlockLookups {
      * @throws MorphogenException if an answer is missing; see {@link #lookup}
      */
     public ProvenWave wave(Wave wave) {
-        return wave(wave, () -> {});
+        return wave(wave, WaveOptions.DEFAULT);
     }
 
-    /**
-     * Like {@link #wave(Wave)}, for a caller whose waves overlap.
-     *
-     * @param onSecondRoundTrip runs as the second round trip leaves, a moment that the parties see anyway. It must return at
-     *     once
-     */
-    public ProvenWave wave(Wave wave, Runnable onSecondRoundTrip) {
-        return counts.counted(() -> state.wave(wave, block, onSecondRoundTrip));
+    /** Like {@link #wave(Wave)}, for a caller whose waves overlap, or are cover traffic. */
+    public ProvenWave wave(Wave wave, WaveOptions options) {
+        return counts.counted(() -> state.wave(wave, block, options));
     }
 
     /**

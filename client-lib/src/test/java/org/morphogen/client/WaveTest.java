@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ import org.morphogen.client.party.TwoParties;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -111,21 +113,26 @@ final class WaveTest {
         return Transcripts.ofNewClient(parties, client -> send(client, wave));
     }
 
+    /** The nodes answer nothing until the wave has told. */
     @Test
-    void aWaveTellsOfItsSecondRoundTripBetweenTheTwo() {
-        List<List<String>> told = new ArrayList<>();
-        Runnable onSecondRoundTrip = () -> told.add(parties.party0().nodes().stream()
-                .flatMap(node -> node.received().stream())
-                .map(one -> one.query().getTable())
-                .distinct()
-                .sorted()
-                .toList());
+    void aWaveTellsOnceThatItsBranchKeysAreSentAndAwaitsNoAnswerForThat() {
+        CompletableFuture<Void> told = new CompletableFuture<>();
+        AtomicInteger times = new AtomicInteger();
+        parties.party0()
+                .nodes()
+                .forEach(node -> node.react((query, matrix, answers) -> {
+                    var _ = told.thenRun(() -> Reaction.ANSWER.to(query, matrix, answers));
+                }));
+        Runnable tell = () -> {
+            times.incrementAndGet();
+            told.complete(null);
+        };
 
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
-            assertWhole(client.atBlock(BlockChoice.LATEST).wave(full(), onSecondRoundTrip));
+            assertWhole(client.atBlock(BlockChoice.LATEST).wave(full(), new WaveOptions(tell, false)));
         }
 
-        assertThat(told).containsExactly(List.of("account-branches", "slot-branches"));
+        assertThat(times).hasValue(1);
     }
 
     @Test

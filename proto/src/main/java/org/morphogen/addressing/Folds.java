@@ -16,7 +16,10 @@ public record Folds(int folds, int keys, int rowBytes) implements BatchCode {
     /** Every key is still expanded for every row, which with narrower rows would cost more than a fold is charged for. */
     public static final int MIN_ROW_BYTES = 2048;
 
-    private static final BigInteger MESSAGES_PER_MISFIT = BigInteger.TEN.pow(8);
+    /** In a burst, a misfit can add a wave, which would tell the parties some bits of an address. */
+    private static final int MESSAGES_PER_MISFIT = 100_000_000;
+
+    private static final int COVER_MESSAGES_PER_MISFIT = 25;
 
     public Folds {
         if (!arePossible(folds, keys, rowBytes)) {
@@ -30,6 +33,15 @@ public record Folds(int folds, int keys, int rowBytes) implements BatchCode {
 
     /** Returns the fewest folds with which a misfit is rarer than 10^-8; empty if lanes or plain keys cost no more. */
     public static Optional<Folds> of(int lookups, long rowsPerWay, int rowBytes) {
+        return fewest(lookups, rowsPerWay, rowBytes, MESSAGES_PER_MISFIT);
+    }
+
+    /** Like {@link #of} with a bound of 0.04, for cover traffic, where a misfit changes nothing that a party sees. */
+    public static Optional<Folds> forCover(int lookups, long rowsPerWay, int rowBytes) {
+        return fewest(lookups, rowsPerWay, rowBytes, COVER_MESSAGES_PER_MISFIT);
+    }
+
+    private static Optional<Folds> fewest(int lookups, long rowsPerWay, int rowBytes, int messagesPerMisfit) {
         long whole = rowsPerWay / Lanes.stripeRows(rowBytes);
         // Stripes whose numbers are equal modulo an answer's length count as one. The last stripe may be partial.
         long stripes = whole / (whole / answerBytes(rowBytes) + 1);
@@ -41,7 +53,7 @@ public record Folds(int folds, int keys, int rowBytes) implements BatchCode {
                 .orElse(lookups);
         return IntStream.range(1, otherwise)
                 .filter(folds -> BigIntegerMath.binomial(lookups, folds + 1)
-                                .multiply(MESSAGES_PER_MISFIT)
+                                .multiply(BigInteger.valueOf(messagesPerMisfit))
                                 .compareTo(BigInteger.valueOf(stripes).pow(folds))
                         < 0)
                 .mapToObj(folds -> new Folds(folds, lookups, rowBytes))

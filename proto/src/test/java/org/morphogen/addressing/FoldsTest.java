@@ -32,10 +32,12 @@ class FoldsTest {
     @Test
     void foldsAreChosenAsInTheVectors() throws IOException {
         for (JsonNode one : vectors().required("choices")) {
-            int folds = Folds.of(
-                            one.path("lookups").asInt(),
-                            one.path("rowsPerWay").asLong(),
-                            one.path("rowBytes").asInt())
+            int lookups = one.path("lookups").asInt();
+            long rowsPerWay = one.path("rowsPerWay").asLong();
+            int rowBytes = one.path("rowBytes").asInt();
+            int folds = (one.has("cover")
+                            ? Folds.forCover(lookups, rowsPerWay, rowBytes)
+                            : Folds.of(lookups, rowsPerWay, rowBytes))
                     .map(Folds::folds)
                     .orElse(0);
 

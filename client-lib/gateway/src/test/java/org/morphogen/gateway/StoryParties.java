@@ -30,6 +30,7 @@ import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
@@ -252,7 +253,7 @@ final class StoryParties implements Parties {
     }
 
     @Override
-    public ProvenWave wave(BlockInfo at, Wave wave, Runnable onSecondRoundTrip) {
+    public ProvenWave wave(BlockInfo at, Wave wave, WaveOptions options) {
         StoryChain.Block block = block(at.hash());
         JsonNode event = events.has("each") ? events.path("each") : events.path(Integer.toString(waves.size()));
         sent.add(wave);
@@ -265,8 +266,8 @@ final class StoryParties implements Parties {
         times.add(clock.millis());
         event.path("steps").forEach(play);
         maxInFlight = Math.max(maxInFlight, hanging.getQueueLength() + 1);
-        if (event.path("hangs").asText().equals("in the second round trip")) {
-            onSecondRoundTrip.run();
+        if (event.path("hangs").asText().equals("after its branch keys")) {
+            options.onBranchKeysSent().run();
         }
         if (event.has("hangs")) {
             hanging.acquireUninterruptibly();

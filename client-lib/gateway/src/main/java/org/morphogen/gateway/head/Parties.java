@@ -8,6 +8,7 @@ import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.gateway.blocks.PartyHistory;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -35,12 +36,8 @@ public interface Parties extends PartyHistory {
     /** Fetches a block's state diff (change list), if both PIR servers announce the same digest for it. */
     Optional<byte[]> changeList(BlockInfo block);
 
-    /**
-     * Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing.
-     *
-     * @param onSecondRoundTrip runs as the second round trip leaves, and must return at once
-     */
-    ProvenWave wave(BlockInfo block, Wave wave, Runnable onSecondRoundTrip);
+    /** Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing. */
+    ProvenWave wave(BlockInfo block, Wave wave, WaveOptions options);
 
     /**
      * Returns a state reader that bypasses PIR, so the servers see every read. Use the reader only for the configured

@@ -14,6 +14,7 @@ import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -106,8 +107,8 @@ public final class PartyConnection implements Parties, AutoCloseable {
     }
 
     @Override
-    public ProvenWave wave(BlockInfo block, Wave wave, Runnable onSecondRoundTrip) {
-        return client().atBlock(block.hash()).wave(wave, onSecondRoundTrip);
+    public ProvenWave wave(BlockInfo block, Wave wave, WaveOptions options) {
+        return client().atBlock(block.hash()).wave(wave, options);
     }
 
     @Override

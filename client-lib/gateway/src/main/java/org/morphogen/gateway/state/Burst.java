@@ -41,18 +41,16 @@ final class Burst {
     private int consecutiveRefusals;
     private int moves;
     private boolean needsStorageRoots;
-    private int headStartGaps;
+    /** Whether the next wave waits for the RPC calls to run again, with public contracts that have just been read. */
+    private boolean awaitsRerun;
+
     private Phase phase = Phase.SENDING;
 
     /** The life-cycle stage of a burst (series of PIR batches). */
     enum Phase {
-        /**
-         * The next batch of PIR lookups is postponed while RPC calls execute in the EVM to find the slots they need.
-         */
-        HEAD_START,
         /** Batches of PIR lookups are being sent, with a fixed pause between them. */
         SENDING,
-        /** All planned PIR lookups are sent, but an RPC call that is still executing in the EVM may need more. */
+        /** What comes next depends on an RPC call that is still executing in the EVM. */
         LINGERING,
         /** This series of PIR batches is over; further lookups need a new one. */
         ENDED
@@ -200,6 +198,7 @@ final class Burst {
     void advance(long now) {
         phase = Phase.SENDING;
         if (sent < part.length()) {
+            awaitsRerun = awaitsRerun && tryLinger(MAX_HEAD_START_GAPS);
             return;
         }
         List<ScheduledCall> waiting =
@@ -252,8 +251,8 @@ final class Burst {
         due = now + gap();
     }
 
-    void recordSecondRoundTrip(long now) {
-        flights.beginSecondRoundTrip();
+    void recordBranchKeysSent(long now) {
+        flights.recordBranchKeysSent();
         due = Math.max(due, now + gap());
     }
 
@@ -275,26 +274,8 @@ final class Burst {
         flights.end();
         needsStorageRoots = false;
         due = wasFetched ? now + gap() : now;
-        if (wasFetched) {
-            phase = Phase.HEAD_START;
-            headStartGaps = MAX_HEAD_START_GAPS;
-        }
-    }
-
-    /**
-     * Keeps postponing the next PIR batch while RPC calls execute in the EVM to find the slots they need. This head
-     * start ends once no call is executing, or at a time limit.
-     */
-    void advanceHeadStart() {
-        if (phase != Phase.HEAD_START) {
-            return;
-        }
-        if (headStartGaps > 0 && hasExecutingCall()) {
-            headStartGaps--;
-            due += gap();
-        } else {
-            phase = Phase.SENDING;
-        }
+        awaitsRerun = wasFetched;
+        idleGaps = 0;
     }
 
     /** Waits one more gap if an RPC call is still executing in the EVM and may need more state; returns whether it does. */

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.ChainHead;
@@ -152,9 +153,9 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Counts the accounts and slots that an RPC request still needs from well-known contracts, such as
-     * popular tokens. A high count makes the scheduler choose PIR batches with room for many slots but few accounts.
-     * Such batches are a poor fit for account proofs, so a request for Merkle proofs counts only its slots.
+     * Counts the accounts and slots that an RPC request still needs from public contracts. A high count makes the
+     * scheduler choose waves with room for many slots but few accounts. Those are a poor fit for account proofs, so a
+     * request for Merkle proofs counts only its slots.
      */
     private int listedNeeds(PendingRead read) {
         return (int) read.needs.stream()
@@ -279,7 +280,10 @@ public final class BurstStream extends WaveStream {
             FilledWave filled = locked(() -> fill(burst));
             ProvenWave proven;
             try {
-                proven = waves.send(filled.block(), filled.wave(), () -> onSecondRoundTrip(burst, filled, threads));
+                proven = waves.send(
+                        filled.block(),
+                        filled.wave(),
+                        new WaveOptions(() -> onBranchKeysSent(burst, filled, threads), false));
             } catch (RuntimeException e) {
                 change(() -> flying.remove(filled));
                 throw e;
@@ -299,14 +303,14 @@ public final class BurstStream extends WaveStream {
     }
 
     /** Hands over to another thread: waiting for the lock would delay the round trip by a time that depends on the calls. */
-    private void onSecondRoundTrip(Burst burst, FilledWave filled, Executor threads) {
+    private void onBranchKeysSent(Burst burst, FilledWave filled, Executor threads) {
         if (filled.wave().shape().equals(Shape.PORTFOLIO.capacity)) {
             long now = clock.getAsLong();
             threads.execute(() -> change(() -> {
                 // Overlapping waves share the line, so the first may take longer than calls wait without a sign of
                 // progress.
                 answeredAt = Math.max(answeredAt, now);
-                burst.recordSecondRoundTrip(now);
+                burst.recordBranchKeysSent(now);
             }));
         }
     }

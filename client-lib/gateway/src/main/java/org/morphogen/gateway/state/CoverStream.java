@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -211,7 +212,7 @@ public final class CoverStream extends WaveStream {
             return waves.send(
                     filled.block(),
                     new Wave(SHAPE, wave.leaves(), wave.codes(), wave.known(), wave.hasCode(), wave.replica(), begin),
-                    () -> {});
+                    WaveOptions.COVER);
         } finally {
             flights.release();
         }

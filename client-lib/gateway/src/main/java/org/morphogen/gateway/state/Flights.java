@@ -5,13 +5,13 @@ package org.morphogen.gateway.state;
  * thread-safe.
  */
 final class Flights {
-    /** A wave's first round trip has most of its upload. With two in it at once, the uplink works during their pauses. */
-    private static final int MAX_IN_FIRST_ROUND_TRIP = 2;
     /** Bounds the memory, and the work that a party which withholds answers is sent. */
     private static final int MAX_IN_FLIGHT = 4;
 
     private int count;
-    private int inFirstRoundTrip;
+    /** The keys for branches are most of a wave's upload. Two waves that sent them at once would both end late. */
+    private boolean isSendingBranchKeys;
+
     private boolean mayOverlap = true;
 
     int count() {
@@ -19,21 +19,20 @@ final class Flights {
     }
 
     boolean hasRoom() {
-        return mayOverlap && count < MAX_IN_FLIGHT && inFirstRoundTrip < MAX_IN_FIRST_ROUND_TRIP;
+        return mayOverlap && count < MAX_IN_FLIGHT && !isSendingBranchKeys;
     }
 
     void begin() {
         count++;
-        inFirstRoundTrip++;
+        isSendingBranchKeys = true;
     }
 
-    void beginSecondRoundTrip() {
-        inFirstRoundTrip = Math.max(0, inFirstRoundTrip - 1);
+    void recordBranchKeysSent() {
+        isSendingBranchKeys = false;
     }
 
     void end() {
         count--;
-        inFirstRoundTrip = Math.min(inFirstRoundTrip, count);
     }
 
     /** From now on, waves leave one at a time. A refusal then counts once, and no wave is under way during a restart. */

@@ -132,13 +132,10 @@ final class Track {
         if (isFlying) {
             return Optional.of(new Step.Send(running));
         }
-        running.advanceHeadStart();
-        if (running.phase() != Burst.Phase.HEAD_START) {
-            admitQueued(running, eligible(beside));
-            running.advance(now);
-        }
+        admitQueued(running, eligible(beside));
+        running.advance(now);
         return switch (running.phase()) {
-            case HEAD_START, LINGERING -> Optional.of(new Step.Wait(running.due()));
+            case LINGERING -> Optional.of(new Step.Wait(running.due()));
             case SENDING -> Optional.of(new Step.Send(running));
             case ENDED -> Optional.empty();
         };

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -80,8 +81,8 @@ final class Waves {
     }
 
     /** Sends a wave (batch of PIR lookups) to both servers. Throws MorphogenException if an answer is missing. */
-    ProvenWave send(BlockInfo block, Wave wave, Runnable onSecondRoundTrip) {
-        ProvenWave proven = outages.watch(() -> parties.wave(block, wave, onSecondRoundTrip));
+    ProvenWave send(BlockInfo block, Wave wave, WaveOptions options) {
+        ProvenWave proven = outages.watch(() -> parties.wave(block, wave, options));
         // The proofs were checked against a state root that the servers supplied. That root must match the root that
         // the wallet already knows for this block.
         if (!proven.asOf().block().equals(block)) {

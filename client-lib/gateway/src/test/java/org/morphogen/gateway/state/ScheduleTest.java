@@ -106,13 +106,13 @@ class ScheduleTest {
         private final List<Departure> departures = new ArrayList<>();
         private final JsonNode faults;
         private final int waveMillis;
-        private final int secondMillis;
+        private final int branchKeysMillis;
         private int sent;
 
         Run(JsonNode trace, int firstWaves) {
             faults = trace.path("faults");
             waveMillis = trace.path("waveMillis").asInt(WAVE_MILLIS);
-            secondMillis = trace.path("secondMillis").asInt(-1);
+            branchKeysMillis = trace.path("branchKeysMillis").asInt(-1);
             for (JsonNode plan : trace.path("calls")) {
                 for (int i = 0; i < plan.path("count").asInt(1); i++) {
                     callers.add(new Caller(
@@ -126,8 +126,8 @@ class ScheduleTest {
             List<Departure> flying = new ArrayList<>();
             for (long now = 0; now < 12_000; now++) {
                 for (Departure wave : List.copyOf(flying)) {
-                    if (now == wave.at() + secondMillis) {
-                        wave.burst().recordSecondRoundTrip(now);
+                    if (now == wave.at() + branchKeysMillis) {
+                        wave.burst().recordBranchKeysSent(now);
                     } else if (now == wave.at() + waveMillis) {
                         recordOutcome(
                                 wave.burst(),

@@ -9,6 +9,9 @@ public record BatchCodes(Chooser<LaneChoice> lanes, Chooser<Folds> folds) {
     /** The protocol's choices, which all clients make alike. */
     public static final BatchCodes USUAL = new BatchCodes(LaneChoice::of, Folds::of);
 
+    /** The protocol's choices for the tries' tables under cover traffic. */
+    public static final BatchCodes COVER = new BatchCodes(LaneChoice::of, Folds::forCover);
+
     /** A plain key for each lookup, which never leaves a misfit. */
     public static final BatchCodes NONE = new BatchCodes(never(), never());
 

@@ -98,8 +98,10 @@ public final class Lookups {
      */
     public Answers ask(String table, List<LookupKey> keys, BlockChoice block) throws InterruptedException {
         List<LookupKey> asked = BatchSizes.filledUp(keys, () -> randomKey(keys.getFirst()));
-        TableAnswers answers =
-                at(block).prepare(List.of(new TableKeys(table, asked))).send().getFirst();
+        TableAnswers answers = at(block)
+                .prepare(List.of(new TableKeys(table, asked)))
+                .send(() -> {})
+                .getFirst();
         return () -> {
             List<LookupOutcome> outcomes = answers.outcomes();
             if (outcomes.stream().anyMatch(Unreadable.class::isInstance)) {
@@ -122,12 +124,13 @@ public final class Lookups {
      */
     public PinnedLookups at(BlockChoice block) {
         corruption.check();
-        return new PinnedLookups(this, currentView(), block, OptionalInt.empty());
+        // Only a wave can leave a misfit for the next one.
+        return new PinnedLookups(this, currentView(), block, OptionalInt.empty(), BatchCodes.NONE);
     }
 
     /** Begins the lookups of a wave. No number of corrupted answers stops them: that would end a burst early. */
     public PinnedLookups forWave(BlockChoice block, int replica) {
-        return new PinnedLookups(this, currentView(), block, OptionalInt.of(replica));
+        return new PinnedLookups(this, currentView(), block, OptionalInt.of(replica), codes);
     }
 
     /** Returns the limit on corrupted answers, which counts those of all lookups of this client. */
@@ -136,24 +139,23 @@ public final class Lookups {
     }
 
     PinnedLookups.Prepared prepare(
-            CommonView view, BlockChoice block, List<TableKeys> tables, OptionalInt waveReplica) {
+            CommonView view, BlockChoice block, List<TableKeys> tables, OptionalInt waveReplica, BatchCodes chosen) {
         boolean isWave = waveReplica.isPresent();
         List<TableLookup> questions = new ArrayList<>();
         for (TableKeys table : tables) {
             TableQueryPlan plan = TableQueryPlan.of(view, block, table.table(), limits.maxKeysPerMessage());
-            // Only a wave can leave a misfit for the next one.
-            TableLookup question = TableLookup.of(plan, table, isWave ? codes : BatchCodes.NONE, generator, random);
+            TableLookup question = TableLookup.of(plan, table, chosen, generator, random);
             questions.add(isWave ? question.withKeys() : question);
         }
         ReplicaChoice replicas =
                 isWave ? new ReplicaChoice(ReplicaOrder.from(waveReplica.getAsInt()), choice.maxAttempts()) : choice;
-        return () -> ask(overflows.of(view, view.epoch(block)), questions, replicas);
+        return onSent -> ask(overflows.of(view, view.epoch(block)), questions, replicas, onSent);
     }
 
     private List<TableAnswers> ask(
-            CompletableFuture<Overflow> overflow, List<TableLookup> questions, ReplicaChoice replicas)
+            CompletableFuture<Overflow> overflow, List<TableLookup> questions, ReplicaChoice replicas, Runnable onSent)
             throws InterruptedException {
-        Iterator<RowSum> sums = send(questions, replicas).iterator();
+        Iterator<RowSum> sums = send(questions, replicas, onSent).iterator();
         Overflow unplaced = Overflows.await(overflow, limits.deadline());
         List<TableAnswers> answers = new ArrayList<>();
         for (TableLookup question : questions) {
@@ -166,7 +168,8 @@ public final class Lookups {
     }
 
     /** Sends the messages of all questions, a few at a time, and returns the answers in the order of the messages. */
-    private List<RowSum> send(List<TableLookup> questions, ReplicaChoice replicas) throws InterruptedException {
+    private List<RowSum> send(List<TableLookup> questions, ReplicaChoice replicas, Runnable onSent)
+            throws InterruptedException {
         List<RowSum> answered = new ArrayList<>();
         Deque<SentBatch> sent = new ArrayDeque<>();
         try {
@@ -181,6 +184,7 @@ public final class Lookups {
                     sent.add(send(question.plan(), keys, replicas));
                 }
             }
+            onSent.run();
             while (!sent.isEmpty()) {
                 finish(sent, answered);
             }

@@ -16,19 +16,26 @@ public final class PinnedLookups {
     private final CommonView view;
     private final BlockChoice block;
     private final OptionalInt waveReplica;
+    private final BatchCodes codes;
 
     /** Lookups that are ready to be sent, once. */
     public interface Prepared {
-        /** Returns the answers of each table before they are decoded. */
-        List<TableAnswers> send() throws InterruptedException;
+        /** Runs {@code onSent} as the last message leaves, and returns the answers of each table before they are decoded. */
+        List<TableAnswers> send(Runnable onSent) throws InterruptedException;
     }
 
     /** @param waveReplica for the lookups of a wave, which replica of each shard to ask first */
-    PinnedLookups(Lookups lookups, CommonView view, BlockChoice block, OptionalInt waveReplica) {
+    PinnedLookups(Lookups lookups, CommonView view, BlockChoice block, OptionalInt waveReplica, BatchCodes codes) {
+        this.codes = codes;
         this.waveReplica = waveReplica;
         this.lookups = lookups;
         this.view = view;
         this.block = block;
+    }
+
+    /** Returns the same lookups of a wave with the folds of cover traffic. */
+    public PinnedLookups forCover() {
+        return new PinnedLookups(lookups, view, block, waveReplica, BatchCodes.COVER);
     }
 
     /** Returns the state that the lookups read. Fails if the block cannot be looked up. */
@@ -51,6 +58,6 @@ public final class PinnedLookups {
      * now, which takes a time that depends on them: pause before sending.
      */
     public Prepared prepare(List<TableKeys> tables) {
-        return lookups.prepare(view, block, tables, waveReplica);
+        return lookups.prepare(view, block, tables, waveReplica, codes);
     }
 }

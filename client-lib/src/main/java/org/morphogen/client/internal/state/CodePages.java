@@ -38,7 +38,7 @@ final class CodePages {
 
     /** Sends the lookups, and returns whether all rows had the right seals. */
     boolean ask() throws InterruptedException {
-        TableAnswers answers = prepared.send().getFirst();
+        TableAnswers answers = prepared.send(() -> {}).getFirst();
         answeredAt = System.nanoTime();
         found = answers.items();
         return found.stream().allMatch(FoundItems::intact);

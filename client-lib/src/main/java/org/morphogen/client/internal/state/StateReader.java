@@ -16,6 +16,7 @@ import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -62,8 +63,8 @@ public final class StateReader {
     }
 
     /** Sends one wave. It is never repeated here, and what it finds counts towards no limit. */
-    public ProvenWave wave(Wave wave, BlockChoice block, Runnable onSecondRoundTrip) throws InterruptedException {
-        return new WaveRead(lookups.forWave(block, wave.replica()), wave, headers, settings).ask(onSecondRoundTrip);
+    public ProvenWave wave(Wave wave, BlockChoice block, WaveOptions options) throws InterruptedException {
+        return new WaveRead(lookups.forWave(block, wave.replica()), wave, headers, settings).ask(options);
     }
 
     /**

@@ -102,15 +102,16 @@ final class TrieRoundTrips {
     }
 
     /** Performs both rounds, whatever the first one finds. */
-    FoundPieces ask(Wait first, Runnable onSecond) throws InterruptedException {
+    FoundPieces ask(Wait first, Runnable onBranchKeysSent) throws InterruptedException {
         List<TableAnswers> branches = ask(
-                TrieManifest::branches, branches(accounts, tables.accounts()), branches(slots, tables.slots()), first);
+                TrieManifest::branches,
+                branches(accounts, tables.accounts()),
+                branches(slots, tables.slots()),
+                first,
+                onBranchKeysSent);
         found.addWithoutRow(key ->
                 (key.trie().contract().isPresent() ? branches.getLast() : branches.getFirst()).withoutRow(key.bytes()));
-        ask(TrieManifest::groups, groups(accounts), groups(slots), () -> {
-            pause.await(answeredAt);
-            onSecond.run();
-        });
+        ask(TrieManifest::groups, groups(accounts), groups(slots), () -> pause.await(answeredAt), () -> {});
         return found;
     }
 
@@ -138,7 +139,8 @@ final class TrieRoundTrips {
             Function<TrieManifest, String> table,
             List<Optional<PieceKey>> ofAccount,
             List<Optional<PieceKey>> ofSlots,
-            Wait wait)
+            Wait wait,
+            Runnable onSent)
             throws InterruptedException {
         List<TableKeys> asked = new ArrayList<>();
         asked.add(new TableKeys(table.apply(tables.accounts()), keys(ofAccount)));
@@ -147,7 +149,7 @@ final class TrieRoundTrips {
         }
         PinnedLookups.Prepared prepared = lookups.prepare(asked);
         wait.await();
-        List<TableAnswers> answers = prepared.send();
+        List<TableAnswers> answers = prepared.send(onSent);
         answeredAt = System.nanoTime();
         found.add(ofAccount, answers.getFirst().items());
         if (!ofSlots.isEmpty()) {

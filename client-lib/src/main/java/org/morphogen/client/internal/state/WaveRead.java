@@ -15,6 +15,7 @@ import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -47,14 +48,20 @@ final class WaveRead {
         }
     }
 
-    ProvenWave ask(Runnable onSecondRoundTrip) throws InterruptedException {
+    ProvenWave ask(WaveOptions options) throws InterruptedException {
         RoundTripPause base = new RoundTripPause(settings.roundPause());
         WaveShape shape = wave.shape();
         RoundTripPause pause = base.forLeaves(shape.accounts() + shape.slots());
-        TrieRoundTrips rounds =
-                new TrieRoundTrips(lookups, pause, accountLeaves(), shape.accounts(), slotLeaves(), shape.slots());
+        TrieRoundTrips rounds = new TrieRoundTrips(
+                options.isCover() ? lookups.forCover() : lookups,
+                pause,
+                accountLeaves(),
+                shape.accounts(),
+                slotLeaves(),
+                shape.slots());
         CompletableFuture<Optional<Bytes32>> header = headers.begin(asOf.block());
-        FoundPieces found = rounds.ask(() -> base.beforeWave(shape.slots()).await(wave.begin()), onSecondRoundTrip);
+        FoundPieces found =
+                rounds.ask(() -> base.beforeWave(shape.slots()).await(wave.begin()), options.onBranchKeysSent());
         headers.finish(header, asOf.block());
         LeafProofs proofs = new LeafProofs(asOf, headers.root(), found);
         wave.leaves().forEach(one -> prove(one, proofs, found));
