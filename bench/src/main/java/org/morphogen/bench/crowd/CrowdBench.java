@@ -41,6 +41,9 @@ public final class CrowdBench implements AutoCloseable {
     /** The session's refreshes need no lookup, so a short one has all its queries. */
     private static final int RECORDED_MINUTES = 2;
 
+    /** Until the JVMs have compiled a block's code, each block takes the scans' cores for a second. */
+    private static final int WARM_UP_BLOCKS = 40;
+
     /** The first eighth of a trial fills the party, and is not measured. */
     private static final int LEAD_IN_SHARE = 8;
 
@@ -79,6 +82,9 @@ public final class CrowdBench implements AutoCloseable {
                     cluster.party(0).coordinator(),
                     nodes.stream().map(MeteredNode::clients).toList());
             playAlone(new Tally());
+            for (int block = 0; block < WARM_UP_BLOCKS; block++) {
+                parties.chain().awaitHead(parties.chain().addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, List.of(), false));
+            }
         } catch (IOException | InterruptedException | RuntimeException e) {
             close();
             throw e;

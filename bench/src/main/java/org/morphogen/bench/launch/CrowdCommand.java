@@ -37,6 +37,7 @@ final class CrowdCommand implements Callable<Integer> {
     /** Answers are checked at their epoch afterwards, so that must still be in the window. */
     private static final int MAX_SECONDS = 600;
 
+    private static final int MAX_WARM_UP_SECONDS = 40;
     private static final int MAX_SHARDS = 8;
     private static final long MAX_BASELINE_BYTES = 2L << 30;
     private static final long BYTES_PER_LEAF = 50;
@@ -117,6 +118,7 @@ final class CrowdCommand implements Callable<Integer> {
 
     private List<Trial> search(CrowdBench bench, int count, CrowdResults results) throws Exception {
         String name = count + (count == 1 ? " shard" : " shards");
+        bench.trial(crowds.getFirst(), Duration.ofSeconds(Math.min(seconds, MAX_WARM_UP_SECONDS)));
         report.progress(name + ": the party is ready");
         List<Trial> trials = new ArrayList<>();
         for (int wallets : crowds) {

@@ -7,9 +7,9 @@ import java.util.Locale;
  * Figures of the same unit share a scale. The colours suit light and dark backgrounds.
  */
 final class BarPlot {
-    private static final int WIDTH = 760;
-    private static final int LABEL_WIDTH = 260;
-    private static final int VALUE_WIDTH = 170;
+    private static final int WIDTH = 860;
+    private static final int LABEL_WIDTH = 320;
+    private static final int VALUE_WIDTH = 190;
     private static final int ROW = 22;
     private static final int TOP = 48;
 
