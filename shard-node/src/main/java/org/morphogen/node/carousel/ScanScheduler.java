@@ -1,10 +1,10 @@
 package org.morphogen.node.carousel;
 
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -18,7 +18,8 @@ import org.morphogen.server.fairness.Peer;
  * that most others need too. They ride along in the order of a {@link FairQueue}.
  *
  * <p>That order's first query is usually the cheapest. If it always led, each new query for a small table would start a nearly empty
- * pass. So where it is a wallet's, the oldest of its kind leads instead.
+ * pass. If the oldest always led, a wave's small first round trip would wait for a whole pass. So among wallets' queries, the one
+ * leads that would have ended first if each had had the node to itself from its arrival.
  *
  * <p>Depends on callers and public sizes alone. Guarded by the carousel's lock.
  */
@@ -33,9 +34,13 @@ final class ScanScheduler {
     private final IdentityHashMap<ChunkRows, SharedChunk> chunks = new IdentityHashMap<>();
     private final FairQueue<ActiveScan> queue;
     private final PassBudget budget = new PassBudget();
-    private final SequencedSet<ActiveScan> byAge = new LinkedHashSet<>();
+    /** For each query, the value of {@link #scannedBytes} at which it would have ended alone. */
+    private final Map<ActiveScan, Long> dueAt = new LinkedHashMap<>();
     /** The first of these that needs a worker's memory bank leads. */
     private List<ActiveScan> leaders = List.of();
+
+    /** The scheduler's clock. */
+    private long scannedBytes;
 
     private long order;
     private boolean isStale;
@@ -58,14 +63,17 @@ final class ScanScheduler {
                     .add(chunkScan);
         }
         queue.add(from, scan);
-        byAge.add(scan);
+        long bytes = scan.chunkScans().stream()
+                .mapToLong(one -> one.chunk().rows().bytes())
+                .sum();
+        dueAt.put(scan, scannedBytes + bytes);
         isStale = true;
     }
 
     /** Forgets a query and the segments of it that no worker has taken, before their memory is released. */
     void remove(ActiveScan scan) {
         queue.remove(scan);
-        byAge.remove(scan);
+        dueAt.remove(scan);
         isStale = true;
         // The order would keep the query's keys and chunks until the next segment is taken.
         leaders = List.of();
@@ -86,6 +94,7 @@ final class ScanScheduler {
             return false;
         }
         shared(leader).take(leader, order, budget.keys(), into);
+        scannedBytes += into.bytes();
         for (ChunkScan chunkScan : into.chunkScans()) {
             if (chunkScan.remaining() == 0) {
                 leave(chunkScan);
@@ -104,9 +113,12 @@ final class ScanScheduler {
             places.get(rank).item().place(rank, places.get(rank).hasCredit());
         }
         List<ActiveScan> fair = places.stream().map(FairQueue.Place::item).toList();
+        Stream<ActiveScan> byDue = dueAt.entrySet().stream()
+                .filter(query -> goesByAge(query.getKey()))
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
         leaders = !fair.isEmpty() && goesByAge(fair.getFirst())
-                ? Stream.concat(byAge.stream().filter(ScanScheduler::goesByAge), fair.stream())
-                        .toList()
+                ? Stream.concat(byDue, fair.stream()).toList()
                 : fair;
         order++;
         isStale = false;

@@ -28,6 +28,9 @@ class ScanSchedulerTest {
             1 << 20, new MemoryBanks(List.of(new MemoryBank(0, List.of(0)), new MemoryBank(1, List.of(1)))));
     private final TestWay table = new TestWay(GEOMETRY, 1, new HostMemory(budget));
     private final TestWay other = new TestWay(GEOMETRY, 2, new HostMemory(budget));
+    /** Has one segment. */
+    private final TestWay small = new TestWay(new ChunkGeometry(32, 128, 128), 3, new HostMemory(budget));
+
     private final List<ScanRequest> requests = new ArrayList<>();
     private final SegmentTask taken = new SegmentTask();
     private ScanScheduler scheduler = new ScanScheduler(2, Set.of(0), budget::usedBytes);
@@ -37,6 +40,7 @@ class ScanSchedulerTest {
         requests.forEach(ScanRequest::close);
         table.close();
         other.close();
+        small.close();
     }
 
     @Test
@@ -115,6 +119,22 @@ class ScanSchedulerTest {
         assertThat(oldest.isDone()).isTrue();
         take(0);
         assertThat(taken.chunkScans()).hasSize(SEGMENTS);
+    }
+
+    @Test
+    void queriesForASmallTableOvertakeALargeOneUntilThatIsDue() {
+        ActiveScan large = add(1, table, 4);
+        List<Boolean> largeLeads = new ArrayList<>();
+
+        for (int turn = 0; turn < 2 * SEGMENTS - 1; turn++) {
+            add(2 + turn, small, 4);
+            take(0);
+            largeLeads.add(taken.chunkScans().getFirst().scan().equals(large));
+        }
+
+        assertThat(largeLeads.subList(0, SEGMENTS - 1)).containsOnly(false);
+        assertThat(largeLeads.subList(SEGMENTS - 1, largeLeads.size())).containsOnly(true);
+        assertThat(large.isDone()).isTrue();
     }
 
     @Test
