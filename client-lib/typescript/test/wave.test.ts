@@ -4,6 +4,8 @@ import { gzipSync } from 'node:zlib';
 import { fromBinary } from '@bufbuild/protobuf';
 import { QueryRequestSchema } from '../src/generated/morphogen/v1/query_pb.js';
 import type { BlockHeader, Client, Hex, ProvenWave, Wave } from '../src/index.js';
+import type { EpochLookups, TableKeys } from '../src/pir/lookup.js';
+import { askForPieces } from '../src/read/rounds.js';
 import { keccak } from '../src/trie/keccak.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
@@ -158,6 +160,29 @@ test('a misfit is no failure', async () => {
   const { isIntact, failures, codes } = await (await withLanes(1)).wave(BLOCK, FULL);
 
   assert.deepEqual([isIntact, failures.size, codes.size], [true, 0, 0]);
+});
+
+test('a misfit group excuses only its own leaves', async () => {
+  const tables = { levels: 1, branches: 'branches', groups: 'groups' };
+  const answersTo = ({ table, keys }: TableKeys) => ({
+    answeredAt: 0,
+    found: keys.map((_, place) => ({ isIntact: true, isMisfit: table === 'groups' && place !== 1, contents: [] })),
+    withoutRow: () => [],
+  });
+  const at = {
+    manifest: { accounts: tables, slots: tables },
+    epoch: { block: { stateRoot: 'ff'.repeat(32) } },
+    roundPause: 1,
+    prepare: (asked: TableKeys[]) => Promise.resolve(() => Promise.resolve(asked.map(answersTo))),
+  } as unknown as EpochLookups;
+  const slots = ['01', '02'].map((byte) => byte.repeat(32)).map((hash) => ({ trie: hash, key: hash, root: hash }));
+
+  const found = await askForPieces(at, [], slots, { accounts: 1, slots: 3 });
+
+  assert.deepEqual(
+    slots.map((leaf) => found.isExcused(leaf)),
+    [true, false],
+  );
 });
 
 test('more leaves than places are refused', async () => {

@@ -22,8 +22,8 @@ export interface FoundPieces {
   /** Whether all rows had the right seals, wanted or not. */
   readonly isIntact: boolean;
   /**
-   * Returns whether a proof may have failed without a lie: a row has found no key in the lanes, or another contract's
-   * branch with the same tag has led to the wrong group while the root was not known.
+   * Returns whether a proof may have failed without a lie: its group or any branch has found no key in the lanes or
+   * folds, or another contract's branch with the same tag has led to the wrong group while the root was not known.
    */
   isExcused(leaf: LeafKey): boolean;
   /** When the last answer arrived, as `performance.now()` tells it. */
@@ -86,12 +86,14 @@ export async function askForPieces(
   await pauseAfter(first[0].answeredAt, leaves, at.roundPause);
   const second = await sendSecond();
   const all = [...first, ...second].flatMap(({ found }) => found);
+  const hasBranchMisfit = first.some(({ found }) => found.some(({ isMisfit }) => isMisfit));
+  const misfitGroups = groupKeys.flatMap((keys, i) => keys.filter((_, place) => second[i].found[place].isMisfit));
+  const wholeGroups = groupKeys.flat().filter((key) => !misfitGroups.includes(key));
   return {
     branches,
     groups: itemsOf(groupKeys, second),
     isIntact: all.every(({ isIntact }) => isIntact),
-    isExcused: (leaf) =>
-      all.some(({ isMisfit }) => isMisfit) || ![undefined, ...groupKeys.flat()].includes(groupFor(leaf)),
+    isExcused: (leaf) => hasBranchMisfit || ![undefined, ...wholeGroups].includes(groupFor(leaf)),
     answeredAt: second[0].answeredAt,
     leaves,
   };

@@ -55,8 +55,9 @@ export interface Wave {
 }
 
 /**
- * What a wave has proved. What is neither here nor failed has to wait for the next wave: a code without a place, or,
- * rarely, a leaf whose rows did not fit into the lanes or whose tag another has too. Addresses are in lower case. Secret.
+ * What a wave has proved. What is neither here nor failed has to wait for the next wave: a code without a place, or a
+ * leaf whose rows did not fit into the lanes or folds, or whose tag another has too. Only under cover is such a leaf not
+ * rare. Addresses are in lower case. Secret.
  */
 export interface ProvenWave {
   readonly block: Block;
@@ -72,6 +73,9 @@ export interface ProvenWave {
   /** Why an account, one of its slots or its code was not proved under right seals. */
   readonly failures: ReadonlyMap<Hex, MorphogenError>;
 }
+
+/** Decoding the large folds of cover traffic gets as much time as the proofs of this many leaves. */
+const COVER_DECODING_LEAVES = 16;
 
 /** The round trips of one wave. What they send, and when, depends on its shape alone. Secret; used once. */
 export class WaveRead {
@@ -109,13 +113,14 @@ export class WaveRead {
       this.headers.require(at.epoch.block),
     ]);
     await mapYielding(wanted, (one) => this.prove(one, found));
+    const work = found.leaves + (this.wave.isCover ? COVER_DECODING_LEAVES : 0);
     if (shape.codes === 0) {
-      return this.after(found.answeredAt, found.leaves, found.isIntact);
+      return this.after(found.answeredAt, work, found.isIntact);
     }
     const lacking = this.lackingCodes();
     const pages = new CodePages(at, lacking, shape.codes, maxCodeBytes);
     await pages.ready();
-    await pauseAfter(found.answeredAt, found.leaves, at.roundPause);
+    await pauseAfter(found.answeredAt, work, at.roundPause);
     const arePagesIntact = await pages.ask();
     lacking.forEach((hash) => this.join(hash, pages));
     // Hashing a long code takes as long as checking some eight proofs.

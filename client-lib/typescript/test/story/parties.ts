@@ -142,7 +142,7 @@ export class StoryParties implements Parties {
     return this.withholds('lists') ? undefined : accessList;
   }
 
-  async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0, onBranchKeysSent }: Wave) {
+  async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0, onBranchKeysSent, isCover = false }: Wave) {
     const block = this.blocks.byHash.get(hash)!;
     const {
       steps = [],
@@ -151,7 +151,9 @@ export class StoryParties implements Parties {
       unproven,
       hangs,
     } = this.events.each ?? this.events[this.waves.length] ?? {};
-    this.waves.push(`${shape.accounts},${shape.slots},${shape.codes} at ${block.label}`);
+    const sizes = `${shape.accounts},${shape.slots},${shape.codes}`;
+    // With the folds of cover traffic, a burst's length would tell bits of an address.
+    this.waves.push(`${sizes}${isCover === (sizes === '8,16,2') ? '' : ' in the wrong folds'} at ${block.label}`);
     this.replicas.push(replica);
     this.receive(`wave ${this.waves.at(-1)} to replica ${replica - this.replicas[0]}`, { hash });
     this.times.push(this.wallTime());

@@ -139,7 +139,7 @@ export class Burst {
   }
 
   private get hasExecutingCall(): boolean {
-    return [...this.calls].some(({ isExecuting }) => isExecuting);
+    return this.callsOfPart.some(({ isExecuting }) => isExecuting);
   }
 
   /** Whether more PIR batches of the current size would suit the RPC calls that still lack state. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -223,7 +224,10 @@ final class WaveTest {
         }
         return MorphogenClient.connectWithCodes(
                 parties.settings(),
-                new BatchCodes((lookups, _, _) -> Optional.of(new LaneChoice(lookups, 1, lanes, 2)), Folds::of));
+                new BatchCodes(
+                        (lookups, _, _) -> Optional.of(new LaneChoice(lookups, 1, lanes, 2)),
+                        Folds::of,
+                        Folds::forCover));
     }
 
     /** Only the table of code has rows that are wide enough. */
@@ -233,7 +237,33 @@ final class WaveTest {
         BatchCodes.Chooser<Folds> folds = (lookups, _, rowBytes) -> Folds.arePossible(1, lookups, rowBytes)
                 ? Optional.of(new Folds(lookups, lookups, rowBytes))
                 : Optional.empty();
-        return MorphogenClient.connectWithCodes(parties.settings(), new BatchCodes(LaneChoice::of, folds));
+        return MorphogenClient.connectWithCodes(parties.settings(), new BatchCodes(LaneChoice::of, folds, folds));
+    }
+
+    @Test
+    void onlyTheTriesOfCoverTrafficTakeItsFolds() {
+        int codeRowBytes =
+                STATE.snapshot().manifest().table("code").orElseThrow().rowBytes();
+        List<Integer> usual = new ArrayList<>();
+        List<Integer> cover = new ArrayList<>();
+        BatchCodes codes = new BatchCodes(LaneChoice::of, notingRowBytes(usual), notingRowBytes(cover));
+
+        try (MorphogenClient client = MorphogenClient.connectWithCodes(parties.settings(), codes)) {
+            assertWhole(send(client, full()));
+            assertThat(cover).isEmpty();
+            usual.clear();
+            assertWhole(client.atBlock(BlockChoice.LATEST).wave(full(), WaveOptions.COVER));
+        }
+
+        assertThat(usual).containsOnly(codeRowBytes);
+        assertThat(cover).hasSize(4).doesNotContain(codeRowBytes);
+    }
+
+    private static BatchCodes.Chooser<Folds> notingRowBytes(List<Integer> into) {
+        return (_, _, rowBytes) -> {
+            into.add(rowBytes);
+            return Optional.empty();
+        };
     }
 
     @ParameterizedTest

@@ -258,7 +258,9 @@ final class StoryParties implements Parties {
         JsonNode event = events.has("each") ? events.path("each") : events.path(Integer.toString(waves.size()));
         sent.add(wave);
         WaveShape shape = wave.shape();
-        waves.add("%d,%d,%d at %s".formatted(shape.accounts(), shape.slots(), shape.codes(), block.label));
+        // With the folds of cover traffic, a burst's length would tell bits of an address.
+        String folds = options.isCover() == shape.equals(new WaveShape(8, 16, 2)) ? "" : " in the wrong folds";
+        waves.add("%d,%d,%d%s at %s".formatted(shape.accounts(), shape.slots(), shape.codes(), folds, block.label));
         receive(
                 "wave " + shape + " to replica "
                         + (wave.replica() - sent.getFirst().replica()),

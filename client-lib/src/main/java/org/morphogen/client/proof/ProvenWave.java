@@ -7,8 +7,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 
 /**
- * What a wave has proved. What is neither here nor failed has to wait for the next wave: a code without a place, or, rarely,
- * a leaf whose rows did not fit into the lanes or whose tag another has too. Secret.
+ * What a wave has proved. What is neither here nor failed has to wait for the next wave: a code without a place, or
+ * a leaf whose rows did not fit into the lanes or folds, or whose tag another has too. Only under cover is such a leaf not rare. Secret.
  *
  * @param intact false if a row had a wrong seal, a dummy's included: a party lies or is damaged, and nothing else is given.
  *     Send the rest of the burst all the same; stopping would tell a liar that its guess was wrong

@@ -295,7 +295,7 @@ final class Burst {
     }
 
     private boolean hasExecutingCall() {
-        return calls.stream().anyMatch(ScheduledCall::isExecuting);
+        return callsOfPart().stream().anyMatch(ScheduledCall::isExecuting);
     }
 
     private boolean canGrow() {

@@ -35,7 +35,7 @@ public final class PinnedLookups {
 
     /** Returns the same lookups of a wave with the folds of cover traffic. */
     public PinnedLookups forCover() {
-        return new PinnedLookups(lookups, view, block, waveReplica, BatchCodes.COVER);
+        return new PinnedLookups(lookups, view, block, waveReplica, codes.forCover());
     }
 
     /** Returns the state that the lookups read. Fails if the block cannot be looked up. */

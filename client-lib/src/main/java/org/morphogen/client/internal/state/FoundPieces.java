@@ -1,9 +1,11 @@
 package org.morphogen.client.internal.state;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.morphogen.client.internal.query.FoundItems;
 import org.morphogen.trie.PieceItems;
 import org.morphogen.trie.PieceKey;
@@ -12,9 +14,9 @@ import org.morphogen.trie.TrieProver;
 /** What the lookups of one question have found under the keys of pieces. Secret; not thread-safe. */
 final class FoundPieces implements PieceItems {
     private final Map<PieceKey, List<byte[]>> items = new HashMap<>();
+    private final Set<PieceKey> misfits = new HashSet<>();
     private PieceItems withoutRow = key -> List.of();
     private boolean intact = true;
-    private boolean misfit;
 
     /**
      * Adds what was found under these keys, in the same order. An empty one stands for a random key: what it finds is of no
@@ -25,7 +27,7 @@ final class FoundPieces implements PieceItems {
             FoundItems item = found.get(i);
             keys.get(i).ifPresent(key -> items.put(key, item.contents()));
             intact &= item.intact();
-            misfit |= item.misfit();
+            keys.get(i).filter(key -> item.misfit()).ifPresent(misfits::add);
         }
     }
 
@@ -44,12 +46,14 @@ final class FoundPieces implements PieceItems {
     }
 
     /**
-     * Returns whether a proof may have failed without a lie: a row has found no key in the lanes or folds, or another contract's branch
-     * with the same tag has led to the wrong group while the root was not known.
+     * Returns whether a proof may have failed without a lie: its group or any branch has found no key in the lanes or folds, or
+     * another contract's branch with the same tag has led to the wrong group while the root was not known.
      */
     boolean isExcused(TrieRoundTrips.Leaf leaf) {
         Optional<PieceKey> group = new TrieProver().group(leaf.trie(), leaf.root(), leaf.key(), this);
-        return misfit || !group.map(items::containsKey).orElse(true);
+        return misfits.stream().anyMatch(key -> key.shape() == PieceKey.Shape.BRANCH)
+                || group.filter(key -> misfits.contains(key) || !items.containsKey(key))
+                        .isPresent();
     }
 
     @Override

@@ -26,6 +26,9 @@ import org.morphogen.trie.proof.ProofVerifier;
 
 /** The round trips of one wave. What they send, and when, depends on its shape alone. Secret; used once, by one thread. */
 final class WaveRead {
+    /** Decoding the large folds of cover traffic gets as much time as the proofs of this many leaves. */
+    private static final int COVER_DECODING_LEAVES = 16;
+
     private final PinnedLookups lookups;
     private final StateVersion asOf;
     private final Wave wave;
@@ -65,13 +68,15 @@ final class WaveRead {
         headers.finish(header, asOf.block());
         LeafProofs proofs = new LeafProofs(asOf, headers.root(), found);
         wave.leaves().forEach(one -> prove(one, proofs, found));
+        RoundTripPause afterGroups =
+                base.forLeaves(shape.accounts() + shape.slots() + (options.isCover() ? COVER_DECODING_LEAVES : 0));
         if (shape.codes() == 0) {
-            return after(pause, rounds.answeredAt(), found.areIntact());
+            return after(afterGroups, rounds.answeredAt(), found.areIntact());
         }
         int pageCount = settings.codePages(lookups.maxCodeBytes());
         List<Bytes32> lacking = lackingCodes();
         CodePages pages = new CodePages(lookups, lacking, shape.codes(), pageCount);
-        pause.await(rounds.answeredAt());
+        afterGroups.await(rounds.answeredAt());
         boolean arePagesIntact = pages.ask();
         MorphogenException tooLong = StateReader.tooLong(pageCount);
         lacking.forEach(hash -> join(hash, pages, tooLong));

@@ -14,7 +14,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.internal.query.FoundItems;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
 import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.Nibbles;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
@@ -29,6 +31,9 @@ final class FoundPiecesTest {
     private static final int SHARED_BYTES = 5;
     private static final byte[] VALUE =
             new AccountLeaf(1, BigInteger.TEN, AccountLeaf.EMPTY_ROOT, AccountLeaf.NO_CODE).stored();
+
+    private static final FoundItems MISFIT = new FoundItems(true, true, List.of());
+    private static final FoundItems NOTHING = new FoundItems(true, false, List.of());
 
     /** Somebody may search for addresses whose hashes begin alike, until there are branches that no row holds. */
     @Test
@@ -56,6 +61,28 @@ final class FoundPiecesTest {
             List<byte[]> proof = new TrieProver().proof(TrieId.WORLD, root, key, found);
             assertThat(ProofVerifier.verify(root, key, proof)).isPresent();
         }
+    }
+
+    /** Misfits are common under cover traffic, and must not hide a lie about another leaf. */
+    @Test
+    void aMisfitGroupExcusesOnlyItsOwnLeaves() {
+        TrieRoundTrips.Leaf unlucky = leafOf(1);
+        TrieRoundTrips.Leaf other = leafOf(2);
+        FoundPieces found = new FoundPieces();
+
+        found.add(List.of(groupOf(unlucky), groupOf(other), Optional.empty()), List.of(MISFIT, NOTHING, MISFIT));
+
+        assertThat(found.isExcused(unlucky)).isTrue();
+        assertThat(found.isExcused(other)).isFalse();
+    }
+
+    private static TrieRoundTrips.Leaf leafOf(int contract) {
+        Bytes32 hash = Keccak256.of(new byte[] {(byte) contract});
+        return new TrieRoundTrips.Leaf(TrieId.storageOf(hash), Optional.of(hash), hash);
+    }
+
+    private static Optional<PieceKey> groupOf(TrieRoundTrips.Leaf leaf) {
+        return Optional.of(PieceKey.group(leaf.trie(), Nibbles.NONE));
     }
 
     /** Returns keys of which every other one begins with the same ten nibbles. */
