@@ -22,6 +22,11 @@ import org.morphogen.failure.FailureReason;
  * on loopback and to onion services: for any other endpoint without TLS settings, the methods fail with SETTINGS_INVALID.
  */
 public final class GrpcChannels {
+    /**
+     * The flow-control window of a client's connection. Its updates queue behind the keys that the client uploads, so with
+     * a small window the answers to one wave would wait for the upload of the next.
+     */
+    private static final int CLIENT_WINDOW_BYTES = 8 << 20;
 
     /** One for each kind of settings that the process has: its own, and one for each other party. */
     private static final Map<TlsSettings, Calling> CLIENTS = new ConcurrentHashMap<>();
@@ -63,20 +68,26 @@ public final class GrpcChannels {
     static ManagedChannel channel(Endpoint to, PartyDialer dialer, Executor executor) {
         List<ClientInterceptor> interceptors = new ArrayList<>(List.of(dialer.bytes()));
         dialer.trust().token().map(BearerToken::sending).ifPresent(interceptors::add);
-        return channel(to, dialer.trust().asTls(), dialer.route(), executor, interceptors);
+        return channel(to, dialer.trust().asTls(), dialer.route(), executor, interceptors, CLIENT_WINDOW_BYTES);
     }
 
     /** Returns a gRPC channel to one endpoint. It connects when first used, and again when the connection is lost. */
     public static ManagedChannel channel(Endpoint to, TlsSettings tls, Executor executor) {
-        return channel(to, tls, Route.DIRECT, executor, List.of());
+        return channel(to, tls, Route.DIRECT, executor, List.of(), NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
     }
 
     private static ManagedChannel channel(
-            Endpoint to, TlsSettings tls, Route route, Executor executor, List<ClientInterceptor> interceptors) {
+            Endpoint to,
+            TlsSettings tls,
+            Route route,
+            Executor executor,
+            List<ClientInterceptor> interceptors,
+            int windowBytes) {
         route.requireReaches(to);
         NettyChannelBuilder builder = address(to, route)
                 .executor(executor)
                 .intercept(interceptors)
+                .initialFlowControlWindow(windowBytes)
                 .maxInboundMessageSize(Limits.MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(Limits.MAX_METADATA_BYTES)
                 .keepAliveTime(Limits.KEEPALIVE_AFTER.toSeconds(), TimeUnit.SECONDS)
