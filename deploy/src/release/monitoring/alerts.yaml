@@ -38,11 +38,14 @@ groups:
           summary: "A read from outside fails, or wallets refuse its block"
           action: "The output of morphogen probe says why; morphogen admin status says which party is at fault."
       - alert: MorphogenNearCapacity
-        expr: rate(morphogen_scan_busy_seconds_total[5m]) > 0.35
+        # A few wallets keep a large node scanning all the time, so the passes must be filling up too.
+        expr: >-
+          rate(morphogen_scan_busy_seconds_total[5m]) > 0.7 and
+          rate(morphogen_scanned_key_bytes_total[5m]) / rate(morphogen_scanned_bytes_total[5m]) > morphogen_pass_keys / 6
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} scans {{ $value | humanizePercentage }} of the time, so wallets wait"
+          summary: "{{ $labels.instance }} scans {{ $value | humanizePercentage }} of the time, for many wallets at once"
           action: "Add replicas or cores. If few callers cause it, set callerScanRate."
       - alert: MorphogenCallersRefused
         expr: rate(morphogen_refused_total{what=~"QUERY|CALL|CONNECTION"}[5m]) > 1 or morphogen_connections_open / morphogen_connections_limit > 0.8
