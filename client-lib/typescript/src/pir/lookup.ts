@@ -102,9 +102,7 @@ export class Lookups {
       const turns = new Turns(MOST_MESSAGES_OF_ONE_CALL);
       const unplaced = this.overflows.of(view, epoch);
       const sent = asked.map(({ plan, messages }) =>
-        Promise.all(
-          messages.map((keys) => turns.run(() => this.turns.run(() => send(plan, keys())))),
-        ),
+        Promise.all(messages.map((keys) => turns.run(() => this.turns.run(() => send(plan, keys()))))),
       );
       try {
         const [overflow, ...sums] = await Promise.all([unplaced, ...sent]);

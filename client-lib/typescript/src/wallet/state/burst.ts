@@ -177,7 +177,7 @@ export class Burst {
   advance(now: number): void {
     this.phase = 'sending';
     if (this.sent < this.part.length) {
-      this.awaitsRerun &&= this.tryLinger(MAX_HEAD_START_GAPS);
+      this.awaitsRerun = this.awaitsRerun && this.tryLinger(MAX_HEAD_START_GAPS);
       return;
     }
     if (
