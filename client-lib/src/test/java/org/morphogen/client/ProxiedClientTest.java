@@ -140,8 +140,10 @@ final class ProxiedClientTest {
 
     private static void awaitWatches(TwoParties parties, MorphogenClient client) {
         for (FakeParty party : parties.both()) {
-            FakeCoordinator coordinator = party.coordinators().getFirst();
-            coordinator.publish(coordinator.view().toBuilder().setChainId(5).build());
+            // The client follows a later coordinator if the first one was slow to answer.
+            for (FakeCoordinator coordinator : party.coordinators()) {
+                coordinator.publish(coordinator.view().toBuilder().setChainId(5).build());
+            }
         }
         // Only a watch that has begun brings that view.
         await().until(() -> client.statedChainIds().stream().allMatch(OptionalLong.of(5)::equals));
