@@ -1,5 +1,7 @@
 // Accounts, storage and the one latest block.
 import { pad } from 'viem';
+import { WebSocket } from 'ws';
+import { bundle } from '../lib/bundle.mjs';
 import { expect, expectError } from '../lib/context.mjs';
 import { accountOf, ask, hex, post, rpc } from '../lib/util.mjs';
 import { ABSENT, balanceSlot, TOKENS } from '../lib/world.mjs';
@@ -21,6 +23,27 @@ export const reads = {
       ),
       c.same('eth_getProof', TOKENS[1], ['0x02', balanceSlot(alice), '0x7'], 'latest'),
     ]);
+  },
+  // These tables are too small for the client to choose folds, so it is made to take one for each key.
+  async 'provider-folds'(c) {
+    const { connect } = await bundle(c.stack, 'client', "export * from './index.js';");
+    const client = await connect({ parties: c.stack.parties, webSocket: WebSocket });
+    c.atEnd(() => client.close());
+    let folded = 0;
+    client.lookups.chooseFolds = (lookups, _rows, rowBytes) => (rowBytes >= 2048 ? (folded++, lookups) : 0);
+    const { number } = await c.settled();
+    const [address, slot] = [TOKENS[1].toLowerCase(), balanceSlot(alice)];
+
+    const { accounts, codes } = await client.wave(number, {
+      shape: { accounts: 4, slots: 4, codes: 1 },
+      leaves: [{ address, slots: [slot] }],
+      codes: [address],
+    });
+
+    expect('folds were offered', folded > 0, true);
+    expect('code', [...codes.values()], [await rpc(c.node, 'eth_getCode', address, hex(number))]);
+    const balance = await rpc(c.node, 'eth_getStorageAt', address, slot, hex(number));
+    expect('slot', accounts.get(address).storageProof[0].value, BigInt(balance));
   },
   async 'state-block-objects'(c) {
     const { number, hash } = await rpc(c.node, 'eth_getBlockByNumber', hex((await c.chain.head()) - 1), false);
