@@ -49,14 +49,15 @@ final class SizingCommand implements Callable<Integer> {
             names = "--bandwidth",
             paramLabel = "GB",
             defaultValue = "350",
-            description = "What the server scans in a second with one key (${DEFAULT-VALUE}).")
+            description = "The GB that the server scans in a second with one key (${DEFAULT-VALUE}).")
     private double bandwidth;
 
     @Option(
             names = "--arithmetic",
             paramLabel = "GB",
             defaultValue = "34000",
-            description = "What it scans in a second when saturated, times the keys of a row (${DEFAULT-VALUE}).")
+            description =
+                    "The GB that it scans in a second when saturated, times the keys of a row; some 350 for each core (${DEFAULT-VALUE}).")
     private double arithmetic;
 
     @Option(
@@ -94,7 +95,8 @@ final class SizingCommand implements Callable<Integer> {
 
     private void check() {
         if (tables.size() != TABLES) {
-            throw FailureReason.SETTINGS_INVALID.because("--tables needs five sizes, separated by commas.");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--tables needs five sizes in GB, separated by commas: account branches, account groups, slot branches, slot groups and code.");
         }
         tables.forEach(size -> requireWithin("--tables", size, 0.001, 1000));
         crowds.forEach(wallets -> requireWithin("--wallets", wallets, 1, 100_000));
