@@ -24,13 +24,15 @@ export const reads = {
       c.same('eth_getProof', TOKENS[1], ['0x02', balanceSlot(alice), '0x7'], 'latest'),
     ]);
   },
-  // These tables are too small for the client to choose folds, so it is made to take one for each key.
+  // These tables are too small for the client to choose folds, so it is made to take one for each key,
+  // within the protocol's limits: from Amsterdam on, one code takes 33 keys.
   async 'provider-folds'(c) {
     const { connect } = await bundle(c.stack, 'client', "export * from './index.js';");
     const client = await connect({ parties: c.stack.parties, webSocket: WebSocket });
     c.atEnd(() => client.close());
     let folded = 0;
-    client.lookups.chooseFolds = (lookups, _rows, rowBytes) => (rowBytes >= 2048 ? (folded++, lookups) : 0);
+    client.lookups.chooseFolds = (lookups, _rows, rowBytes) =>
+      rowBytes >= 2048 && lookups <= 32 ? (folded++, lookups) : 0;
     const { number } = await c.settled();
     const [address, slot] = [TOKENS[1].toLowerCase(), balanceSlot(alice)];
 
