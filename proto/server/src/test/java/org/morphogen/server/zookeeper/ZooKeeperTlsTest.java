@@ -17,6 +17,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.server.NettyServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.auth.ProviderRegistry;
 import org.apache.zookeeper.server.auth.X509AuthenticationProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,6 +53,8 @@ final class ZooKeeperTlsTest {
         property("zookeeper.ssl.trustStore.location", process.certificate().toString());
         property("zookeeper.ssl.trustStore.type", "PEM");
         property("zookeeper.authProvider.x509", X509AuthenticationProvider.class.getName());
+        // ZooKeeper loads its auth providers once in a JVM, perhaps for an earlier test's server.
+        ProviderRegistry.reset();
         Path data = Files.createDirectory(folder.resolve("data"));
         server = ServerCnxnFactory.createFactory();
         server.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10, -1, true);
@@ -68,6 +71,7 @@ final class ZooKeeperTlsTest {
                 System.setProperty(name, value);
             }
         });
+        ProviderRegistry.reset();
     }
 
     @Test
