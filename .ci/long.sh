@@ -7,7 +7,7 @@ cd "$(dirname -- "$0")/.."
 required="units parties chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
-release=b1552dc3
+release=ee9fffae
 
 usage() {
     cat <<'TEXT'
