@@ -16,7 +16,7 @@ import org.morphogen.coordinator.feed.NodeFeed;
 import org.morphogen.coordinator.feed.live.JsonRpcFeed;
 import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.recording.RecordedFeed;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
+import org.morphogen.transport.http.EthereumNodeUrl;
 
 /**
  * Settings for the source of the chain's blocks: Ethereum nodes, a file, or both. A class, not a record, so that

@@ -14,8 +14,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.JoinPreparation;
-import org.morphogen.server.ethereum.PrintableText;
 import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.transport.http.PrintableText;
 
 /**
  * Fetches the snapshot that a party offers, through its restarts and changes of the offer. The party names the digest

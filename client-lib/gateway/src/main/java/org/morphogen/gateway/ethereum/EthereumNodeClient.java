@@ -21,13 +21,14 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
-import org.morphogen.server.ethereum.DirectHttp;
-import org.morphogen.server.ethereum.EthereumNodeHttp;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
-import org.morphogen.server.ethereum.HttpTransport;
-import org.morphogen.server.ethereum.PrintableText;
-import org.morphogen.server.ethereum.ReplyTooLargeException;
 import org.morphogen.transport.Route;
+import org.morphogen.transport.http.DirectHttp;
+import org.morphogen.transport.http.EthereumNodeHttp;
+import org.morphogen.transport.http.EthereumNodeUrl;
+import org.morphogen.transport.http.HttpTransport;
+import org.morphogen.transport.http.NoTunnelException;
+import org.morphogen.transport.http.PrintableText;
+import org.morphogen.transport.http.ReplyTooLargeException;
 
 /**
  * A JSON-RPC client for an execution client. Replies are limited to {@value #MAX_BYTES} bytes unless the caller expects
@@ -138,7 +139,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         } catch (HttpTimeoutException e) {
             throw failed(method, "no answer within " + deadline.toSeconds() + " s", e)
                     .with(UpstreamFailure.KIND, UpstreamFailure.TIMEOUT.name());
-        } catch (SocksHttp.NoTunnelException e) {
+        } catch (NoTunnelException e) {
             throw failed(method, String.valueOf(e.getMessage()), e).with(UpstreamFailure.UNSENT, "true");
         } catch (ConnectException e) {
             throw failed(method, "no connection", e).with(UpstreamFailure.UNSENT, "true");

@@ -13,8 +13,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.gateway.rpc.BoundedJson;
-import org.morphogen.server.disk.MeteredInputStream;
-import org.morphogen.server.ethereum.ReplyTooLargeException;
+import org.morphogen.transport.http.MeteredInputStream;
+import org.morphogen.transport.http.ReplyTooLargeException;
 
 /**
  * Parses one JSON reply, and limits the memory of the parsed tree. Any reply may use 1/64 of the heap. Only one reply

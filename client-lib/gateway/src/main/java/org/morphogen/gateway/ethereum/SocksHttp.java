@@ -23,8 +23,9 @@ import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.util.component.LifeCycle;
-import org.morphogen.server.ethereum.HttpTransport;
 import org.morphogen.transport.SocksProxy;
+import org.morphogen.transport.http.HttpTransport;
+import org.morphogen.transport.http.NoTunnelException;
 
 /**
  * HTTP through a SOCKS proxy, using Jetty because the JDK's HttpClient ignores SOCKS proxies. Instances share no
@@ -34,13 +35,6 @@ final class SocksHttp implements HttpTransport {
     private final SocksProxy proxy;
     private final Duration backstop;
     private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
-
-    /** The SOCKS tunnel could not be opened, so the request was never sent. The message is meant for the user. */
-    static final class NoTunnelException extends IOException {
-        NoTunnelException(String message, Throwable cause) {
-            super(message, cause);
-        }
-    }
 
     SocksHttp(SocksProxy proxy, String credential, Duration deadline) {
         this.proxy = proxy;

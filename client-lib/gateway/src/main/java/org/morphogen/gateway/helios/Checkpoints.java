@@ -14,7 +14,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
+import org.morphogen.transport.http.EthereumNodeUrl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

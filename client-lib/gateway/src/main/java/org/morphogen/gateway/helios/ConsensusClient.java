@@ -15,8 +15,8 @@ import org.morphogen.gateway.rpc.BoundedJson;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
-import org.morphogen.server.ethereum.EthereumNodeHttp;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
+import org.morphogen.transport.http.EthereumNodeHttp;
+import org.morphogen.transport.http.EthereumNodeUrl;
 
 /** A Beacon API client that fetches checkpoints. Its methods throw IOException on a missing or invalid response. */
 record ConsensusClient(EthereumNodeUrl url) {

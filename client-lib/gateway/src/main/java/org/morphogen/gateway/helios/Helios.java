@@ -14,7 +14,7 @@ import org.morphogen.gateway.npm.NodeScript;
 import org.morphogen.gateway.npm.Npm;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.PrintableText;
 
 /** Runs the unmodified Helios light client in a subprocess, and uses it only for block headers. Thread-safe. */
 public final class Helios implements TrustedSource, AutoCloseable {

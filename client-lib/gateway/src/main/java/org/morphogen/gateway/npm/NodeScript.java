@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.server.ethereum.PrintableText;
 import org.morphogen.transport.Backoff;
+import org.morphogen.transport.http.PrintableText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

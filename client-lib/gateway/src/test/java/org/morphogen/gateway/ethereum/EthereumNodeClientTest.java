@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.gateway.blocks.HastyClock;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.server.ethereum.EthereumNodeHttp;
+import org.morphogen.transport.http.EthereumNodeHttp;
 
 /** An upstream on loopback refuses calls as providers do. */
 class EthereumNodeClientTest {

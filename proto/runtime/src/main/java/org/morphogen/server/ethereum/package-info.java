@@ -1,4 +1,4 @@
-/** An Ethereum node's URL, the HTTP exchange with it, and its replies made fit for logs and messages. */
+/** Encodes the headers of blocks, and computes the roots of their lists. */
 @NullMarked
 package org.morphogen.server.ethereum;
 

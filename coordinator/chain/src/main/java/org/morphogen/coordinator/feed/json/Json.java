@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
-import org.morphogen.server.disk.MeteredInputStream;
+import org.morphogen.transport.http.MeteredInputStream;
 
 /** Helps to read JSON token by token: goes through objects and arrays, and fails if a value has the wrong type. */
 public final class Json {

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.PrintableText;
 
 /** Parses and formats the hex values in Ethereum's JSON. Every error message begins with the path of the value. */
 public final class JsonHex {

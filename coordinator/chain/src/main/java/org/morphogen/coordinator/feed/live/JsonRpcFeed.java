@@ -25,8 +25,8 @@ import org.morphogen.coordinator.feed.rpc.EthereumNodeConnection;
 import org.morphogen.coordinator.feed.rpc.RpcCall;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.http.EthereumNodeUrl;
 
 /**
  * Reads blocks and their changes from an Ethereum node over JSON-RPC: from a block's access list if it has one, else from

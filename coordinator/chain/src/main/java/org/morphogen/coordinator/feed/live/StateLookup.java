@@ -20,8 +20,8 @@ import org.morphogen.coordinator.feed.rpc.RpcReplyReader;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.http.EthereumNodeUrl;
 
 /**
  * Asks an Ethereum node what an exported state lacks: which block it belongs to, and the code of its contracts. Thread-safe.

@@ -34,8 +34,8 @@ import org.morphogen.coordinator.feed.trace.BlockTracing;
 import org.morphogen.coordinator.feed.trace.CreationTracer;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.EthereumNodeUrl;
+import org.morphogen.transport.http.PrintableText;
 
 /** Tries whether an execution client can feed a party. Changes nothing there. Not thread-safe. */
 public final class ExecutionClientProbe implements AutoCloseable {

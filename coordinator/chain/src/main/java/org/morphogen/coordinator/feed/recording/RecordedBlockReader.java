@@ -18,7 +18,7 @@ import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.PrintableText;
 
 /**
  * Reads recorded blocks from a file with one JSON object on each line. Each block is read on request. Not thread-safe.

@@ -10,7 +10,7 @@ import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.PrintableText;
 
 /**
  * Reads the words that storage slots have after a block, from a line of recorded blocks. Their JSON is {@code {address:

@@ -11,10 +11,10 @@ import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.rpc.RpcReplyReader.ResultReader;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.ethereum.EthereumNodeHttp;
-import org.morphogen.server.ethereum.EthereumNodeUrl;
-import org.morphogen.server.ethereum.PrintableText;
-import org.morphogen.server.ethereum.ReplyTooLargeException;
+import org.morphogen.transport.http.EthereumNodeHttp;
+import org.morphogen.transport.http.EthereumNodeUrl;
+import org.morphogen.transport.http.PrintableText;
+import org.morphogen.transport.http.ReplyTooLargeException;
 
 /**
  * Sends JSON-RPC requests to an Ethereum node. Replies are parsed while they arrive, up to a size limit. Every failure

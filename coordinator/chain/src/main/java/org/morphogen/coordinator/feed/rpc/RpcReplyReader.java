@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.PrintableText;
 
 /** Reads an Ethereum node's reply to a batch of JSON-RPC calls whose results have the same type. Not thread-safe. */
 public final class RpcReplyReader<T> {

@@ -14,7 +14,7 @@ import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.PrintableText;
 
 /**
  * Reads the diffs of a block's transactions from a node's trace or a file of recorded blocks. Accepts at most

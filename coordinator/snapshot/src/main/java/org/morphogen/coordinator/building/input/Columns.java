@@ -7,7 +7,7 @@ import org.morphogen.row.Account32;
 import org.morphogen.row.BinsN;
 import org.morphogen.row.BytesN;
 import org.morphogen.row.RowSchema;
-import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.http.PrintableText;
 
 /**
  * The columns that the input of a table may have.

@@ -13,8 +13,8 @@ import java.util.Locale;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.ethereum.PrintableText;
 import org.morphogen.server.text.FieldNames;
+import org.morphogen.transport.http.PrintableText;
 
 /**
  * Reads the accounts of a genesis file as geth and Besu do: one JSON object whose {@code alloc} maps addresses to accounts with

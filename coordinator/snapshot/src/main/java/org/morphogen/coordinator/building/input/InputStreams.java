@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
-import org.morphogen.server.disk.MeteredInputStream;
+import org.morphogen.transport.http.MeteredInputStream;
 
 /** Wraps the stream of an input, to decompress it and to measure how much has been read. */
 public final class InputStreams {

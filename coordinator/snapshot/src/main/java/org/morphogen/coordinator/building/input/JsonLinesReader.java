@@ -6,8 +6,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import org.morphogen.server.ethereum.PrintableText;
 import org.morphogen.server.text.TextReader;
+import org.morphogen.transport.http.PrintableText;
 
 /**
  * Reads a table's input with one JSON object on each line. Its fields have the same names as the columns of a CSV file.

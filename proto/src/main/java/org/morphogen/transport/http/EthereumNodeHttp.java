@@ -1,6 +1,5 @@
-package org.morphogen.server.ethereum;
+package org.morphogen.transport.http;
 
-import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -18,7 +17,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPInputStream;
-import org.morphogen.server.disk.MeteredInputStream;
 
 /**
  * Exchanges JSON with an Ethereum node over HTTP, with basic authorization and gzip. A reply is read while it arrives.
@@ -94,9 +92,11 @@ public final class EthereumNodeHttp implements AutoCloseable {
         return exchange(request(url.target(), Optional.of(json)), maxBytes, reader);
     }
 
-    /** Gets a path below the node's URL. The path begins with a slash. */
+    /** Gets a path below the node's URL. The path begins with a slash, and its query joins the URL's. */
     public <T> T get(String path, long maxBytes, ReplyReader<T> reader) throws IOException, InterruptedException {
-        URI below = URI.create(url.target().toString().replaceFirst("/*(\\?|$)", path + "$1"));
+        String[] parts = url.target().toString().split("\\?", 2);
+        String query = parts.length == 1 ? "" : (path.contains("?") ? "&" : "?") + parts[1];
+        URI below = URI.create(parts[0].replaceFirst("/+$", "") + path + query);
         return exchange(request(below, Optional.empty()), maxBytes, (status, body) -> reader.read(status.code(), body));
     }
 
@@ -120,8 +120,12 @@ public final class EthereumNodeHttp implements AutoCloseable {
             throw new HttpTimeoutException("no answer within " + deadline.toMillis() + " ms");
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            Throwables.throwIfInstanceOf(cause, IOException.class);
-            Throwables.throwIfInstanceOf(cause, RuntimeException.class);
+            if (cause instanceof IOException failure) {
+                throw failure;
+            }
+            if (cause instanceof RuntimeException failure) {
+                throw failure;
+            }
             // GZIPInputStream recurses for each empty member, so a reply can overflow that thread's stack.
             throw new IOException("the reply could not be read", cause);
         } finally {

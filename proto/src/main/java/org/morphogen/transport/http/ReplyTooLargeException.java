@@ -1,4 +1,4 @@
-package org.morphogen.server.ethereum;
+package org.morphogen.transport.http;
 
 import java.io.IOException;
 import java.io.Serial;

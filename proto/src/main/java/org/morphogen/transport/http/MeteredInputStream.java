@@ -1,4 +1,4 @@
-package org.morphogen.server.disk;
+package org.morphogen.transport.http;
 
 import java.io.FilterInputStream;
 import java.io.IOException;

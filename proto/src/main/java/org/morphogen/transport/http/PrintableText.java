@@ -1,4 +1,4 @@
-package org.morphogen.server.ethereum;
+package org.morphogen.transport.http;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package org.morphogen.server.ethereum;
+package org.morphogen.transport.http;
 
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
