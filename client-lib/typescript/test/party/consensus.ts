@@ -17,7 +17,7 @@ export async function consensusOn(
   t: TestContext,
   block: Block,
 ): Promise<{ executionRpc: string; consensusRpc: string; checkpoint: string }> {
-  const { startConsensus } = await import(`${CONSENSUS}/consensus.mjs`);
+  const { startConsensus } = await import(`${CONSENSUS}/consensus/server.mjs`);
   const executionRpc = await nodeWith(t, block);
   const { url, checkpoint, stop } = await startConsensus(executionRpc);
   t.after(() => stop());

@@ -5,7 +5,7 @@
 import './lib/loopback.mjs';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startConsensus } from '../consensus.mjs';
+import { startConsensus } from '../consensus/server.mjs';
 import { payment } from './cases/history.mjs';
 import { Chain } from './lib/chain.mjs';
 import { context } from './lib/context.mjs';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { pad } from 'viem';
-import { startConsensus } from '../../consensus.mjs';
+import { startConsensus } from '../../consensus/server.mjs';
 import { expect, expectError } from '../lib/context.mjs';
 import { accountOf, ask, listen, post, rpc, show, until } from '../lib/util.mjs';
 import { TOKENS } from '../lib/world.mjs';
