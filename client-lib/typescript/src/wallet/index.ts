@@ -7,6 +7,7 @@ export { connectProvider, type WalletProvider } from './provider.js';
 export type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';
 export type { ListProgress } from './state/public-contracts.js';
 export type { SuspectContract } from './state/suspect-contracts.js';
+export type { ConsensusSettings } from './light-client/settings.js';
 export type { WalletSettings } from './settings.js';
 export type { EvmWorker } from './worker/evm-client.js';
 export { serveEvm } from './worker/evm-server.js';

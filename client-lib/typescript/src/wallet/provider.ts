@@ -3,11 +3,12 @@ import { Connector } from '../connector.js';
 import type { PartyNames } from '../transport/party-name.js';
 import { type AnyNotes, openNotes } from '../read/note-cache.js';
 import { stretched } from '../transport/tor.js';
-import type { Events, Requests } from '../view/headers.js';
+import type { Events, Headers, Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
 import { ChainId } from './head/chain-id.js';
 import type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';
+import type { Consensus } from './light-client/consensus.js';
 import { eventsOnChain } from './methods/chain-guard.js';
 import { PartyLink } from './party-link.js';
 import { requestsOf } from './rpc/node-requests.js';
@@ -22,7 +23,8 @@ import { ProviderEvm } from './worker/provider-evm.js';
  * An EIP-1193 provider that answers as an execution client would. It emits `connect` when both PIR servers answer,
  * `disconnect` when one cannot be reached, and four non-standard events:
  *
- * - `problem` (a MorphogenError): a PIR server sent a wrong answer, or `notes` failed. Fires even if no request failed.
+ * - `problem` (a MorphogenError): a PIR server sent a wrong answer, `notes` failed, or the light client has a problem or
+ *   a warning, whose code is in `facts.consensus`. Fires even if no request failed.
  * - `suspectContract` (a SuspectContract): a contract may be signalling data to the PIR servers by triggering lookups.
  * - `droppedTransaction` (a DroppedTransaction): a transaction's nonce is free again, which cancels nothing.
  * - `publicContracts` (a ListProgress): the progress of prefetching well-known contracts without PIR.
@@ -74,15 +76,26 @@ const SHARED_EVENTS = ['connect', 'disconnect'];
 export async function connectProvider(settings: WalletSettings<PartyNames, AnyNotes>): Promise<WalletProvider> {
   requireValid(settings);
   const notes = await openNotes(settings.notes);
-  const link = new PartyLink(new Connector({ ...settings, notes }));
+  let consensus: Consensus | undefined;
+  // Reads through `client` rest on the light client too.
+  const verified: Headers = (number, hash) => consensus?.stateRootOf(number, hash);
+  const headers = settings.consensus === undefined ? settings.headers : verified;
+  const link = new PartyLink(new Connector({ ...settings, notes, headers }));
   try {
     if (!settings.startOffline) {
       await link.requireConnection();
     }
     const chainId = new ChainId(settings.chainId, link.parties);
+    if (settings.consensus !== undefined) {
+      const loaded = await import('./light-client/consensus.js');
+      consensus = new loaded.Consensus(settings.consensus, settings, chainId.value, link.parties, notes, SYSTEM_CLOCK);
+    }
     const kept = new WalletNotes(notes, chainId);
-    await kept.load();
-    return new Provider(link, chainId, kept, settings);
+    await kept.load(consensus ? [consensus.noteKey] : []);
+    if (!settings.startOffline) {
+      await consensus?.start();
+    }
+    return new Provider(link, chainId, kept, consensus, settings);
   } catch (error) {
     link.close();
     throw error;
@@ -113,6 +126,7 @@ class Provider implements WalletProvider {
     private readonly link: PartyLink,
     private readonly chainId: ChainId,
     private readonly kept: WalletNotes,
+    consensus: Consensus | undefined,
     settings: WalletSettings<PartyNames, AnyNotes>,
   ) {
     const fallback: (Requests & Partial<Events>) | undefined = requestsOf(settings.fallback);
@@ -123,6 +137,7 @@ class Provider implements WalletProvider {
       parties: link.parties,
       chainId,
       headers: settings.headers,
+      consensus,
       // Cover traffic hides when the wallet is active. An upstream RPC provider would learn those times from requests
       // for old blocks, so cover traffic disables the upstream.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? fallback),
@@ -152,6 +167,7 @@ class Provider implements WalletProvider {
     // The first announcement waits for the timer, since nobody can listen yet.
     this.timer = setInterval(() => {
       this.announce();
+      consensus?.takeNews().forEach(peers.report);
       tick();
     }, TICK_MILLIS);
     // In Node.js, the timer must not keep the process alive.

@@ -12,6 +12,7 @@ import { contractListOf, type PublicContracts } from './contracts/contract-list.
 import { UNKNOWN_CHAIN } from './contracts/list-entries.js';
 import type { Fork } from './evm/forks.js';
 import { logContractsOf } from './history/log-contract.js';
+import { type ConsensusSettings, consensusSettingsOf } from './light-client/settings.js';
 import type { EvmWorker } from './worker/evm-client.js';
 
 const MAX_COVER_SECONDS = 60;
@@ -31,6 +32,12 @@ export interface WalletSettings<
    */
   readonly startOffline?: boolean | undefined;
   /**
+   * Turns on the built-in light client, so that only blocks count which Ethereum's sync committee has signed. Give the
+   * URL of a consensus client with the light-client API, best with a `checkpoint`. Default: none, which leaves the
+   * choice of blocks to `headers`, or else to both PIR servers together.
+   */
+  readonly consensus?: ConsensusSettings | string | undefined;
+  /**
    * Handles the methods for accounts, signing and sending transactions. Give a wallet, an execution client, or an
    * execution client's URL.
    */
@@ -38,8 +45,8 @@ export interface WalletSettings<
   /** An untrusted RPC provider for the blocks and receipts that the PIR servers do not serve. Default: `fallback`. */
   readonly upstream?: Requests | string | undefined;
   /**
-   * Whether to update cached state from the PIR servers' state diffs ("change lists") even when the `headers` setting
-   * names your own node or light client. The diffs save PIR lookups. But no block header commits to the diffs, so the
+   * Whether to update cached state from the PIR servers' state diffs ("change lists") even when `consensus` or
+   * `headers` is set. The diffs save PIR lookups. But no block header commits to the diffs, so the
    * two servers could collude to forge a diff. Default: false.
    */
   readonly trustChangeLists?: boolean | undefined;
@@ -103,6 +110,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
   requireNoFlagNames(settings);
   requireValidCover(settings);
   requireValidRemembering(settings);
+  requireValidConsensus(settings);
   if (settings.startOffline && settings.chainId === undefined) {
     throw new MorphogenError(
       'REQUEST_INVALID',
@@ -138,16 +146,30 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
 }
 
 /**
- * Rejects settings named `cover` and `proxy`. These are the gateway's command-line flags; this library uses
- * `coverSeconds` and `tor`. Ignoring a misnamed setting would silently leave the user without cover traffic or Tor.
+ * Rejects settings that are named like the gateway's command-line flags. Ignoring one would silently leave the user
+ * without cover traffic, Tor or a checkpoint.
  */
 function requireNoFlagNames(settings: object): void {
-  const advice = { cover: "Use 'coverSeconds'.", proxy: "Use 'tor', as docs/provider.md shows." };
+  const advice = {
+    cover: "Use 'coverSeconds'.",
+    proxy: "Use 'tor', as docs/provider.md shows.",
+    checkpoint: 'Use consensus: { url, checkpoint }.',
+  };
   for (const [name, instead] of Object.entries(advice)) {
     if ((settings as Record<string, unknown>)[name] !== undefined) {
       throw new MorphogenError('REQUEST_INVALID', `${name}: is no setting of the provider. ${instead}`);
     }
   }
+}
+
+function requireValidConsensus({ consensus, headers, tor }: WalletSettings<PartyNames, AnyNotes>): void {
+  if (consensus === undefined) {
+    return;
+  }
+  if (headers !== undefined) {
+    throw new MorphogenError('REQUEST_INVALID', "consensus: takes the place of 'headers'. Leave one of them out.");
+  }
+  consensusSettingsOf(consensus, tor);
 }
 
 function requireValidRemembering({

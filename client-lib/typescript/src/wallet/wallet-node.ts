@@ -21,6 +21,7 @@ import { Mempool } from './history/mempool.js';
 import { type DroppedTransaction, PendingTransactions } from './history/pending-transactions.js';
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
+import type { Consensus } from './light-client/consensus.js';
 import { boundToChain } from './methods/chain-guard.js';
 import { chainMethods } from './methods/chain-methods.js';
 import { deadlineMethods } from './methods/deadline-methods.js';
@@ -45,6 +46,7 @@ export interface Peers {
   readonly parties: PartiesWithPlainReads;
   readonly chainId: ChainId;
   readonly headers: Headers | undefined;
+  readonly consensus?: Consensus | undefined;
   readonly upstream: Requests | undefined;
   readonly fallback: Requests | undefined;
   readonly evm: Pick<Evm, 'answer' | 'warmUp'>;
@@ -89,8 +91,8 @@ export class WalletNode {
     const { parties, notes, fallback } = peers;
     const upstream = (this.upstream =
       peers.upstream && new Upstream(peers.upstream, chainId, clock, settings.timeoutMillis));
-    const trust = new HeaderTrust(peers.headers);
-    const chain = new HeaderChain(upstream, trust, parties, isCovered);
+    const chain = new HeaderChain(upstream, { hashOf: (number) => trust.hashOf(number) }, parties, isCovered);
+    const trust: HeaderTrust = new HeaderTrust(peers.headers, peers.consensus?.attach(chain));
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
     this.wakeUp = new WakeUp(2 * settings.timeoutMillis, clock);
     const names = new NamedBlocks(head, trust, chain, parties, upstream);
@@ -169,8 +171,10 @@ export class WalletNode {
     if (this.subscriptions.areOpen) {
       this.usage.note();
     }
+    void this.peers.consensus?.poll();
     void this.head.checkSource();
     await this.head.poll();
+    void this.peers.consensus?.followFinality();
     const { unheld } = this.head;
     void this.state.follow();
     if (unheld !== undefined && !this.isFollowingBlocks && !this.peers.chainId.hasMoved) {
@@ -193,6 +197,7 @@ export class WalletNode {
 
   close(): void {
     this.upstream?.close();
+    this.peers.consensus?.close();
     this.state.close();
   }
 

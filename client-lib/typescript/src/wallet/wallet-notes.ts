@@ -15,12 +15,12 @@ export class WalletNotes {
     this.cache = notes instanceof NoteCache ? notes : undefined;
   }
 
-  /** Reads all that a wallet on this chain keeps. */
-  async load(): Promise<void> {
+  /** Reads all that a wallet on this chain keeps, and these further keys. */
+  async load(keys: readonly string[]): Promise<void> {
     const { value, configured } = this.chainId;
     const sent = [...new Set([value, configured, ...this.chainId.unconfirmed()])].map((id) => `sent-${id}`);
     const names = ['code', 'public-code', 'pause', `reads-${configured}`, `values-${configured}`, ...sent];
-    await this.cache?.load(names.map((name) => `morphogen-${name}`));
+    await this.cache?.load([...names.map((name) => `morphogen-${name}`), ...keys]);
   }
 
   reportTo(report: NoteCache['onFailure']): void {

@@ -201,7 +201,8 @@ export class ChainHead {
   async latestToRead(): Promise<ChosenBlock> {
     const head = await this.await(() => true);
     const why = this.conflictReason(head) ?? this.staleness(head);
-    const latest = { block: head.latest, staleness: why && [this.live.failure?.message, why].join(' ').trim() };
+    const cause = this.live.failure?.message ?? this.trust.trouble;
+    const latest = { block: head.latest, staleness: why && [cause, why].join(' ').trim() };
     if (this.held === undefined) {
       requireFresh(latest);
     }

@@ -4,6 +4,7 @@ import type { HeaderTrust } from './header-trust.js';
 
 /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
 export const STATE_WINDOW_BLOCKS = 32;
+export const DEFAULT_MAX_AGE_SECONDS = 120;
 
 /**
  * Decides whether a block is fresh enough to serve as `latest`. The block must be neither too old nor too far behind
@@ -14,7 +15,7 @@ export class Freshness {
 
   constructor(
     private readonly trust: HeaderTrust,
-    maxAgeSeconds = 120,
+    maxAgeSeconds = DEFAULT_MAX_AGE_SECONDS,
   ) {
     if (!(maxAgeSeconds >= 0)) {
       throw invalid('maxAgeSeconds: must be a number of seconds, or 0 for no limit.');

@@ -8,12 +8,12 @@ import { within } from '../clock.js';
 import { quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type Head, isSame, MAX_LAG } from './head.js';
-import { SOURCE_TIMEOUT_MILLIS, TrustedNode } from './trusted-node.js';
+import { SOURCE_TIMEOUT_MILLIS, type TrustedBlock, type TrustedBlocks, TrustedNode } from './trusted-node.js';
 
 /**
  * Thrown when the user's light client or own node, asked for a block by hash, says that the block is not on its chain.
  */
-class NotOnChain extends MorphogenError {}
+export class NotOnChain extends MorphogenError {}
 
 /**
  * Returns whether an error means that the user's light client or own node contradicts the PIR servers. The servers are
@@ -28,8 +28,8 @@ export function isConflict(error: unknown): boolean {
 export class HeaderTrust {
   /** The head block number that the user's light client or own node last reported; 0 if it has reported none. */
   newestNumber = 0;
-  /** The user's light client or own node, if it is a JSON-RPC endpoint that can be queried by block number and tag. */
-  private readonly node: TrustedNode | undefined;
+  /** The user's light client or own node, if it can be queried by block number and tag. */
+  private readonly node: TrustedBlocks | undefined;
   /**
    * Whether the user's light client or own node has ever returned a `latest` block. If so, the wallet asks for blocks
    * by number to confirm that they are canonical. Asking by hash would prove nothing, since an execution client also
@@ -37,12 +37,22 @@ export class HeaderTrust {
    */
   private supportsLatestTag = false;
 
-  constructor(private readonly source: Headers | undefined) {
-    this.node = typeof source === 'object' && 'request' in source ? new TrustedNode(source) : undefined;
+  /** @param lightClient the built-in light client, which takes the place of `source` */
+  constructor(
+    private readonly source: Headers | undefined,
+    lightClient?: TrustedBlocks,
+  ) {
+    this.node =
+      lightClient ?? (typeof source === 'object' && 'request' in source ? new TrustedNode(source) : undefined);
   }
 
   get hasSource(): boolean {
-    return this.source !== undefined;
+    return this.source !== undefined || this.hasNode;
+  }
+
+  /** Why the source does not advance, if it knows. */
+  get trouble(): string | undefined {
+    return this.node?.trouble;
   }
 
   get hasNode(): boolean {
@@ -76,7 +86,7 @@ export class HeaderTrust {
       throw new MorphogenError(
         'UNAVAILABLE',
         `The source of headers does not have the parties' blocks; it is at block ${head.number}. Check that it is in ` +
-          "sync, and on the parties' chain.",
+          `sync, and on the parties' chain. ${this.trouble ?? ''}`.trim(),
       );
     }
     return { window: confirmed, latest, time: isSame(latest, head) ? head.time : await this.require(latest) };
@@ -152,9 +162,9 @@ export class HeaderTrust {
    * Fetches the latest block of the user's light client or own node, and records its number. A failure keeps the
    * previous number.
    */
-  private async newest(): ReturnType<TrustedNode['block']> {
+  private async newest(): Promise<TrustedBlock | undefined> {
     const newest = await this.node?.block('latest');
-    this.newestNumber = newest?.number ?? this.newestNumber;
+    this.newestNumber = newest === undefined ? this.newestNumber : newest.number + (newest.ahead ?? 0);
     this.supportsLatestTag ||= newest !== undefined;
     return newest;
   }
@@ -168,10 +178,10 @@ export class HeaderTrust {
     const newest = blocks[blocks.length - 1];
     const lacks = `The source of headers does not have block ${newest.number}`;
     const unavailable = (): Error => new MorphogenError('UNAVAILABLE', `${lacks}, or does not answer.`);
-    if (source === undefined) {
+    if (!this.hasSource) {
       return newest;
     }
-    if (this.supportsLatestTag) {
+    if (source === undefined || this.supportsLatestTag) {
       throw unavailable();
     }
     const search = async (): Promise<Block> => {

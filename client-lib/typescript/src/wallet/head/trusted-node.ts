@@ -8,10 +8,23 @@ export const SOURCE_TIMEOUT_MILLIS = 30_000;
 const REPEAT_AFTER_MILLIS = 5000;
 
 /** A block as reported by the user's light client or own node, with its timestamp in Unix seconds. */
-type TrustedBlock = Block & { readonly time: number | undefined };
+export interface TrustedBlock extends Block {
+  readonly time: number | undefined;
+  /** For `latest`: how many newer blocks the source knows only by their hashes. */
+  readonly ahead?: number;
+}
+
+/** A trusted source of headers that can be asked by tag and by number. */
+export interface TrustedBlocks {
+  /** Why the source does not advance, with the remedy, if it knows. */
+  readonly trouble?: string | undefined;
+  /** Returns a block by tag or hex number; undefined if the source lacks it. May throw to say why it has none at all. */
+  block(name: string): Promise<TrustedBlock | undefined>;
+  numberOf(hash: Hex): Promise<number | undefined>;
+}
 
 /** The user's own execution client or light client, used as a trusted source of block headers. */
-export class TrustedNode {
+export class TrustedNode implements TrustedBlocks {
   constructor(private readonly node: Requests) {}
 
   /**

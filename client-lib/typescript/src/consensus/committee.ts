@@ -1,0 +1,77 @@
+import { bls12_381 } from '@noble/curves/bls12-381.js';
+import { bytesToNumberBE } from '@noble/curves/utils.js';
+import { yieldIfDue } from '../yielding.js';
+import { hashPair, merkleize, rootOfBytes } from './ssz.js';
+
+/** The consensus layer uses the proof-of-possession scheme of BLS signatures. */
+const CIPHERSUITE = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_';
+/** The top three bits of a compressed key say: compressed, not at infinity, and which of the two y's it has. */
+const FLAGS_SHIFT = 381n;
+const [SMALLER_Y, LARGER_Y] = [0b100n, 0b101n];
+
+type Key = typeof bls12_381.G1.Point.BASE;
+
+/** The public keys of a sync committee. Use it only once a trusted state has proven its root. */
+export class Committee {
+  readonly root: Uint8Array;
+  /** Unpacking a key takes a square root, and the same seats tend to be absent throughout a period. */
+  private readonly unpacked = new Map<Uint8Array, Key>();
+
+  constructor(
+    private readonly keys: readonly Uint8Array[],
+    private readonly sumOfKeys: Uint8Array,
+  ) {
+    this.root = hashPair(merkleize(keys.map(rootOfBytes)), rootOfBytes(sumOfKeys));
+  }
+
+  /** Returns whether exactly these seats made the signature. Lets the event loop run between the expensive steps. */
+  async hasSigned(message: Uint8Array, signers: readonly boolean[], signature: Uint8Array): Promise<boolean> {
+    const { G1, longSignatures, pairing, fields } = bls12_381;
+    try {
+      const key = await this.sumOf(signers);
+      const hashed = await step(() => longSignatures.hash(message, CIPHERSUITE));
+      // These refuse a point that is at infinity or outside its subgroup.
+      const point = await step(() => longSignatures.Signature.fromBytes(signature));
+      const left = await step(() => pairing(key.negate(), hashed, false));
+      const right = await step(() => pairing(G1.Point.BASE, point, false));
+      const product = await step(() => fields.Fp12.finalExponentiate(fields.Fp12.mul(left, right)));
+      return fields.Fp12.eql(product, fields.Fp12.ONE);
+    } catch {
+      // The signature, or a key, is no valid point.
+      return false;
+    }
+  }
+
+  /** The state also proves the sum of all keys, so only those of the absent seats are unpacked. */
+  private async sumOf(signers: readonly boolean[]): Promise<Key> {
+    let sum = this.unpack(this.sumOfKeys);
+    for (const absent of this.keys.filter((_, seat) => !signers[seat])) {
+      sum = await step(() => sum.subtract(this.unpack(absent)));
+    }
+    return sum;
+  }
+
+  private unpack(packed: Uint8Array): Key {
+    const key = this.unpacked.get(packed) ?? decompress(packed);
+    this.unpacked.set(packed, key);
+    return key;
+  }
+}
+
+/** The library's decoder would add a subgroup check at several times the cost. The chain made it at each deposit. */
+function decompress(packed: Uint8Array): Key {
+  const { Fp } = bls12_381.fields;
+  const number = bytesToNumberBE(packed);
+  const [flags, x] = [number >> FLAGS_SHIFT, number & ((1n << FLAGS_SHIFT) - 1n)];
+  if ((flags !== SMALLER_Y && flags !== LARGER_Y) || !Fp.isValid(x)) {
+    throw new RangeError('The bytes are no compressed key.');
+  }
+  const y = Fp.sqrt(Fp.add(Fp.mul(Fp.sqr(x), x), 4n));
+  const isLarger = y > Fp.neg(y);
+  return bls12_381.G1.Point.fromAffine({ x, y: isLarger === (flags === LARGER_Y) ? y : Fp.neg(y) });
+}
+
+async function step<T>(work: () => T): Promise<T> {
+  await yieldIfDue();
+  return work();
+}

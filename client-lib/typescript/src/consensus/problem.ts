@@ -1,0 +1,51 @@
+/** Why the light client does not advance. */
+export type ProblemCode =
+  | 'UNREACHABLE'
+  | 'NO_LIGHT_CLIENT_API'
+  | 'CHECKPOINT_NOT_SERVED'
+  | 'STALE_CHECKPOINT'
+  | 'UNKNOWN_FORK'
+  | 'INVALID_UPDATE'
+  | 'FUTURE_SLOT'
+  | 'CONFLICTING_COMMITTEES'
+  | 'STALLED';
+
+/** What the user should know even while the light client advances. */
+export interface Warning {
+  readonly code: 'OTHER_CONFIG' | 'TRUSTED_CHECKPOINT';
+  readonly message: string;
+}
+
+/** Ends a poll. The message has the remedy, and never the URL or a server's own words. */
+export class Problem extends Error {
+  constructor(
+    readonly code: ProblemCode,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+/** Throws INVALID_UPDATE unless a condition on a message holds. */
+export function requireThat(holds: boolean, flaw: string): asserts holds {
+  if (!holds) {
+    throw invalidUpdate(flaw);
+  }
+}
+
+export function invalidUpdate(flaw: string): Problem {
+  return new Problem(
+    'INVALID_UPDATE',
+    `The light client refused a message of the consensus client: ${flaw}. If that lasts, check that 'consensus' ` +
+      'serves this chain, or name another consensus client.',
+  );
+}
+
+/** @param name a fork's name, which may come from a server */
+export function unknownFork(name: string): Problem {
+  const shown = /^\w{1,32}$/.test(name) ? name.toLowerCase() : 'with an unreadable name';
+  return new Problem(
+    'UNKNOWN_FORK',
+    `The chain has reached the fork ${shown}, which this light client does not know. Upgrade @morphogen/client.`,
+  );
+}
