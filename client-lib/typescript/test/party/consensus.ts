@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Block } from '../../src/index.js';
 
-const CONSENSUS = resolve('../../deploy/src/test/javascript');
+export const CONSENSUS = resolve('../../deploy/src/test/javascript');
 const isInstalled = existsSync(`${CONSENSUS}/node_modules`);
 
 /** Why tests that need a consensus client are skipped, if they are. */
