@@ -76,15 +76,15 @@ run_its() {
     run -pl '!bench' -Dtest=None "-Dit.groups=$full_forms" "-Dit.test=$classes" "$@"
 }
 
-# The provider's twin of TwoWorldsTest, at the same size. A failure names its seed.
-two_worlds_in_typescript() {
-    SEED=${SEED:-$(date +%s)} TIMES=10 npm test --silent --prefix client-lib/typescript -- two-worlds
+# The provider's twin of TwoWorldsTest, at the same size, and the light client's public test sets. A failure names its seed.
+units_in_typescript() {
+    SEED=${SEED:-$(date +%s)} TIMES=10 npm test --silent --prefix client-lib/typescript -- two-worlds light-client-sets
 }
 
 # The parts units and parties take whatever no other part names, so that a new test cannot be left out.
 run_part() {
     case $part in
-        units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && two_worlds_in_typescript ;;
+        units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
         parties) run_its "*IT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         chains) run_its "$chains" "$@" ;;
         releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;

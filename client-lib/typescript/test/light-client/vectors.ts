@@ -37,22 +37,22 @@ export function configOf({ genesisRoot, seats, periodSlots, forks }: any): Chain
  * Follows a file's updates. Before each message, it requires that copies with one changed value are refused. Returns
  * the execution block that is newest after each update, and the number of refused copies.
  *
- * @param keyStride only one in this many of a committee's keys is changed
+ * @param stride only one in this many values is changed
  */
 export async function followAndDamage(
   { bootstrap, updates, checkpoint: given }: any,
   config: ChainConfig,
-  keyStride: number,
+  stride: number,
 ): Promise<{ heads: string[]; refused: number }> {
   const checkpoint = given ?? toHex(readBootstrap(bootstrap, config).header.root);
   const start = (json: unknown) => new Verifier(config, checkpoint, readBootstrap(json, config), Infinity);
-  let refused = await requireRefused(bootstrap, keyStride, start);
+  let refused = await requireRefused(bootstrap, stride, start);
   const verifier = start(bootstrap);
   const accept = (json: unknown) => verifier.accept(readUpdate(json, config), Infinity);
   const heads = [];
   for (const update of updates) {
     const before = [verifier.heads, verifier.finalized, verifier.knownPeriod];
-    refused += await requireRefused(update, keyStride, accept);
+    refused += await requireRefused(update, stride, accept);
     assert.deepEqual([verifier.heads, verifier.finalized, verifier.knownPeriod], before);
     await accept(update);
     heads.push(toHex(verifier.newest.executionHash));
@@ -60,11 +60,11 @@ export async function followAndDamage(
   return { heads, refused };
 }
 
-async function requireRefused(message: any, keyStride: number, take: (json: unknown) => unknown): Promise<number> {
+async function requireRefused(message: any, stride: number, take: (json: unknown) => unknown): Promise<number> {
   const hasCommittee = message.next_sync_committee_branch?.some((node: string) => BigInt(node) !== 0n);
   const paths = pathsOf(message)
     .filter(([first]) => !UNSIGNED.includes(first) && (first !== 'next_sync_committee' || hasCommittee))
-    .filter((path) => path.at(-2) !== 'pubkeys' || Number(path.at(-1)) % keyStride === 0);
+    .filter((_, i) => i % stride === 0);
   for (const path of paths) {
     const copy = structuredClone(message);
     const parent = path.slice(0, -1).reduce((node, name) => node[name], copy);

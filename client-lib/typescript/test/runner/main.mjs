@@ -21,8 +21,14 @@ const SLOW = [
   'sleep',
 ];
 /** These depend on the platform's sockets, streams, timers or test runner. */
-const PLATFORM = ['client', 'earlier-release', 'node-requests', 'provider', 'runner', 'upstream'];
-const SUBSETS = { all: () => true, quick: (name) => !SLOW.includes(name), platform: (name) => PLATFORM.includes(name) };
+const PLATFORM = ['client', 'earlier-release', 'light-client', 'node-requests', 'provider', 'runner', 'upstream'];
+/** These run only when they are named, as .ci/long.sh does. */
+const LONG = ['light-client-sets'];
+const SUBSETS = {
+  all: (name) => !LONG.includes(name),
+  quick: (name) => !LONG.includes(name) && !SLOW.includes(name),
+  platform: (name) => PLATFORM.includes(name),
+};
 const CONCURRENCY = 2;
 const FILE_TIMEOUT_MILLIS = 500_000;
 
