@@ -40,6 +40,12 @@
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Optional: only the light client needs BLS signatures. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The tests' fake parties are real gRPC servers. -->
     <dependency>
       <groupId>org.morphogen</groupId>
@@ -57,4 +63,17 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <!-- The Java and the TypeScript light client have one list of networks. -->
+      <resource>
+        <directory>typescript/src/consensus</directory>
+        <includes>
+          <include>networks.json</include>
+        </includes>
+        <targetPath>org/morphogen/client/consensus</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.morphogen.client.internal.plain.PlainReaders;
 import org.morphogen.client.internal.query.Lookups;
 import org.morphogen.client.internal.state.StateReader;
@@ -34,10 +35,10 @@ public final class BlockLookups {
     private final Lookups lookups;
     private final StateReader state;
     private final PlainReaders plain;
-    private final BlockChoice block;
+    private final Supplier<BlockChoice> block;
     private final CallCounts counts;
 
-    BlockLookups(Lookups lookups, StateReader state, PlainReaders plain, BlockChoice block, CallCounts counts) {
+    BlockLookups(Lookups lookups, StateReader state, PlainReaders plain, Supplier<BlockChoice> block, CallCounts counts) {
         this.lookups = lookups;
         this.state = state;
         this.plain = plain;
@@ -47,7 +48,7 @@ public final class BlockLookups {
 
     /** Returns the state that lookups read now. Fails with EPOCH_OUTSIDE_WINDOW if not both parties can answer for it. */
     public StateVersion asOf() {
-        return lookups.at(block).asOf();
+        return lookups.at(block.get()).asOf();
     }
 
     /**
@@ -78,7 +79,7 @@ public final class BlockLookups {
      * @throws MorphogenException PROOF_INVALID if the answers for one of them prove nothing; else as {@link #account}
      */
     public List<ProvenAccount> accounts(List<AccountSlots> accounts) {
-        return accounts.isEmpty() ? List.of() : counts.counted(() -> state.accounts(accounts, block));
+        return accounts.isEmpty() ? List.of() : counts.counted(() -> state.accounts(accounts, block.get()));
     }
 
     /**
@@ -112,7 +113,7 @@ public final class BlockLookups {
      * @throws MorphogenException as {@link #account}
      */
     public ProvenCode code(Address address) {
-        return counts.counted(() -> state.code(address, block));
+        return counts.counted(() -> state.code(address, block.get()));
     }
 
     /**
@@ -128,7 +129,7 @@ public final class BlockLookups {
 
     /** Like {@link #wave(Wave)}, for a caller whose waves overlap, or are cover traffic. */
     public ProvenWave wave(Wave wave, WaveOptions options) {
-        return counts.counted(() -> state.wave(wave, block, options));
+        return counts.counted(() -> state.wave(wave, block.get(), options));
     }
 
     /**
@@ -138,7 +139,7 @@ public final class BlockLookups {
      * @throws MorphogenException EPOCH_OUTSIDE_WINDOW if not both parties can answer for the block
      */
     public PlainReader inTheClear() {
-        return plain.at(block);
+        return plain.at(block.get());
     }
 
     /**
@@ -172,7 +173,7 @@ public final class BlockLookups {
      * @throws MorphogenException if there are no answers; see {@link #lookup}
      */
     public Answers ask(String table, List<? extends LookupKey> keys) {
-        return counts.counted(() -> lookups.ask(table, List.copyOf(keys), block));
+        return counts.counted(() -> lookups.ask(table, List.copyOf(keys), block.get()));
     }
 
     /** Looks one key up like {@link #lookup}, without waiting; see {@link #lookupAllAsync}. */

@@ -22,6 +22,7 @@ import org.morphogen.client.internal.query.ReplicaOrder;
 import org.morphogen.client.internal.round.BothParties;
 import org.morphogen.client.internal.round.OpenRound;
 import org.morphogen.client.internal.round.PartyRounds;
+import org.morphogen.client.internal.state.LinkedHeaders;
 import org.morphogen.client.internal.state.StateReader;
 import org.morphogen.client.internal.view.BlockPartFetcher;
 import org.morphogen.client.internal.view.CommonView;
@@ -35,6 +36,7 @@ import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.lookup.QueryObserver;
 import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.HeadSource;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
@@ -89,6 +91,7 @@ public final class MorphogenClient implements AutoCloseable {
     private final Lookups lookups;
     private final StateReader state;
     private final PlainReaders plain;
+    private final Optional<LinkedHeaders> linked;
     private final BlockLookups latest;
     private final ClientSettings settings;
     private final CallCounts counts = new CallCounts();
@@ -131,13 +134,16 @@ public final class MorphogenClient implements AutoCloseable {
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
         this.lookups = new Lookups(
                 views, streams, generator, choices.order(), choices.codes(), settings.lookupLimits(), executor);
-        this.state = new StateReader(lookups, headers, settings.stateReaderSettings(), executor);
+        this.linked = headers.filter(HeadSource.class::isInstance)
+                .map(source -> new LinkedHeaders((HeadSource) source, this::blocks, blockParts::headers));
+        Optional<HeaderSource> roots = linked.<HeaderSource>map(source -> source).or(() -> headers);
+        this.state = new StateReader(lookups, roots, settings.stateReaderSettings(), executor);
         this.plain = new PlainReaders(
                 views,
                 streams,
                 choices.order(),
                 settings.lookupLimits(),
-                headers,
+                roots,
                 settings.stateReaderSettings(),
                 executor);
         this.latest = atBlock(BlockChoice.LATEST);
@@ -238,9 +244,17 @@ public final class MorphogenClient implements AutoCloseable {
                 : given.reversed();
     }
 
-    /** Returns the state that lookups use unless a block is chosen: the newest that both parties can answer. */
+    /**
+     * Returns the state that lookups use unless a block is chosen: the newest that both parties can answer, and that a
+     * {@link HeadSource}, if there is one, has verified.
+     */
     public StateVersion newest() {
-        return view().asOf();
+        BlockChoice block = resolve(BlockChoice.LATEST);
+        return view().asOf(block);
+    }
+
+    private BlockChoice resolve(BlockChoice block) {
+        return linked.map(source -> source.resolve(block)).orElse(block);
     }
 
     /** Returns the newest state that each party claims to answer; a party may be ahead of {@link #newest()}. */
@@ -405,7 +419,7 @@ public final class MorphogenClient implements AutoCloseable {
 
     /** Returns an object that looks keys up in the state after the chosen block. */
     public BlockLookups atBlock(BlockChoice block) {
-        return new BlockLookups(lookups, state, plain, block, counts);
+        return new BlockLookups(lookups, state, plain, () -> resolve(block), counts);
     }
 
     /** Looks an account up like {@link BlockLookups#account}, in the newest state that both parties serve. */

@@ -10,10 +10,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongFunction;
 import org.morphogen.gateway.blocks.PartyBlocks;
+import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.head.HeadSettings;
-import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.state.Remembered;
@@ -28,7 +28,7 @@ import org.morphogen.transport.Endpoint;
  * @param chainId the chain id that the user has given; empty to take it from the two PIR servers
  * @param peers the Ethereum nodes to use besides the PIR servers
  * @param evm how to start the local EVM; empty disables eth_call and related methods
- * @param folder the data directory, for relayed transactions, the EVM and the Helios light client
+ * @param folder the data directory, for relayed transactions, the EVM and checkpoints
  * @param remembered what else to persist there
  * @param roundPause the PIR client's pause after each round trip; the gap between batches of lookups is a multiple of
  *     this pause
@@ -55,14 +55,14 @@ public record GatewaySettings(
      * @param upstream an execution client that serves old blocks, and so sees which blocks the wallet requests
      * @param relay an execution client that broadcasts the user's transactions
      * @param headers an execution client that is trusted to identify the canonical chain
-     * @param helios a light client that is trusted to identify the canonical chain
+     * @param consensus a consensus client, by which the light client identifies the canonical chain
      * @param proxy which of these nodes are called through a SOCKS proxy
      */
     public record Peers(
             Optional<URI> upstream,
             Optional<URI> relay,
             Optional<URI> headers,
-            Optional<HeliosSettings> helios,
+            Optional<ConsensusSettings> consensus,
             NodeProxy proxy) {
         public static final Peers NONE =
                 new Peers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), NodeProxy.NONE);

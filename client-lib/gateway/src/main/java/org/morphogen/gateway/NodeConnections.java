@@ -2,13 +2,11 @@ package org.morphogen.gateway;
 
 import java.net.URI;
 import java.util.Optional;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.ReconnectingClient;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.head.TrustedSource;
-import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.slf4j.Logger;
@@ -26,13 +24,8 @@ final class NodeConnections implements AutoCloseable {
 
     NodeConnections(GatewaySettings.Peers peers) {
         this.peers = peers;
-        if (peers.helios()
-                .map(HeliosSettings::consensus)
-                .filter(peers.proxy()::covers)
-                .isPresent()) {
-            throw FailureReason.SETTINGS_INVALID.because("--consensus: Helios cannot use the proxy. If the consensus"
-                    + " client is your own, name it in --proxy-except; else use --headers instead.");
-        }
+        // The light client starts only once the chain id is known, but a URL that the proxy refuses should fail now.
+        peers.consensus().ifPresent(consensus -> peers.proxy().isolatedRoute(consensus.url()));
         try {
             this.upstream = peers.upstream().map(url -> parts.add(new EthereumNodeClient(url, peers.proxy())));
             this.relay = peers.relay().map(url -> Relay.Node.at(url.toString(), relayAt(url)));

@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.morphogen.client.PartySettings;
+import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.dashboard.Overview;
-import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.state.Remembered;
 import org.morphogen.transport.Endpoint;
 
@@ -33,8 +33,9 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .map(url -> node("Source of headers", url, "That you follow the chain")
                         .sees("Requests for safe, finalized and old blocks"))
                 .ifPresent(rows::add);
-        peers.helios()
-                .map(helios -> node("Consensus client", helios.consensus(), "That you follow the chain"))
+        peers.consensus()
+                .map(consensus -> node("Consensus client", consensus.url(), "That you follow the chain")
+                        .sees("When the gateway last ran, by the stored checkpoint"))
                 .ifPresent(rows::add);
         rows.addAll(List.of(network(), neighbours(), maker()));
         return rows.stream().map(Row::observer).toList();
@@ -106,7 +107,7 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                         peers.relay(),
                         peers.upstream(),
                         peers.headers(),
-                        peers.helios().map(HeliosSettings::consensus))
+                        peers.consensus().map(ConsensusSettings::url))
                 .flatMap(Optional::stream)
                 .filter(this::travelsInPlainText)
                 .map(Observers::hostOf)

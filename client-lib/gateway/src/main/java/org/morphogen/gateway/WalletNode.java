@@ -5,6 +5,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Upstream;
@@ -15,8 +17,10 @@ import org.morphogen.gateway.head.FirstCause;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.head.HeadChanges;
 import org.morphogen.gateway.head.HeaderTrust;
+import org.morphogen.gateway.head.LightClientSource;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.head.Parties;
+import org.morphogen.gateway.head.SignedHeads;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.head.WakeUp;
@@ -54,6 +58,8 @@ final class WalletNode implements AutoCloseable {
 
     private final Optional<Upstream> upstream;
     private final ChainId chainId;
+    private final HeaderChain chain;
+    private final Optional<LightClientSource> lightClient;
     private final HeaderTrust trust;
     private final ChainHead head;
     private final PrivateState state;
@@ -67,12 +73,13 @@ final class WalletNode implements AutoCloseable {
     private final boolean trustsChangeLists;
 
     /**
-     * The wallet's external dependencies: the two PIR servers ({@code parties}), the user's light client or own node
-     * ({@code sources}), the RPC providers for old blocks and for sending transactions, and the EVM.
+     * The wallet's external dependencies: the two PIR servers ({@code parties}), the user's own node
+     * ({@code sources}), the light client, the RPC providers for old blocks and for sending transactions, and the EVM.
      */
     record Peers(
             Parties parties,
             List<TrustedSource> sources,
+            Optional<SignedHeads> lightClient,
             Optional<Upstream.Node> upstream,
             Optional<Relay.Node> relay,
             Optional<Evm> evm) {}
@@ -81,9 +88,12 @@ final class WalletNode implements AutoCloseable {
         this.chainId = settings.chainId();
         this.upstream =
                 peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), chainId.value(), clock));
-        this.trust = new HeaderTrust(peers.sources());
         Optional<Duration> cover = settings.head().cover();
-        HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust, cover.isPresent());
+        // The light client knows no old blocks, so it anchors none.
+        HeaderTrust anchors = new HeaderTrust(peers.sources());
+        this.chain = new HeaderChain(Optional.of(peers.parties()), upstream, anchors, cover.isPresent());
+        this.lightClient = peers.lightClient().map(client -> new LightClientSource(client, chain, peers.parties()));
+        this.trust = new HeaderTrust(Stream.<TrustedSource>concat(peers.sources().stream(), lightClient.stream()).toList());
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), clock, wallClock);
         this.parties = peers.parties();
         this.wakeUp = new WakeUp(settings.head().timeout().multipliedBy(2), clock, wallClock);
@@ -165,19 +175,16 @@ final class WalletNode implements AutoCloseable {
         return chainId;
     }
 
-    /**
-     * Returns a status message that says whether the wallet trusts the PIR servers' state diffs to update its cache. On
-     * chains without block access lists (EIP-7928), the wallet cannot verify a state diff against a header.
-     */
-    String cacheTrustDescription() {
-        if (!trust.hasSources()) {
-            return "Values are carried from block to block by change lists that both parties state; from Amsterdam on, by access lists.";
-        }
-        return trustsChangeLists
-                ? "Without access lists, values that are carried from block to block rest on the word of both parties, who could"
-                        + " lie together (--trust-change-lists)."
-                : "Without access lists, values are proven anew at every block. --trust-change-lists spares those lookups, on the"
-                        + " word of both parties.";
+    TrustSummary trustSummary() {
+        boolean hasAccessLists = head.last()
+                .flatMap(latest -> chain.known(latest.hash()))
+                .flatMap(BlockHeader::accessListHash)
+                .isPresent();
+        return new TrustSummary(trust, trustsChangeLists, hasAccessLists);
+    }
+
+    Optional<LightClientSource> lightClient() {
+        return lightClient;
     }
 
     /** Brings cached state up to the latest block by applying each block's state diff, unless the wallet is idle. */

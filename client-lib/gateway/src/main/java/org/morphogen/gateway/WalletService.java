@@ -2,7 +2,6 @@ package org.morphogen.gateway;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -12,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
@@ -19,11 +19,8 @@ import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.HeadChanges;
-import org.morphogen.gateway.head.HeaderTrust;
 import org.morphogen.gateway.head.Parties;
-import org.morphogen.gateway.head.TrustedSource;
-import org.morphogen.gateway.helios.Helios;
-import org.morphogen.gateway.helios.HeliosSettings;
+import org.morphogen.gateway.head.SignedHeads;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.holdings.HoldingsReader;
 import org.morphogen.gateway.npm.Npm;
@@ -37,13 +34,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link WalletNode}: owns its subprocesses, and the threads that follow the chain. Thread-safe.
+ * Runs a {@link WalletNode}: owns its EVM, its light client, and the threads that follow the chain. Thread-safe.
  */
 final class WalletService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
     private static final int WAVES_STOP_SECONDS = 5;
     private static final Duration HEAD_POLL = Duration.ofMillis(50);
     private static final Duration SOURCE_POLL = Duration.ofSeconds(4);
+    private static final Duration FINALITY_POLL = Duration.ofMillis(250);
     private static final Duration HEALTH_POLL = Duration.ofSeconds(1);
 
     private final ClosingStack parts =
@@ -54,21 +52,21 @@ final class WalletService implements AutoCloseable {
     private final WalletNode node;
     private final HoldingsReader holdings;
 
-    /** Starts the subprocesses. Unless the settings have a chain id, the parties must have answered. */
+    /** Starts the EVM and the light client. Unless the settings have a chain id, the parties must have answered. */
     WalletService(Parties parties, NodeConnections nodes, GatewaySettings settings) throws InterruptedException {
         this.settings = settings;
         this.parties = parties;
         ChainId chainId = new ChainId(settings.chainId(), parties);
         WalletSettings ofWallet = WalletSettings.of(settings, chainId);
         try {
-            List<TrustedSource> sources = sources(nodes, chainId.value());
+            Optional<SignedHeads> lightClient = startLightClient(chainId.value());
             this.evm = settings.evm()
                     .map(of -> parts.add(new EvmProcess(
                             () -> EvmBundle.find(of.launcher(), settings.folder(), packages()),
                             chainId.value(),
                             of.fork())));
             this.node = parts.add(new WalletNode(
-                    new WalletNode.Peers(parties, sources, nodes.upstream(), nodes.relay(), evm.map(Evm.class::cast)),
+                    new WalletNode.Peers(parties, nodes.headers().stream().toList(), lightClient, nodes.upstream(), nodes.relay(), evm.map(Evm.class::cast)),
                     ofWallet,
                     MonotonicClock.SYSTEM,
                     InstantSource.system()));
@@ -90,15 +88,14 @@ final class WalletService implements AutoCloseable {
         return proxy().proxy().isPresent() ? Npm.Source.CACHE : Npm.Source.REGISTRY;
     }
 
-    private List<TrustedSource> sources(NodeConnections nodes, long chainId) throws InterruptedException {
-        List<TrustedSource> sources = new ArrayList<>();
-        nodes.headers().ifPresent(sources::add);
-        if (settings.peers().helios().isPresent()) {
-            HeliosSettings helios = settings.peers().helios().get();
-            sources.add(
-                    parts.add(Helios.start(helios, chainId, settings.folder().resolve("helios"), packages())));
+    private Optional<SignedHeads> startLightClient(long chainId) throws InterruptedException {
+        Optional<ConsensusSettings> consensus = settings.peers().consensus();
+        if (consensus.isEmpty()) {
+            return Optional.empty();
         }
-        return sources;
+        return Optional.of(new SignedHeads.Of(parts.add(consensus
+                .get()
+                .start(chainId, proxy(), settings.folder(), settings.head().maxAge()))));
     }
 
     /** Starts the background tasks. */
@@ -114,6 +111,7 @@ final class WalletService implements AutoCloseable {
         });
         repeat("chain-head", HEAD_POLL, node.head()::poll);
         repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
+        node.lightClient().ifPresent(source -> repeat("finality", FINALITY_POLL, source::followFinality));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
         // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
         // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.
@@ -210,12 +208,11 @@ final class WalletService implements AutoCloseable {
     }
 
     List<String> description() {
-        HeaderTrust trust = node.trust();
+        TrustSummary trust = node.trustSummary();
         return Stream.of(
-                        List.of(node.chainId().description() + " Answers rest on the word of " + trust.describeSources()
-                                + "."),
+                        List.of(node.chainId().description() + " " + trust.ofBlocks()),
                         warnings(),
-                        List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),
+                        List.of(trust.ofCarriedValues(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
                         missedStateDiff(/* underCover= */ false),
                         LogContract.caveats(settings.limits()),

@@ -41,6 +41,9 @@ record WalletStatus(WalletStarter wallet, Parties parties, Supplier<PartyLink> l
                 now.describe(parties, heads()),
                 now.sentBytes(),
                 now.receivedBytes(),
+                node.map(WalletNode::trustSummary)
+                        .map(trust -> List.of(trust.ofBlocks(), trust.ofCarriedValues()))
+                        .orElse(List.of()),
                 Stream.concat(now.proxyWarning().stream(), warnings.stream()).toList(),
                 node.filter(one -> one.state().isBackingOff()).isPresent(),
                 new Observers(settings, now.parties(), hasList, parties.chain().servesBlocks()).all());

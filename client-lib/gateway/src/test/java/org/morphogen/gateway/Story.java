@@ -144,6 +144,7 @@ final class Story implements AutoCloseable {
                 settings.has("headers") && settings.path("headers").asBoolean(true)
                         ? List.of(new TrustedNode(this::askSource))
                         : List.of(),
+                Optional.empty(),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),
                 Optional.of(sending.relay(settings, (method, _) -> askRelay(method))),
                 Optional.of(new StoryEvm(this::outlastBurst)));

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.client.proof.ExecutionClientHeaders;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.TokenContract;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -41,7 +41,7 @@ final class LiveChain implements DemoChain {
     private final BlockInfo base;
     private final Random random = new Random();
     private final Thread maker = Thread.ofPlatform().daemon().name("blocks").unstarted(this::makeBlocks);
-    private final NodeHeaders headers;
+    private final ExecutionClientHeaders headers;
     private volatile @Nullable String token;
     private volatile @Nullable RuntimeException failure;
 
@@ -50,7 +50,7 @@ final class LiveChain implements DemoChain {
         this.node = node;
         try {
             this.base = node.base();
-            this.headers = new NodeHeaders(URI.create(node.process().url()), BLOCK_INTERVAL);
+            this.headers = new ExecutionClientHeaders(URI.create(node.process().url()), BLOCK_INTERVAL);
         } catch (RuntimeException e) {
             node.close();
             throw FailureReason.UNAVAILABLE.because("no live execution client: " + e.getMessage());

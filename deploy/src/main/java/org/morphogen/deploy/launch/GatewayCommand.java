@@ -18,11 +18,11 @@ import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
+import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.disk.UrlSecret;
 import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.HeadSettings;
-import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.http.WebOrigin;
@@ -80,6 +80,7 @@ final class GatewayCommand implements Callable<Integer> {
                     "--headers",
                     "--consensus",
                     "--checkpoint",
+                    "--consensus-config",
                     "--trust-change-lists",
                     "--max-age",
                     "--refresh"),
@@ -142,21 +143,28 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--consensus",
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
-            description = "Accept only blocks that the light client Helios has verified with this consensus client."
-                    + " Mainnet only.")
+            description = "Accept only blocks that the sync committee has signed. The built-in light client gets the"
+                    + " signatures from this consensus client, which need not be trusted.")
     private @Nullable URI consensus;
 
     @Option(
             names = "--checkpoint",
             paramLabel = "ROOT",
-            description = "Finalized checkpoint root of the last two weeks at which Helios starts. Default: that of"
-                    + " the previous run, or else the consensus client's, which is then trusted.")
+            description = "Finalized checkpoint root of the last two weeks at which the light client starts."
+                    + " Default: that of the previous run, or else the consensus client's, which is then trusted.")
     private @Nullable String checkpoint;
+
+    @Option(
+            names = "--consensus-config",
+            paramLabel = "FILE",
+            description = "A beacon chain's config.yaml, with GENESIS_VALIDATORS_ROOT and GENESIS_TIME; or corrections"
+                    + " for mainnet, Sepolia or Hoodi, which are built in.")
+    private @Nullable Path consensusConfig;
 
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description = "Folder for your transactions, cached reads, contract code and Helios. Default:"
+            description = "Folder for your transactions, cached reads, contract code and checkpoints. Default:"
                     + " ${DEFAULT-VALUE}.")
     private Path folder = Path.of(System.getProperty("user.home"), ".cache", "morphogen");
 
@@ -315,6 +323,7 @@ final class GatewayCommand implements Callable<Integer> {
         require(
                 checkpoint == null || checkpoint.matches("(0x)?[0-9a-fA-F]{64}"),
                 "--checkpoint: must be 0x and 64 hex digits.");
+        require(consensusConfig == null || consensus != null, "--consensus-config: needs --consensus URL.");
         return new GatewaySettings(
                 Endpoint.parse(listen),
                 secretUrl ? Optional.of(UrlSecret.in(folder)) : Optional.empty(),
@@ -325,8 +334,8 @@ final class GatewayCommand implements Callable<Integer> {
                         Optional.ofNullable(relay),
                         Optional.ofNullable(headers),
                         Optional.ofNullable(consensus)
-                                .map(url -> new HeliosSettings(
-                                        url, Optional.ofNullable(checkpoint).map(Bytes32::parse))),
+                                .map(url -> new ConsensusSettings(
+                                        url, Optional.ofNullable(checkpoint).map(Bytes32::parse), Optional.ofNullable(consensusConfig))),
                         proxy.forNodes(client, upstream, relay, headers, consensus)),
                 noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
                 folder,

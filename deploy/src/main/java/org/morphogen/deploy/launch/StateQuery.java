@@ -2,6 +2,7 @@ package org.morphogen.deploy.launch;
 
 import java.math.BigInteger;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +17,13 @@ import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
+import org.morphogen.client.proof.ExecutionClientHeaders;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
 import org.morphogen.deploy.launch.StateReport.AccountLine;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
-import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.tokens.BalanceCheck;
 import org.morphogen.gateway.tokens.NamedToken;
@@ -132,10 +133,14 @@ final class StateQuery {
             List<Address> accounts,
             List<Bytes32> words,
             List<NamedToken> named) {
-        Optional<NodeHeaders> node = Optional.ofNullable(headers)
-                .map(url -> new NodeHeaders(
-                        new EthereumNodeClient(url, nodes),
-                        Route.stretched(settings.lookupDeadline().dividedBy(2), settings.proxy())));
+        Optional<ExecutionClientHeaders> node = Optional.ofNullable(headers).map(url -> {
+            Duration requestTimeout = nodes.stretched(url, ExecutionClientHeaders.DEFAULT_REQUEST_TIMEOUT);
+            return new ExecutionClientHeaders(
+                    url,
+                    Route.stretched(settings.lookupDeadline().dividedBy(2), settings.proxy()),
+                    () -> nodes.transportTo(url, requestTimeout),
+                    requestTimeout);
+        });
         try (MorphogenClient client =
                 node.map(source -> parties.connect(settings, source)).orElseGet(() -> parties.connect(settings))) {
             BlockInfo block = client.atBlock(choice).asOf().block();
@@ -151,7 +156,7 @@ final class StateQuery {
                     : List.of();
             return new Answers(block, found, codes, saidByContracts(nodes, lookups, accounts, named));
         } finally {
-            node.ifPresent(NodeHeaders::close);
+            node.ifPresent(ExecutionClientHeaders::close);
         }
     }
 

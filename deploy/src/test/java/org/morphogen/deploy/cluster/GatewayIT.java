@@ -30,6 +30,7 @@ import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.QueryObserver;
+import org.morphogen.client.proof.ExecutionClientHeaders;
 import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
@@ -45,7 +46,6 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
-import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.tokens.BalanceSearch;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -80,7 +80,7 @@ class GatewayIT {
     private final SeenByParty seen = new SeenByParty();
     private RunningCluster cluster;
     private Anvil chain;
-    private NodeHeaders headers;
+    private ExecutionClientHeaders headers;
     private RecordingNode upstream;
     private Gateway gateway;
     private EthereumNodeClient wallet;
@@ -105,7 +105,7 @@ class GatewayIT {
                 rich,
                 PROXY + create(chain, rich, TokenContract.creationCode()).substring(2) + PROXY_END);
         pay(chain, rich, proxy, 1234);
-        headers = parts.add(new NodeHeaders(chain.url(), Duration.ofSeconds(10)));
+        headers = parts.add(new ExecutionClientHeaders(chain.url(), Duration.ofSeconds(10)));
         upstream = parts.add(new RecordingNode(chain.url()));
         Optional<URI> node = Optional.of(chain.url());
         gateway = parts.add(Gateway.start(

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.client.proof.ExecutionClientHeaders;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
 import org.morphogen.deploy.genesis.MainnetGenesis;
-import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
@@ -67,7 +67,7 @@ class RenewalIT {
             GenesisFileWriter.write(genesis);
             cluster.follow("ethereumNode", chain.url().toString());
             cluster.publish(renewing(MainnetGenesis.statePlan(chain.base(), genesis, RunningCluster.CHUNK_ROWS)));
-            try (NodeHeaders headers = new NodeHeaders(chain.url(), Duration.ofSeconds(10));
+            try (ExecutionClientHeaders headers = new ExecutionClientHeaders(chain.url(), Duration.ofSeconds(10));
                     MorphogenClient client = cluster.connect(headers, new SeenByParty())) {
                 AtomicBoolean enough = new AtomicBoolean();
                 CompletableFuture<Integer> asked =

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.client.proof.ExecutionClientHeaders;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.trie.AccountLeaf;
 
@@ -38,7 +38,7 @@ final class SteadyLookups implements AutoCloseable {
 
     private final UnevenParties parties;
     private final Anvil chain;
-    private final NodeHeaders headers;
+    private final ExecutionClientHeaders headers;
     private final LiveTraffic traffic;
     private final List<String> accounts;
     private final long seed;
@@ -57,7 +57,7 @@ final class SteadyLookups implements AutoCloseable {
     SteadyLookups(UnevenParties parties, LiveTraffic traffic, List<String> accounts, long seed) {
         this.parties = parties;
         this.chain = parties.chain();
-        this.headers = new NodeHeaders(chain.url(), Duration.ofSeconds(10));
+        this.headers = new ExecutionClientHeaders(chain.url(), Duration.ofSeconds(10));
         this.traffic = traffic;
         this.accounts = List.copyOf(accounts);
         this.changed = this.accounts;

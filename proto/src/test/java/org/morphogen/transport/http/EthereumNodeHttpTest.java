@@ -51,6 +51,8 @@ class EthereumNodeHttpTest {
                     .isEqualTo("403 /api/?key=1 Basic bWU6aGlkZGVu []");
             assertThat(http.<String>get("/eth/v1", MAX_BYTES, (_, body) -> text(body)))
                     .isEqualTo("/api/eth/v1?key=1 Basic bWU6aGlkZGVu ");
+            assertThat(http.<String>get("/eth/v1?count=2", MAX_BYTES, (_, body) -> text(body)))
+                    .startsWith("/api/eth/v1?count=2&key=1 ");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
  * The gateway's state at one moment.
  *
  * @param chain empty until the parties have stated it
+ * @param trust what the answers rest on, in sentences
  * @param warnings what the user should know although the gateway answers
  * @param isBackingOff whether lookups are paused after a wrong seal
  */
@@ -15,6 +16,7 @@ public record Overview(
         List<Party> parties,
         long sentBytes,
         long receivedBytes,
+        List<String> trust,
         List<String> warnings,
         boolean isBackingOff,
         List<Observer> observers) {

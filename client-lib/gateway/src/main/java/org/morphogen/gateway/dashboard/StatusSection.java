@@ -20,6 +20,7 @@ final class StatusSection {
                   <input id="url" readonly value="{}"><button id="copy" type="button" aria-live="polite">Copy</button>
                 </div>
                 <dl id="cards" data-live>{}{}{}{}</dl>
+                <p id="trust" data-live>{}</p>
                 <div id="warnings" data-live>{}</div>
                 """,
                 state(problems, overview),
@@ -30,6 +31,7 @@ final class StatusSection {
                         .orElse(card("Chain", "Unknown", "Until both parties answer")),
                 wallet(calls),
                 data(overview),
+                String.join(" ", overview.trust()),
                 Html.each(overview.warnings(), warning -> Html.of("<p class=\"box warning\">{}</p>", warning)));
     }
 

@@ -21,11 +21,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
-import org.morphogen.transport.Route;
-import org.morphogen.transport.http.DirectHttp;
 import org.morphogen.transport.http.EthereumNodeHttp;
 import org.morphogen.transport.http.EthereumNodeUrl;
-import org.morphogen.transport.http.HttpTransport;
 import org.morphogen.transport.http.NoTunnelException;
 import org.morphogen.transport.http.PrintableText;
 import org.morphogen.transport.http.ReplyTooLargeException;
@@ -88,12 +85,8 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         }
         this.url = EthereumNodeUrl.of(url);
         this.secrets = new UrlSecrets(url);
-        Route route = proxy.isolatedRoute(url);
-        this.deadline = route.stretched(timeout);
-        HttpTransport transport = route.proxy()
-                .<HttpTransport>map(socks -> new SocksHttp(socks, route.credential(), deadline))
-                .orElseGet(() -> new DirectHttp(deadline));
-        this.http = new EthereumNodeHttp(this.url, deadline, EthereumNodeHttp.Encoding.GZIP, transport);
+        this.deadline = proxy.stretched(url, timeout);
+        this.http = new EthereumNodeHttp(this.url, deadline, EthereumNodeHttp.Encoding.GZIP, proxy.transportTo(url, deadline));
     }
 
     /** Calls a JSON-RPC method of the node and returns the result; fails with UNAVAILABLE if there is none. */

@@ -1,6 +1,7 @@
 package org.morphogen.gateway.ethereum;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +10,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Route;
 import org.morphogen.transport.SocksProxy;
+import org.morphogen.transport.http.DirectHttp;
+import org.morphogen.transport.http.HttpTransport;
 
 /**
  * Decides which Ethereum nodes are called through the SOCKS proxy. The exceptions never apply to PIR servers: a PIR
@@ -77,6 +80,19 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
                             + " forge plain text. If the node is your own, name it in --proxy-except.");
         }
         return route;
+    }
+
+    /** Opens a transport on {@link #isolatedRoute}. */
+    public HttpTransport transportTo(URI node, Duration timeout) {
+        Route route = isolatedRoute(node);
+        return route.proxy()
+                .<HttpTransport>map(socks -> new SocksHttp(socks, route.credential(), timeout))
+                .orElseGet(() -> new DirectHttp(timeout));
+    }
+
+    /** Returns a time limit for calls to a node, which is longer through the proxy. */
+    public Duration stretched(URI node, Duration timeout) {
+        return Route.stretched(timeout, proxy.filter(_ -> covers(node)));
     }
 
     /** Returns whether a node is called through the proxy. */

@@ -41,7 +41,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
             if (Files.notExists(file)) {
                 throw FailureReason.UNAVAILABLE.because("Its file " + file + " is missing. Install Morphogen again.");
             }
-            return new NodeScript.Launch(file, file, /* usesNetwork= */ false, List.of(HEAP_LIMIT), settings);
+            return new NodeScript.Launch(file, List.of(HEAP_LIMIT), settings);
         });
     }
 

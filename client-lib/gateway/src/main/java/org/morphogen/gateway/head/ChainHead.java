@@ -33,7 +33,7 @@ import org.morphogen.snapshot.BlockInfo;
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
     /**
-     * How long JSON-RPC requests wait for the first head block after startup. A light client needs time to install and
+     * How long JSON-RPC requests wait for the first head block after startup. A light client needs time to
      * sync.
      */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(50);

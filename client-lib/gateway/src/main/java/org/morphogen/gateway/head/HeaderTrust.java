@@ -36,6 +36,10 @@ public final class HeaderTrust implements HeaderChain.Anchors {
             super("Both parties have another block " + number + " than " + source.name()
                     + ". After a reorg this passes; if it lasts, they follow another chain or lie.");
         }
+
+        Conflict(String message) {
+            super(message);
+        }
     }
 
     public HeaderTrust(List<TrustedSource> sources) {
@@ -47,17 +51,21 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /** Names who is trusted for the canonical chain, as a noun phrase for messages to the user. */
-    public String describeSources() {
+    public String describeAuthorities() {
         return sources.isEmpty()
                 ? "both parties, who could lie together"
-                : sources.stream().map(TrustedSource::name).collect(Collectors.joining(" and "));
+                : sources.stream().map(TrustedSource::authority).collect(Collectors.joining(" and "));
+    }
+
+    String describeSources() {
+        return sources.stream().map(TrustedSource::name).collect(Collectors.joining(" and "));
     }
 
     /**
      * Returns warnings for the user about the trust assumptions of their light client or own node, one sentence each.
      */
     public List<String> caveats() {
-        return sources.stream().flatMap(source -> source.caveat().stream()).toList();
+        return sources.stream().flatMap(source -> source.caveats().stream()).toList();
     }
 
     /** Maps the name of each unavailable light client or node to an error message. */
@@ -95,9 +103,12 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         }
     }
 
-    private TrustedSource.Block newestOf(TrustedSource source) throws InterruptedException {
+    private TrustedSource.Block newestOf(TrustedSource source) throws Conflict, InterruptedException {
+        if (source.hasHalted()) {
+            throw new Conflict(source.problem().orElseThrow());
+        }
         TrustedSource.Block newest = source.block("latest").orElseThrow(() -> lacks(source, "a block"));
-        newestNumbers.put(source, newest.info().number());
+        newestNumbers.put(source, newest.info().number() + newest.successors());
         return newest;
     }
 
@@ -162,7 +173,7 @@ public final class HeaderTrust implements HeaderChain.Anchors {
 
     /**
      * Resolves a block tag by asking the user's light client or own node. {@code safe} falls back to {@code finalized},
-     * since the Helios light client does not support {@code safe}.
+     * for a source that has no safe block.
      */
     Optional<BlockInfo> tagged(BlockName.Tag tag) throws InterruptedException {
         Optional<TrustedSource.Block> block = sources.getFirst().block(tag.toString());

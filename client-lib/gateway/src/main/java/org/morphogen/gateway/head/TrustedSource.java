@@ -3,6 +3,7 @@ package org.morphogen.gateway.head;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
@@ -14,11 +15,25 @@ import org.morphogen.snapshot.BlockInfo;
  * Thread-safe.
  */
 public interface TrustedSource {
-    /** A block as reported by the user's light client or own node, with its timestamp if provided. */
-    record Block(BlockInfo info, Optional<Instant> time) {}
+    /**
+     * A block as the source reports it, with its timestamp if provided.
+     *
+     * @param successors how many later heads the source knows by their hashes alone
+     */
+    record Block(BlockInfo info, Optional<Instant> time, int successors) {}
 
     /** Returns the name of this light client or node, as a noun phrase for messages to the user. */
     String name();
+
+    /** Names on whose word this source's blocks rest, as a noun phrase. */
+    default String authority() {
+        return name();
+    }
+
+    /** Returns whether the source has stopped for good, and no longer vouches for any block. {@link #problem} says why. */
+    default boolean hasHalted() {
+        return false;
+    }
 
     /**
      * Fetches a block by tag or hex number; empty if this light client or node lacks it.
@@ -35,9 +50,9 @@ public interface TrustedSource {
         return Optional.empty();
     }
 
-    /** Returns a warning for the user, if one is needed, about this light client's or node's trust assumptions. */
-    default Optional<String> caveat() {
-        return Optional.empty();
+    /** Returns warnings for the user about this source's trust assumptions. */
+    default List<String> caveats() {
+        return List.of();
     }
 
     /** Returns why this light client or node is unavailable, if that is known without a network request. */
@@ -61,7 +76,7 @@ public interface TrustedSource {
             Optional<Instant> time = Optional.of(block.path("timestamp"))
                     .filter(JsonNode::isTextual)
                     .map(seconds -> Instant.ofEpochSecond(Hex.smallNumber(seconds)));
-            return Optional.of(new Block(found, time));
+            return Optional.of(new Block(found, time, 0));
         } catch (IllegalArgumentException | DateTimeException e) {
             throw RpcError.failed("The source of headers sent no usable header. Check its URL.");
         }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * An installed Node.js. Scripts run under Node's permission model, with filtered environment variables. These limits
@@ -25,19 +24,11 @@ record NodeRuntime(String program, Set<String> flags) {
     private static final int MAX_OUTPUT_BYTES = 64 << 10;
     private static final String MARK = "node-runtime ";
     private static final String QUESTION = "'" + MARK + "' + JSON.stringify([process.execPath, ...['--permission',"
-            + " '--experimental-permission', '--allow-net'].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag))])";
+            + " '--experimental-permission'].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag))])";
 
     /** Environment variables that the Node.js binary may need in order to start. */
     private static final Pattern LOADER_VARIABLES =
             Pattern.compile("(DY)?LD_LIBRARY_PATH|NIX_LD(_LIBRARY_PATH)?|(?i:SystemRoot)");
-
-    private static final Pattern NETWORK_VARIABLES = Pattern.compile(
-            "(?i:(https?|all|no)_proxy)|NODE_(USE_ENV_PROXY|USE_SYSTEM_CA|EXTRA_CA_CERTS)|SSL_CERT_(FILE|DIR)");
-    /**
-     * The proxy and certificate flags that the subprocess may inherit from NODE_OPTIONS. Other flags could load code or
-     * widen the subprocess's permissions.
-     */
-    private static final Pattern NETWORK_OPTIONS = Pattern.compile("--use-(env-proxy|(openssl|system|bundled)-ca)");
 
     /**
      * Runs Node.js to learn its real path and supported flags. Throws an IOException if Node.js lacks the permission
@@ -84,23 +75,14 @@ record NodeRuntime(String program, Set<String> flags) {
         List<String> command = new ArrayList<>(List.of(
                 program,
                 flags.contains("--permission") ? "--permission" : "--experimental-permission",
-                "--allow-fs-read=" + launch.readable().toRealPath()));
-        if (launch.usesNetwork()) {
-            // Pass --allow-net only if Node.js supports it; older versions allow network access anyway.
-            Stream.of("--allow-net").filter(flags::contains).forEach(command::add);
-            Pattern.compile("\\s+")
-                    .splitAsStream(environment.getOrDefault("NODE_OPTIONS", ""))
-                    .filter(NETWORK_OPTIONS.asMatchPredicate())
-                    .forEach(command::add);
-        }
+                "--allow-fs-read=" + script));
         command.addAll(launch.options());
         command.add(script.toString());
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(script.resolveSibling("").toFile());
         builder.environment().clear();
         environment.forEach((name, value) -> {
-            if (LOADER_VARIABLES.matcher(name).matches()
-                    || (launch.usesNetwork() && NETWORK_VARIABLES.matcher(name).matches())) {
+            if (LOADER_VARIABLES.matcher(name).matches()) {
                 builder.environment().put(name, value);
             }
         });

@@ -49,13 +49,12 @@ public final class NodeScript implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * A Node.js script to run, and its permissions. The script may never write files or start processes.
+     * A Node.js script to run. It may read only its own file, and may never write files or start processes.
      *
-     * @param readable the only path that the script may read: its own file, or the folder with its imports
      * @param options command-line options for {@code node}
      * @param settings the first line of the script's standard input
      */
-    public record Launch(Path script, Path readable, boolean usesNetwork, List<String> options, JsonNode settings) {}
+    public record Launch(Path script, List<String> options, JsonNode settings) {}
 
     /**
      * Installs or builds a Node.js script before each start of its subprocess. On failure, throws a MorphogenException

@@ -56,18 +56,10 @@ class NodeRuntimeTest {
     void aScriptBehindALinkReadsItselfAloneAndHasNoEnvironment() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("link.mjs"), script);
 
-        JsonNode said = run(installed(), launch(link, link, /* usesNetwork= */ false));
+        JsonNode said = run(installed(), launch(link));
 
         assertThat(said.valueStream().map(JsonNode::asText))
                 .containsExactly("true", DENIED, DENIED, DENIED, DENIED, "");
-    }
-
-    @Test
-    void aScriptThatUsesTheNetworkKeepsProxyAndCertificates() throws Exception {
-        JsonNode said = run(installed(), launch(script, script.resolveSibling(""), /* usesNetwork= */ true));
-
-        assertThat(said.valueStream().map(JsonNode::asText))
-                .containsExactly("true", "true", DENIED, DENIED, DENIED, "SSL_CERT_DIR,https_proxy");
     }
 
     @Test
@@ -82,17 +74,12 @@ class NodeRuntimeTest {
     @Test
     void eachVersionGetsTheFlagsThatItKnows() throws IOException {
         NodeRuntime old = new NodeRuntime("node", Set.of("--experimental-permission"));
-        NodeRuntime recent =
-                new NodeRuntime("node", Set.of("--experimental-permission", "--permission", "--allow-net"));
-        NodeScript.Launch online = launch(script, script, /* usesNetwork= */ true);
+        NodeRuntime recent = new NodeRuntime("node", Set.of("--experimental-permission", "--permission"));
 
-        assertThat(old.command(online, ENVIRONMENT).command())
-                .contains("--experimental-permission", "--use-openssl-ca")
-                .doesNotContain("--allow-net");
-        assertThat(recent.command(online, ENVIRONMENT).command()).contains("--permission", "--allow-net");
-        assertThat(recent.command(launch(script, script, /* usesNetwork= */ false), ENVIRONMENT)
-                        .command())
-                .doesNotContain("--allow-net");
+        assertThat(old.command(launch(script), ENVIRONMENT).command()).contains("--experimental-permission");
+        assertThat(recent.command(launch(script), ENVIRONMENT).command())
+                .contains("--permission")
+                .doesNotContain("--allow-net", "--allow-child-process");
     }
 
     private NodeRuntime installed() throws IOException, InterruptedException {
@@ -104,8 +91,8 @@ class NodeRuntimeTest {
         return NodeRuntime.find("node", folder);
     }
 
-    private static NodeScript.Launch launch(Path script, Path readable, boolean usesNetwork) {
-        return new NodeScript.Launch(script, readable, usesNetwork, List.of(), NullNode.getInstance());
+    private static NodeScript.Launch launch(Path script) {
+        return new NodeScript.Launch(script, List.of(), NullNode.getInstance());
     }
 
     private static JsonNode run(NodeRuntime node, NodeScript.Launch launch) throws IOException {

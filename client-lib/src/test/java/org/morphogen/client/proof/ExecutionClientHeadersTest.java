@@ -1,4 +1,4 @@
-package org.morphogen.gateway.ethereum;
+package org.morphogen.client.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.morphogen.hash.Bytes32;
 
-class NodeHeadersTest {
+class ExecutionClientHeadersTest {
     private static final Bytes32 HASH = Bytes32.parse("0x" + "aa".repeat(32));
     private static final Bytes32 ROOT = Bytes32.parse("0x" + "bb".repeat(32));
     private static final Duration LONG = Duration.ofSeconds(50);
@@ -48,7 +48,7 @@ class NodeHeadersTest {
     @Test
     void waitsForABlockThatThePartiesKnewFirst() {
         without.set(3);
-        try (NodeHeaders headers = headers("", LONG)) {
+        try (ExecutionClientHeaders headers = headers("", LONG)) {
             assertThat(headers.stateRoot(7, HASH)).contains(ROOT);
         }
         assertThat(without).hasNegativeValue();
@@ -56,7 +56,7 @@ class NodeHeadersTest {
 
     @Test
     void waitingForABlockHoldsUpNoOtherQuestion() throws Exception {
-        try (NodeHeaders headers = headers("", LONG)) {
+        try (ExecutionClientHeaders headers = headers("", LONG)) {
             var later = CompletableFuture.supplyAsync(() -> headers.stateRoot(8, HASH), Thread::startVirtualThread);
             assertThat(askedForBlock8.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
@@ -67,14 +67,14 @@ class NodeHeadersTest {
 
     @Test
     void doesNotHaveABlockThatAnotherOneReplaced() {
-        try (NodeHeaders headers = headers("", LONG)) {
+        try (ExecutionClientHeaders headers = headers("", LONG)) {
             assertThat(headers.stateRoot(7, ROOT)).isEmpty();
         }
     }
 
     @Test
     void sendsUserAndPasswordAsBasicAuthorization() {
-        try (NodeHeaders headers = headers("me:hidden@", LONG)) {
+        try (ExecutionClientHeaders headers = headers("me:hidden@", LONG)) {
             assertThat(headers.stateRoot(7, HASH)).contains(ROOT);
         }
         assertThat(authorization).isEqualTo("Basic bWU6aGlkZGVu");
@@ -82,7 +82,7 @@ class NodeHeadersTest {
 
     @Test
     void refusesTheHeaderOfAnotherBlock() {
-        try (NodeHeaders headers = headers("", LONG)) {
+        try (ExecutionClientHeaders headers = headers("", LONG)) {
             assertThatThrownBy(() -> headers.stateRoot(6, HASH)).hasMessageContaining("no usable header of block 6");
         }
     }
@@ -90,16 +90,16 @@ class NodeHeadersTest {
     @Test
     void aFailureDoesNotTellThePassword() {
         node.stop(0);
-        try (NodeHeaders headers = headers("me:hidden@", Duration.ofMillis(1))) {
+        try (ExecutionClientHeaders headers = headers("me:hidden@", Duration.ofMillis(1))) {
             assertThatThrownBy(() -> headers.stateRoot(7, HASH))
                     .hasMessageNotContaining("hidden")
                     .hasMessageContaining("127.0.0.1");
         }
     }
 
-    private NodeHeaders headers(String user, Duration timeout) {
+    private ExecutionClientHeaders headers(String user, Duration timeout) {
         int port = node.getAddress().getPort();
-        return new NodeHeaders(URI.create("http://" + user + "127.0.0.1:" + port), timeout);
+        return new ExecutionClientHeaders(URI.create("http://" + user + "127.0.0.1:" + port), timeout);
     }
 
     private void answer(HttpExchange exchange) throws IOException {

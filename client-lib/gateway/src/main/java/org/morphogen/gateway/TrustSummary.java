@@ -1,0 +1,29 @@
+package org.morphogen.gateway;
+
+import org.morphogen.gateway.head.HeaderTrust;
+
+/**
+ * Tells the user what the answers rest on.
+ *
+ * @param hasAccessLists whether the latest block is known to have an access list
+ */
+record TrustSummary(HeaderTrust trust, boolean trustsChangeLists, boolean hasAccessLists) {
+    String ofBlocks() {
+        return "Answers rest on the word of " + trust.describeAuthorities() + ".";
+    }
+
+    String ofCarriedValues() {
+        if (hasAccessLists) {
+            return "Values are carried from block to block by access lists, which the headers commit to.";
+        }
+        String before = "From Amsterdam on, values are carried by access lists, which the headers commit to. Before, ";
+        if (!trust.hasSources()) {
+            return before + "they are carried by change lists that both parties state.";
+        }
+        return trustsChangeLists
+                ? before + "carried values rest on the word of both parties, who could lie together"
+                        + " (--trust-change-lists)."
+                : before + "they are proven anew at every block; --trust-change-lists spares those lookups, on the"
+                        + " word of both parties.";
+    }
+}

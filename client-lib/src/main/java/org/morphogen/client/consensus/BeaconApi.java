@@ -1,0 +1,119 @@
+package org.morphogen.client.consensus;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.morphogen.client.consensus.SyncException.Kind;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.transport.http.EthereumNodeHttp;
+import org.morphogen.transport.http.HttpFailures;
+
+/** Asks a consensus client for light-client messages, none of which is verified yet. */
+record BeaconApi(EthereumNodeHttp http) {
+    static final String FINALITY_CHECKPOINTS = "/eth/v1/beacon/states/head/finality_checkpoints";
+    static final int MAX_UPDATES = 16;
+
+    private static final String LIGHT_CLIENT = "/eth/v1/beacon/light_client/";
+    private static final int OK = 200;
+    private static final Set<Integer> NOT_SERVED = Set.of(400, 404, 405, 501);
+    private static final long MAX_BYTES = 1 << 20;
+    private static final long MAX_UPDATES_BYTES = 4 << 20;
+    /** A limit on bytes is not enough, since a parsed empty object takes forty times the memory of its text. */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(100_000)
+                    .maxNestingDepth(16)
+                    .maxNameLength(256)
+                    .build())
+            .build());
+
+    private record Reply(int status, JsonNode json) {}
+
+    /** Returns the bootstrap; empty if the server has the light-client API, but not this checkpoint. */
+    Optional<Message> bootstrap(Bytes32 checkpoint) throws SyncException, InterruptedException {
+        Optional<Message> reply = get(LIGHT_CLIENT + "bootstrap/" + checkpoint, MAX_BYTES);
+        if (reply.isEmpty()) {
+            get(LIGHT_CLIENT + "optimistic_update", MAX_BYTES).orElseThrow(BeaconApi::noApi);
+            return Optional.empty();
+        }
+        return Optional.of(dataOf(reply.get()));
+    }
+
+    /** Returns the replies of consecutive periods, for {@link #dataOf}: those before an unknown fork still count. */
+    List<Message> updates(long firstPeriod, int count) throws SyncException, InterruptedException {
+        return get(LIGHT_CLIENT + "updates?start_period=" + firstPeriod + "&count=" + count, MAX_UPDATES_BYTES)
+                .orElseThrow(BeaconApi::noApi)
+                .elements(0, count);
+    }
+
+    /** Returns the finality update; a server has none before it has seen a block finalized. */
+    Optional<Message> finalityUpdate() throws SyncException, InterruptedException {
+        Optional<Message> reply = get(LIGHT_CLIENT + "finality_update", MAX_BYTES);
+        return reply.isPresent() ? Optional.of(dataOf(reply.get())) : Optional.empty();
+    }
+
+    Message optimisticUpdate() throws SyncException, InterruptedException {
+        return dataOf(get(LIGHT_CLIENT + "optimistic_update", MAX_BYTES).orElseThrow(BeaconApi::noApi));
+    }
+
+    Bytes32 finalizedCheckpoint() throws SyncException, InterruptedException {
+        return get(FINALITY_CHECKPOINTS, MAX_BYTES)
+                .orElseThrow(BeaconApi::noApi)
+                .field("data")
+                .field("finalized")
+                .field("root")
+                .root();
+    }
+
+    Optional<BeaconConfig> config() throws SyncException, InterruptedException {
+        return get("/eth/v1/config/spec", MAX_BYTES)
+                .map(reply -> reply.json().path("data"))
+                .filter(JsonNode::isObject)
+                .map(BeaconConfig::of);
+    }
+
+    /** The version is unauthenticated, so it serves only to name a fork that could not be verified anyway. */
+    static Message dataOf(Message reply) throws SyncException {
+        JsonNode version = reply.json().path("version");
+        if (version.isTextual() && Fork.isUnknown(version.asText())) {
+            throw SyncException.unknownFork(version.asText());
+        }
+        return reply.field("data");
+    }
+
+    private Optional<Message> get(String path, long maxBytes) throws SyncException, InterruptedException {
+        Reply reply;
+        try {
+            reply = http.get(
+                    path, maxBytes, (status, body) -> new Reply(status, status == OK ? JSON.readTree(body) : JSON.nullNode()));
+        } catch (IOException e) {
+            throw unreachable(HttpFailures.describe(e));
+        }
+        if (reply.status() != OK && !NOT_SERVED.contains(reply.status())) {
+            throw unreachable("HTTP status " + reply.status());
+        }
+        if (reply.json().isMissingNode()) {
+            throw unreachable("the reply is empty");
+        }
+        return reply.status() == OK ? Optional.of(Message.of(reply.json())) : Optional.empty();
+    }
+
+    private static SyncException unreachable(String why) {
+        return new SyncException(
+                Kind.UNREACHABLE,
+                SyncException.SERVER + " does not answer: " + why
+                        + ". Check that it runs, and that the URL is that of its Beacon API.");
+    }
+
+    private static SyncException noApi() {
+        return new SyncException(
+                Kind.NO_LIGHT_CLIENT_API,
+                SyncException.SERVER + " does not serve the light client API. Turn on its light client server and"
+                        + " let it sync, or name another consensus client.");
+    }
+}

@@ -1,0 +1,190 @@
+package org.morphogen.client.consensus;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.morphogen.client.consensus.SyncException.Kind;
+import org.morphogen.hash.Bytes32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the weak subjectivity checkpoint to bootstrap from, and stores later ones. By withholding a bootstrap, the
+ * consensus client cannot make it fall back to a checkpoint that rests on that client's word. Not thread-safe.
+ */
+final class Checkpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+    /** The validators of an older checkpoint may have exited, and so have nothing to lose by signing another chain. */
+    private static final Duration MAX_AGE = Duration.ofDays(14);
+
+    private static final int MAX_STALE_ROOTS = 4;
+
+    private final BeaconChain chain;
+    private final BeaconApi api;
+    private final Optional<Bytes32> named;
+    private final CheckpointStore store;
+    private final InstantSource clock;
+    /** The slots of checkpoints that proved too old, which spares fetching them at each poll. */
+    private final Map<Bytes32, Long> staleSlots = new HashMap<>();
+
+    private Optional<StoredCheckpoint> current = Optional.empty();
+    private boolean hasFailedToStore;
+
+    Checkpoints(LightClientSettings settings, BeaconApi api) {
+        this.chain = settings.chain();
+        this.api = api;
+        this.named = settings.checkpoint();
+        this.store = settings.store();
+        this.clock = settings.clock();
+    }
+
+    LightClientStore bootstrap() throws SyncException, InterruptedException {
+        Optional<StoredCheckpoint> stored = current.isPresent() ? current : read();
+        return named.isPresent() ? fromNamed(named.get(), stored) : fromStoredOrServer(stored);
+    }
+
+    private LightClientStore fromNamed(Bytes32 root, Optional<StoredCheckpoint> stored)
+            throws SyncException, InterruptedException {
+        Optional<StoredCheckpoint> descendant =
+                stored.filter(one -> one.origin().equals(named)).map(StoredCheckpoint::confirmed);
+        Optional<LightClientStore> found = open(descendant);
+        if (found.isEmpty() && descendant.filter(one -> one.root().equals(root)).isEmpty()) {
+            found = open(Optional.of(StoredCheckpoint.first(root, /* isTrusted= */ false)));
+        }
+        Optional<StoredCheckpoint> released = stored.filter(one -> one.origin().isEmpty());
+        if (found.isEmpty()) {
+            found = open(released);
+        }
+        if (found.isPresent()) {
+            return found.get();
+        }
+        Optional<StoredCheckpoint> newest = descendant.or(() -> released);
+        boolean isStale = newest.isPresent()
+                ? isStale(newest.get()) && (descendant.isPresent() || isStale(root))
+                : isStale(root);
+        throw isStale ? stale("--checkpoint: it") : notServed();
+    }
+
+    private LightClientStore fromStoredOrServer(Optional<StoredCheckpoint> stored)
+            throws SyncException, InterruptedException {
+        Optional<LightClientStore> found = open(stored);
+        if (found.isPresent()) {
+            return found.get();
+        }
+        if (stored.isPresent() && !isStale(stored.get())) {
+            throw notServed();
+        }
+        if (stored.filter(one -> one.origin().isPresent() && !one.isOriginTrusted())
+                .isPresent()) {
+            throw stale("The stored checkpoint");
+        }
+        Bytes32 root = api.finalizedCheckpoint();
+        return open(Optional.of(StoredCheckpoint.first(root, /* isTrusted= */ true)))
+                .orElseThrow(() -> isStale(root)
+                        ? new SyncException(
+                                Kind.STALE_CHECKPOINT,
+                                SyncException.SERVER + " has no finalized checkpoint of the last two weeks. Check"
+                                        + " that it is in sync on " + chain.name() + ", and this machine's clock.")
+                        : notServed());
+    }
+
+    /** Bootstraps from a checkpoint; empty if that is stale or not served. */
+    private Optional<LightClientStore> open(Optional<StoredCheckpoint> checkpoint)
+            throws SyncException, InterruptedException {
+        if (checkpoint.isEmpty() || isStale(checkpoint.get())) {
+            return Optional.empty();
+        }
+        Bytes32 root = checkpoint.get().root();
+        Optional<Message> bootstrap = api.bootstrap(root);
+        if (bootstrap.isEmpty()) {
+            return Optional.empty();
+        }
+        LightClientStore opened = new LightClientStore(chain, root, bootstrap.get(), chain.slotAt(clock.instant()));
+        if (isTooOld(opened.finalized().slot())) {
+            if (staleSlots.size() == MAX_STALE_ROOTS) {
+                staleSlots.clear();
+            }
+            staleSlots.put(root, opened.finalized().slot());
+            return Optional.empty();
+        }
+        write(checkpoint.get().movedTo(opened.finalized()));
+        return Optional.of(opened);
+    }
+
+    private boolean isStale(StoredCheckpoint checkpoint) {
+        return checkpoint.slot().filter(this::isTooOld).isPresent() || isStale(checkpoint.root());
+    }
+
+    private boolean isStale(Bytes32 root) {
+        return Optional.ofNullable(staleSlots.get(root)).filter(this::isTooOld).isPresent();
+    }
+
+    boolean isTooOld(long slot) {
+        return chain.timeOf(slot).plus(MAX_AGE).isBefore(clock.instant());
+    }
+
+    private static SyncException stale(String subject) {
+        return new SyncException(
+                Kind.STALE_CHECKPOINT,
+                subject + " is more than two weeks old, too old to be safe." + SyncException.CHECKPOINT_ADVICE);
+    }
+
+    private static SyncException notServed() {
+        return new SyncException(
+                Kind.CHECKPOINT_NOT_SERVED,
+                SyncException.SERVER + " does not serve the checkpoint. Check that it is on the same chain. If so,"
+                        + " it needs another checkpoint." + SyncException.CHECKPOINT_ADVICE);
+    }
+
+    /** Stores a newly finalized block if it begins its epoch, since not all servers have bootstraps for others. */
+    void keep(BeaconHeader finalized) {
+        if (finalized.slot() % chain.epochSlots() == 0) {
+            current.filter(one -> !one.root().equals(finalized.root()))
+                    .ifPresent(one -> write(one.movedTo(finalized)));
+        }
+    }
+
+    private Optional<StoredCheckpoint> read() {
+        try {
+            return store.read().flatMap(StoredCheckpoint::parse);
+        } catch (IOException e) {
+            LOG.debug("The stored checkpoint cannot be read: {}", e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private void write(StoredCheckpoint checkpoint) {
+        current = Optional.of(checkpoint);
+        try {
+            store.write(checkpoint.text());
+            hasFailedToStore = false;
+        } catch (IOException e) {
+            if (!hasFailedToStore) {
+                LOG.warn("The light client's checkpoint cannot be stored for the next start: {}", e.toString());
+            }
+            hasFailedToStore = true;
+        }
+    }
+
+    /** Returns the checkpoint on which all that the light client has verified rests. */
+    Optional<Bytes32> origin() {
+        return current.flatMap(StoredCheckpoint::origin);
+    }
+
+    /** Returns a warning unless the light client's trust goes back to the user's checkpoint. */
+    Optional<String> warning() {
+        if (named.isPresent() && current.isPresent() && origin().isEmpty()) {
+            return Optional.of("--checkpoint is too old or is not served, so the light client began with the"
+                    + " checkpoint that release 0.6.0 had stored." + SyncException.CHECKPOINT_ADVICE);
+        }
+        return current.filter(StoredCheckpoint::isOriginTrusted)
+                .flatMap(StoredCheckpoint::origin)
+                .map(root -> "The light client began with the checkpoint " + root
+                        + ", which was trusted on the word of the consensus client (--consensus). Unless that client"
+                        + " is your own, compare the root with another source, or name a finalized checkpoint root"
+                        + " with --checkpoint.");
+    }
+}

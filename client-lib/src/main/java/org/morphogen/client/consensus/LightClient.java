@@ -1,0 +1,210 @@
+package org.morphogen.client.consensus;
+
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.morphogen.client.consensus.LightClientSync.State;
+import org.morphogen.client.consensus.SyncException.Kind;
+import org.morphogen.client.proof.HeadSource;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.transport.http.EthereumNodeHttp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows a beacon chain by its sync committee's signatures, from Capella to Gloas. As a client's source of headers, it
+ * lets neither the consensus client nor both parties forge a value.
+ *
+ * <pre>{@code
+ * LightClientSettings settings = LightClientSettings.of(url, BeaconChain.of(1)).withCheckpoint(root);
+ * try (LightClient light = LightClient.start(settings);
+ *         MorphogenClient client = MorphogenClient.connectInAnyOrder(parties, light)) {
+ *     show(client.account(address).balance());
+ * }
+ * }</pre>
+ *
+ * <p>It needs {@code org.bouncycastle:bcprov-jdk18on} 1.86 or newer on the class path. Its requests go by the clock,
+ * whatever is read. Thread-safe.
+ */
+public final class LightClient implements HeadSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LightClient.class);
+    private static final String BLS_CLASS = "org.bouncycastle.crypto.bls.BLS12_381ProofOfPossession";
+    private static final String STARTING = "The light client is starting.";
+    private static final Duration MAX_START_WAIT = Duration.ofSeconds(50);
+    private static final Duration MIN_FAILURE_PAUSE = Duration.ofSeconds(4);
+    private static final Duration MAX_CLOSE_WAIT = Duration.ofSeconds(5);
+    private static final int POLLS_PER_SLOT = 3;
+
+    private final BeaconChain chain;
+    private final EthereumNodeHttp http;
+    private final LightClientSync sync;
+    private final ReentrantLock polling = new ReentrantLock();
+    private final CountDownLatch firstPoll = new CountDownLatch(1);
+    private final Thread poller =
+            Thread.ofPlatform().daemon().name("light-client").unstarted(this::keepPolling);
+    private volatile State state;
+    private volatile boolean isClosed;
+
+    private LightClient(LightClientSettings settings) {
+        this.chain = settings.chain();
+        this.http = settings.openHttp();
+        this.sync = new LightClientSync(settings, new BeaconApi(http));
+        this.state = sync.state();
+    }
+
+    /**
+     * Tries once to bootstrap, and then polls in the background. A consensus client that fails is a {@link #problem},
+     * and is asked again.
+     *
+     * @throws MorphogenException SETTINGS_INVALID if the settings' checkpoint is too old, or BouncyCastle is missing
+     */
+    public static LightClient start(LightClientSettings settings) throws InterruptedException {
+        LightClient client = withoutPolling(settings);
+        try {
+            client.state = client.sync.bootstrap();
+            if (settings.checkpoint().isPresent() && client.state.has(Kind.STALE_CHECKPOINT)) {
+                throw FailureReason.SETTINGS_INVALID.because(client.problem().orElseThrow());
+            }
+        } catch (RuntimeException | InterruptedException e) {
+            client.close();
+            throw e;
+        }
+        client.poller.start();
+        return client;
+    }
+
+    /** Returns a light client that asks nobody until {@link #poll} is called, for a scheduler of your own. */
+    public static LightClient withoutPolling(LightClientSettings settings) {
+        try {
+            Class.forName(BLS_CLASS, false, LightClient.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "The light client needs org.bouncycastle:bcprov-jdk18on 1.86 or newer. Add that dependency.");
+        }
+        return new LightClient(settings);
+    }
+
+    /** Polls once, and returns the pause until the next poll. Never poll because of a read: the server would see that. */
+    public Duration poll() throws InterruptedException {
+        polling.lockInterruptibly();
+        try {
+            state = sync.poll();
+            return state.problem().isPresent() ? failurePause() : chain.slotDuration().dividedBy(POLLS_PER_SLOT);
+        } finally {
+            firstPoll.countDown();
+            polling.unlock();
+        }
+    }
+
+    private Duration failurePause() {
+        return Comparators.max(chain.slotDuration(), MIN_FAILURE_PAUSE);
+    }
+
+    private void keepPolling() {
+        try {
+            while (!isClosed) {
+                try {
+                    Thread.sleep(poll());
+                } catch (RuntimeException e) {
+                    // Only the class is logged, since a transport's message may have the URL.
+                    LOG.warn("A poll of the light client has failed with {}.", e.getClass().getName());
+                    Thread.sleep(failurePause());
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("The light client is closed.");
+        }
+    }
+
+    /** Waits for the first poll, and leaves out heads beyond the settings' maximum age. */
+    @Override
+    public List<Bytes32> heads() {
+        awaitFirstPoll();
+        State now = state;
+        List<Bytes32> fresh = now.heads().stream()
+                .filter(sync::isFresh)
+                .map(BeaconHeader::executionHash)
+                .distinct()
+                .toList();
+        if (fresh.isEmpty()) {
+            throw FailureReason.UNAVAILABLE.because(problemOf(now).orElse(STARTING));
+        }
+        return fresh;
+    }
+
+    private void awaitFirstPoll() {
+        try {
+            boolean ignored = firstPoll.await(MAX_START_WAIT.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns the hash of the newest execution block that is known to be finalized. */
+    public Optional<Bytes32> finalized() {
+        return state.finalized().map(BeaconHeader::executionHash);
+    }
+
+    /** Returns the checkpoint on which all trust rests: that of the first start, if it is known. */
+    public Optional<Bytes32> origin() {
+        return state.origin();
+    }
+
+    /** Returns the chain that is followed. */
+    public BeaconChain chain() {
+        return chain;
+    }
+
+    /** Returns why the last poll has failed or the heads are too old, with the remedy. */
+    public Optional<String> problem() {
+        return problemOf(state);
+    }
+
+    private Optional<String> problemOf(State now) {
+        if (now.problem().isEmpty() && firstPoll.getCount() > 0) {
+            return Optional.of(STARTING);
+        }
+        return now.problem()
+                .or(() -> now.heads().stream()
+                        .findFirst()
+                        .filter(newest -> !sync.isFresh(newest))
+                        .map(sync::stalled))
+                .map(SyncException::text);
+    }
+
+    /** Returns whether it has stopped for good, because it met two different signed committees for one period. */
+    public boolean hasHalted() {
+        return state.has(Kind.CONFLICTING_COMMITTEES);
+    }
+
+    /** Returns what to show the user: that the checkpoint was taken on trust, or that fork schedules differ. */
+    public List<String> warnings() {
+        State now = state;
+        return Stream.concat(now.checkpointWarning().stream(), now.configWarning().stream())
+                .toList();
+    }
+
+    State state() {
+        return state;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        poller.interrupt();
+        http.close();
+        firstPoll.countDown();
+        try {
+            boolean ignored = !poller.isAlive() || poller.join(MAX_CLOSE_WAIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package org.morphogen.client.consensus;
+
+import java.io.Serial;
+import org.morphogen.transport.http.PrintableText;
+
+/** Why the light client cannot go on for now. The message is for the user, and has the remedy. */
+final class SyncException extends Exception {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    static final String SERVER = "The consensus client (--consensus)";
+    /** Consensus clients need not serve a bootstrap for a finalized block that is not a checkpoint. */
+    static final String CHECKPOINT_ADVICE = " Take a finalized checkpoint root of the last two weeks, as "
+            + BeaconApi.FINALITY_CHECKPOINTS + " gives it, from a source that you trust, and add --checkpoint 0xROOT.";
+
+    private final Kind kind;
+
+    /** The shared test vectors have these names. */
+    enum Kind {
+        UNREACHABLE,
+        NO_LIGHT_CLIENT_API,
+        CHECKPOINT_NOT_SERVED,
+        STALE_CHECKPOINT,
+        UNKNOWN_FORK,
+        INVALID_UPDATE,
+        FUTURE_SLOT,
+        CONFLICTING_COMMITTEES,
+        STALLED
+    }
+
+    SyncException(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
+    }
+
+    static SyncException invalid(String what) {
+        return new SyncException(
+                Kind.INVALID_UPDATE,
+                SERVER + " has sent a message with " + what + ". It follows another chain or fork schedule, or it"
+                        + " lies. Use another one; if all fail alike, upgrade Morphogen.");
+    }
+
+    static SyncException unknownFork(String name) {
+        return new SyncException(
+                Kind.UNKNOWN_FORK,
+                "The light client does not know the fork " + PrintableText.of(name)
+                        + ". Upgrade Morphogen, or name an execution client of your own with --headers instead of"
+                        + " --consensus.");
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    String text() {
+        return String.valueOf(getMessage());
+    }
+}
