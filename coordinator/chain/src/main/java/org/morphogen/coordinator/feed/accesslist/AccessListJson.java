@@ -6,9 +6,8 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
@@ -17,7 +16,8 @@ import org.morphogen.rlp.Rlp;
 
 /**
  * Encodes the answer to {@code eth_getBlockAccessList} as the RLP that the header commits to. Empty lists and the leading
- * zeros of words may be missing. Used once.
+ * zeros of words may be missing. Fields may have the names of execution-apis or those of geth; the header's hash decides
+ * whether a list was read right. Used once.
  */
 final class AccessListJson {
     private final JsonParser parser;
@@ -35,9 +35,10 @@ final class AccessListJson {
     /**
      * A field of a JSON object, and an item of its RLP list.
      *
+     * @param names all that clients call the field
      * @param absent the item if the field is missing; empty if it must be there
      */
-    private record Field(String name, Item item, Optional<ByteString> absent) {}
+    private record Field(List<String> names, Item item, Optional<ByteString> absent) {}
 
     /** @param parser is at the list's first token, and afterwards at its last */
     static ByteString toRlp(JsonParser parser) throws IOException {
@@ -47,45 +48,50 @@ final class AccessListJson {
 
     private byte[] account() throws IOException {
         return object(
-                required("address", this::bytes),
-                list(
-                        "storageChanges",
-                        () -> object(
-                                required("key", this::number), list("changes", () -> change("value", this::number)))),
-                list("storageReads", this::number),
-                list("balanceChanges", () -> change("value", this::number)),
-                list("nonceChanges", () -> change("value", this::number)),
-                list("codeChanges", () -> change("code", this::bytes)));
+                required(this::bytes, "address"),
+                list(this::slot, "storageChanges"),
+                list(this::number, "storageReads"),
+                list(() -> change(this::number, "value", "postBalance"), "balanceChanges"),
+                list(() -> change(this::number, "value", "postNonce"), "nonceChanges"),
+                list(() -> change(this::bytes, "code", "newCode"), "codeChanges"));
     }
 
-    private byte[] change(String name, Item value) throws IOException {
-        return object(required("index", this::number), required(name, value));
+    private byte[] slot() throws IOException {
+        return object(
+                required(this::number, "key", "slot"),
+                list(() -> change(this::number, "value", "postValue"), "changes", "slotChanges"));
     }
 
-    private static Field required(String name, Item item) {
-        return new Field(name, item, Optional.empty());
+    private byte[] change(Item value, String... names) throws IOException {
+        return object(required(this::number, "index", "blockAccessIndex"), required(value, names));
     }
 
-    private Field list(String name, Item element) {
-        return new Field(name, () -> array(name, element), Optional.of(ByteString.copyFrom(Rlp.list())));
+    private static Field required(Item item, String... names) {
+        return new Field(List.of(names), item, Optional.empty());
+    }
+
+    private Field list(Item element, String... names) {
+        return new Field(List.of(names), () -> array(names[0], element), Optional.of(ByteString.copyFrom(Rlp.list())));
     }
 
     private byte[] object(Field... fields) throws IOException {
-        Map<String, byte[]> read = new HashMap<>();
+        IdentityHashMap<Field, byte[]> read = new IdentityHashMap<>();
         Json.object("accessList", parser, name -> {
-            Optional<Field> field =
-                    Arrays.stream(fields).filter(one -> one.name().equals(name)).findFirst();
+            Optional<Field> field = Arrays.stream(fields)
+                    .filter(one -> one.names().contains(name))
+                    .findFirst();
             if (field.isEmpty() || parser.currentToken() == JsonToken.VALUE_NULL) {
                 parser.skipChildren();
             } else {
-                read.put(name, field.get().item().read());
+                read.put(field.get(), field.get().item().read());
             }
         });
         List<byte[]> items = new ArrayList<>();
         for (Field field : fields) {
-            items.add(Optional.ofNullable(read.get(field.name()))
+            items.add(Optional.ofNullable(read.get(field))
                     .or(() -> field.absent().map(ByteString::toByteArray))
-                    .orElseThrow(() -> new InvalidJsonException("accessList: an entry lacks " + field.name())));
+                    .orElseThrow(() -> new InvalidJsonException(
+                            "accessList: an entry lacks " + String.join(" or ", field.names()))));
         }
         return Rlp.list(items.toArray(byte[][]::new));
     }

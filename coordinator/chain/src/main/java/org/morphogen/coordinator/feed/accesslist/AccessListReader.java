@@ -45,7 +45,7 @@ public final class AccessListReader {
     private enum Call {
         RAW,
         JSON,
-        /** The last two read geth's database. Its layout is no interface, but the hash makes it safe. */
+        /** The last two read the database of a geth before 1.17.12. Its layout is no interface, but the hash makes it safe. */
         GETH_RECENT,
         GETH_ANCIENT;
 

@@ -94,6 +94,21 @@ class AccessListFeedTest {
              {'address':'%s','nonceChanges':[{'index':'0x2','value':'0x4'}],'codeChanges':[{'index':'0x2','code':'0x'}]}]
             """.formatted(READ, Chains.word(7), WRITTEN, Chains.word(256), "ff".repeat(32), CLEARED);
 
+    /** The same with the names that geth gives the fields. */
+    private static final String GETH_LIST_JSON = """
+            [{'address':'%s','storageChanges':[],'storageReads':['0x7'],'balanceChanges':[],'nonceChanges':[],'codeChanges':[]},
+             {'address':'%s','storageChanges':[
+                {'slot':'0x0','slotChanges':[{'blockAccessIndex':'0x1','postValue':'0x5'},
+                                             {'blockAccessIndex':'0x2','postValue':'0x100'}]},
+                {'slot':'0x9','slotChanges':[{'blockAccessIndex':'0x2','postValue':'0x0'}]}],
+              'storageReads':[],'balanceChanges':[{'blockAccessIndex':'0x1','postBalance':'0x%s'}],
+              'nonceChanges':[{'blockAccessIndex':'0x1','postNonce':'0x1'}],
+              'codeChanges':[{'blockAccessIndex':'0x1','newCode':'0x33ff'}]},
+             {'address':'%s','storageChanges':[],'storageReads':[],'balanceChanges':[],
+              'nonceChanges':[{'blockAccessIndex':'0x2','postNonce':'0x4'}],
+              'codeChanges':[{'blockAccessIndex':'0x2','newCode':'0x'}]}]
+            """.formatted(READ, WRITTEN, "ff".repeat(32), CLEARED);
+
     @TempDir
     private Path folder;
 
@@ -214,6 +229,21 @@ class AccessListFeedTest {
         int before = node.calls().size();
         assertThat(next()).isEqualTo(changes);
         assertThat(node.calls().stream().skip(before).distinct()).containsExactly("eth_getBlockByNumber", method);
+    }
+
+    @Test
+    void readsTheListWithGethsFieldNames() throws Exception {
+        served.put("eth_getBlockAccessList", JSON.readTree(GETH_LIST_JSON));
+
+        assertThat(next().raw().accessList()).contains(ByteString.copyFrom(LIST));
+        assertThat(log.list).isEmpty();
+    }
+
+    @Test
+    void anEntryWithoutItsValueIsNamedAndTheBlockIsTraced() throws Exception {
+        served.put("eth_getBlockAccessList", JSON.readTree(GETH_LIST_JSON.replace("postNonce", "nonce")));
+
+        assertTraced("answers eth_getBlockAccessList with what is no block access list", "lacks value or postNonce");
     }
 
     @Test
