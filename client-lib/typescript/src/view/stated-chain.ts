@@ -14,10 +14,13 @@ export interface StatedChain {
   /** The current fork's, and when that began, in seconds since 1970. */
   readonly blobs?: { readonly since: number; readonly schedule: BlobSchedule } | undefined;
   readonly servesBlocks?: boolean;
+  /** Whether the chain has had a fork after Amsterdam, which headers may not show. */
+  readonly isPastAmsterdam?: boolean;
 }
 
 /** Returns what one party states. */
-export function statedBy({ safeBlock, finalizedBlock, blobSchedule: blobs, servesBlocks }: ClusterView): StatedChain {
+export function statedBy(view: ClusterView): StatedChain {
+  const { safeBlock, finalizedBlock, blobSchedule: blobs, servesBlocks, pastAmsterdam } = view;
   return {
     safe: safeBlock === undefined ? undefined : Number(safeBlock),
     finalized: finalizedBlock === undefined ? undefined : Number(finalizedBlock),
@@ -30,10 +33,11 @@ export function statedBy({ safeBlock, finalizedBlock, blobSchedule: blobs, serve
       },
     },
     servesBlocks,
+    isPastAmsterdam: pastAmsterdam,
   };
 }
 
-/** Returns what counts of both parties' statements: the older block, an equal schedule, and blocks from either. */
+/** Returns what counts of both parties' statements: the older block, an equal schedule or fork, and blocks from either. */
 export function statedByBoth(one: StatedChain, other: StatedChain): StatedChain {
   const older = (tag: 'safe' | 'finalized'): number | undefined =>
     one[tag] === undefined || other[tag] === undefined ? undefined : Math.min(one[tag], other[tag]);
@@ -44,6 +48,7 @@ export function statedByBoth(one: StatedChain, other: StatedChain): StatedChain 
     finalized: older('finalized'),
     blobs: agrees ? blobs : undefined,
     servesBlocks: one.servesBlocks === true || other.servesBlocks === true,
+    isPastAmsterdam: one.isPastAmsterdam === true && other.isPastAmsterdam === true,
   };
 }
 

@@ -8,6 +8,7 @@ import { invalidProof } from '../../src/trie/verifier.js';
 import type { BlockHeader } from '../../src/view/block-header.js';
 import { contradicted } from '../../src/view/headers.js';
 import { hashOfBytes } from '../../src/wallet/blocks/rlp-shape.js';
+import { statedByBoth } from '../../src/view/stated-chain.js';
 import type { Parties } from '../../src/wallet/head/parties.js';
 import { word } from '../../src/wallet/rpc/parameters.js';
 import { andAncestors, asSent, type StoryBlock, type StoryChain, written } from './chain.js';
@@ -102,8 +103,9 @@ export class StoryParties implements Parties {
   }
 
   chain() {
-    const { finalized } = this.behaviour;
-    return { safe: finalized, finalized, servesBlocks: this.serve };
+    const { finalized, pastAmsterdam = [] } = this.behaviour;
+    const both = { safe: finalized, finalized, servesBlocks: this.serve };
+    return statedByBoth({ ...both, isPastAmsterdam: pastAmsterdam[0] }, { ...both, isPastAmsterdam: pastAmsterdam[1] });
   }
 
   async fetchBlocks(headers: readonly BlockHeader[], accepts: Parameters<Parties['fetchBlocks']>[1], isApart: boolean) {

@@ -2,6 +2,10 @@ import type { Requests } from '../../view/headers.js';
 import { CODE, failed } from '../rpc/rpc-error.js';
 import type { Parties } from './parties.js';
 
+const UNKNOWN_RULES =
+  'Both parties state that the chain has had a fork after Amsterdam, whose rules are unknown. Calls and gas estimates ' +
+  'may be wrong. Upgrade Morphogen.';
+
 /**
  * The chain id in use: the user's, else the one that both parties state, else mainnet's. It never changes, since
  * wallets sign for it. One party cannot choose it: by stating none, it only brings about the default, and the other
@@ -28,12 +32,13 @@ export class ChainId {
     return stated.filter((id): id is number => Boolean(id) && id !== this.value);
   }
 
-  /** Returns a warning while a party contradicts the id, or the id is only assumed. */
+  /** Returns a warning while a party contradicts the id, the id is only assumed, or the chain's rules are unknown. */
   warning(): string | undefined {
     const isKnown = this.given ?? this.taken ?? this.agreed();
     return (
       this.contradiction() ??
-      (isKnown ? undefined : "Not both parties state a chain id, so 1 (mainnet) is assumed. Set 'chainId'.")
+      (isKnown ? undefined : "Not both parties state a chain id, so 1 (mainnet) is assumed. Set 'chainId'.") ??
+      (this.parties.chain().isPastAmsterdam ? UNKNOWN_RULES : undefined)
     );
   }
 

@@ -277,6 +277,11 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
    * @generated from field: uint64 chain_id = 12;
    */
   chainId: bigint;
+
+  /**
+   * @generated from field: bool past_amsterdam = 13;
+   */
+  pastAmsterdam: boolean;
 };
 
 /**
@@ -393,6 +398,15 @@ export const ClusterViewSchema: GenMessage<ClusterView> =
       presence: 2,
       utf8Validation: true,
       localName: 'chainId',
+      fieldKind: 'scalar',
+    },
+    {
+      name: 'past_amsterdam',
+      number: 13,
+      scalar: 8,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'pastAmsterdam',
       fieldKind: 'scalar',
     },
   ]);

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -173,7 +174,13 @@ final class StoryParties implements Parties {
         OptionalLong finalized = behaviour.has("finalized")
                 ? OptionalLong.of(behaviour.path("finalized").asLong())
                 : OptionalLong.empty();
-        return new StatedChain(finalized, finalized, Optional.empty(), serve);
+        IntFunction<StatedChain> statedBy = party -> new StatedChain(
+                finalized,
+                finalized,
+                Optional.empty(),
+                serve,
+                behaviour.path("pastAmsterdam").path(party).asBoolean());
+        return statedBy.apply(0).and(statedBy.apply(1));
     }
 
     @Override

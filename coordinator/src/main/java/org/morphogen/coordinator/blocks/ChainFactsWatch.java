@@ -59,6 +59,7 @@ public final class ChainFactsWatch implements AutoCloseable {
         known.safeBlock().ifPresent(view::setSafeBlock);
         known.finalizedBlock().ifPresent(view::setFinalizedBlock);
         known.blobSchedule().ifPresent(view::setBlobSchedule);
+        view.setPastAmsterdam(known.isPastAmsterdam());
         List<BlockSupply> supplies =
                 clients.stream().flatMap(client -> client.supply.stream()).toList();
         view.setServesBlocks(supplies.stream().anyMatch(BlockSupply::hasNewest)
@@ -83,7 +84,8 @@ public final class ChainFactsWatch implements AutoCloseable {
         return new ChainFacts(
                 view.hasSafeBlock() ? OptionalLong.of(view.getSafeBlock()) : OptionalLong.empty(),
                 view.hasFinalizedBlock() ? OptionalLong.of(view.getFinalizedBlock()) : OptionalLong.empty(),
-                view.hasBlobSchedule() ? Optional.of(view.getBlobSchedule()) : Optional.empty());
+                view.hasBlobSchedule() ? Optional.of(view.getBlobSchedule()) : Optional.empty(),
+                view.getPastAmsterdam());
     }
 
     /** Returns a warning for each client that supplies less than coordinators serve. */
@@ -136,7 +138,8 @@ public final class ChainFactsWatch implements AutoCloseable {
                         .max(),
                 told.stream()
                         .flatMap(one -> one.blobSchedule().stream())
-                        .max(Comparator.comparingLong(BlobSchedule::getSince)));
+                        .max(Comparator.comparingLong(BlobSchedule::getSince)),
+                told.stream().anyMatch(ChainFacts::isPastAmsterdam));
     }
 
     @Override

@@ -24,6 +24,7 @@ class ChainFactsWatchTest {
             .setServesBlocks(true)
             .setSafeBlock(3)
             .setChainId(5)
+            .setPastAmsterdam(true)
             .build();
 
     private final RawChain chain = new RawChain(20, 10);
@@ -63,6 +64,16 @@ class ChainFactsWatchTest {
 
         assertThat(stated(watch, ClusterView.getDefaultInstance())).isEqualTo(told);
         assertThat(watch.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, false", "7, false", "8, true"})
+    void aForkWithMoreSystemContractsThanAmsterdamIsStated(int contracts, boolean isPast) throws InterruptedException {
+        chain.tellsSystemContracts(contracts);
+
+        watch.poll();
+
+        assertThat(stated(watch, EARLIER).getPastAmsterdam()).isEqualTo(isPast);
     }
 
     @Test

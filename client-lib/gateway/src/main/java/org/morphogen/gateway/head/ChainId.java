@@ -23,6 +23,9 @@ public final class ChainId {
     private static final Map<Long, String> NAMES =
             Map.of(MAINNET, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
     private static final Pattern NUMBER = Pattern.compile("0x[0-9a-fA-F]{1,64}|\\d{1,64}");
+    private static final String UNKNOWN_RULES =
+            "Both parties state that the chain has had a fork after Amsterdam, whose"
+                    + " rules are unknown. Calls and gas estimates may be wrong. Upgrade Morphogen.";
 
     private final Parties parties;
     private final OptionalLong given;
@@ -65,12 +68,13 @@ public final class ChainId {
         return "By " + source + ", the chain is " + chain + ".";
     }
 
-    /** Returns a warning while a party contradicts the id, or the id is only assumed. */
+    /** Returns a warning while a party contradicts the id, the id is only assumed, or the chain's rules are unknown. */
     public Optional<String> warning() {
         boolean isAssumed = given.isEmpty() && taken.isEmpty() && agreed().isEmpty();
         return contradiction()
                 .or(() -> Optional.of("Not both parties state a chain id, so 1 (mainnet) is assumed. Set --chain-id.")
-                        .filter(_ -> isAssumed));
+                        .filter(_ -> isAssumed))
+                .or(() -> Optional.of(UNKNOWN_RULES).filter(_ -> parties.chain().isPastAmsterdam()));
     }
 
     /** Returns why nothing may be read: the id came from the parties, and both have moved to another chain. */

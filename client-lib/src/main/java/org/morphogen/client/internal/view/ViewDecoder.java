@@ -82,7 +82,8 @@ final class ViewDecoder {
                                 blobs.getSince(),
                                 new BlobSchedule(blobs.getTarget(), blobs.getMax(), blobs.getBaseFeeUpdateFraction())))
                         .filter(stated -> view.hasBlobSchedule()),
-                view.getServesBlocks());
+                view.getServesBlocks(),
+                view.getPastAmsterdam());
     }
 
     private static OptionalLong blockNumber(boolean isStated, long number) {

@@ -17,14 +17,30 @@ import org.morphogen.protocol.v1.BlobSchedule;
  * What an execution client tells of its chain, and views pass on to wallets. Each part is empty if it names none.
  *
  * @param blobSchedule that of the current fork (EIP-7910)
+ * @param isPastAmsterdam whether the current fork has more system contracts than Amsterdam
  */
-public record ChainFacts(OptionalLong safeBlock, OptionalLong finalizedBlock, Optional<BlobSchedule> blobSchedule) {
+public record ChainFacts(
+        OptionalLong safeBlock,
+        OptionalLong finalizedBlock,
+        Optional<BlobSchedule> blobSchedule,
+        boolean isPastAmsterdam) {
+    /** Those of EIP-2935, EIP-4788, EIP-6110, EIP-7002 and EIP-7251, and the two of EIP-8282. */
+    private static final int SYSTEM_CONTRACTS_OF_AMSTERDAM = 7;
+
     /** Asks a client. Fails with UNAVAILABLE if it does not answer. */
     static ChainFacts of(EthereumNodeConnection node, Optional<JsonNode> config) throws InterruptedException {
         List<RpcAnswer<Optional<BlockHeader>>> tagged =
                 node.ask(List.of(RpcCall.header("safe"), RpcCall.header("finalized")), BlockHeaderReader::ofNode);
         return new ChainFacts(
-                number(tagged.getFirst()), number(tagged.getLast()), config.flatMap(ChainFacts::blobSchedule));
+                number(tagged.getFirst()),
+                number(tagged.getLast()),
+                config.flatMap(ChainFacts::blobSchedule),
+                config.filter(ChainFacts::isPastAmsterdam).isPresent());
+    }
+
+    /** Counts the contracts, so that another client's names for the same ones cause no warning. */
+    private static boolean isPastAmsterdam(JsonNode config) {
+        return config.at("/current/systemContracts").size() > SYSTEM_CONTRACTS_OF_AMSTERDAM;
     }
 
     private static OptionalLong number(RpcAnswer<Optional<BlockHeader>> answer) {
