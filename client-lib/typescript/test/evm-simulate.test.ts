@@ -104,3 +104,23 @@ test('a wrong move is refused before any call', async () => {
     });
   }
 });
+
+test("with validation under Osaka's rules, a call has at most the gas of a transaction, as at geth", async () => {
+  const chain = new TokenChain();
+  const to = chain.put(addressOf('gas left'), `5a${RETURN_WORD}`);
+  const gasLeft = async (validation: boolean, gas?: Hex): Promise<number> => {
+    const block = { blockOverrides: { ...blockOverrides, baseFeePerGas: '0x0' }, calls: [{ to, gas }] };
+    const { blocks } = await simulate(chain, { validation, blockStateCalls: [block] });
+    return Number(blocks[0].calls[0].returnData);
+  };
+
+  assert.equal(await gasLeft(true), 2 ** 24 - 21_002);
+  assert.equal(await gasLeft(false, '0x1000001'), 2 ** 24 + 1 - 21_002);
+  await assert.rejects(gasLeft(true, '0x1000001'), { code: -32602, message: /gas limit too high \(cap: 16777216,/ });
+});
+
+test("an override with both 'state' and 'stateDiff' is an invalid parameter, as at geth", async () => {
+  const stateOverrides = { [HOLDER]: { state: {}, stateDiff: {} } };
+
+  await assert.rejects(simulate(new TokenChain(), { blockStateCalls: [{ stateOverrides }] }), { code: -32602 });
+});

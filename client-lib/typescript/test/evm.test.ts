@@ -191,6 +191,15 @@ test("Hoodi's headers must be Amsterdam's from its time on", () => {
   assert.throws(() => forkOf(headerAt(1797361944), 560048), /does not fit the forks of chain/);
 });
 
+test("mainnet's Amsterdam is known by its headers, from its time on and on development chains before it", () => {
+  for (const time of [1800974423, 1790000000]) {
+    const header = readHeader(`0x${headerOf('00'.repeat(32), '00'.repeat(32), 5, time)}`)!;
+
+    assert.equal(forkOf(header, 1), 'bpo2');
+    assert.equal(forkOf({ ...header, fieldCount: 23 }, 1), 'amsterdam');
+  }
+});
+
 test('an authorization with a yParity of up to 255 is skipped, and one beyond is malformed, as at geth', async () => {
   const authorization = { chainId: '0x1', address: CONTRACT, nonce: '0x0', r: '0x1', s: '0x1' };
   const callWith = (yParity: number) =>

@@ -53,12 +53,12 @@ export class Fees {
       : this.upstream().gasPrice(latest);
   }
 
-  /** Answers eth_blobBaseFee; undefined before Cancun, where execution clients answer null. */
+  /** Answers eth_blobBaseFee with the next block's; undefined before Cancun, where execution clients answer null. */
   async blobPrice(latest: BlockHeader): Promise<bigint | undefined> {
     if (latest.fields.excessBlobGas === undefined) {
       return undefined;
     }
-    const price = this.blocks.areFromParties ? this.blobPrices.of(latest, []) : undefined;
+    const price = this.blocks.areFromParties ? this.blobPrices.after(latest) : undefined;
     if (price === undefined && this.upstreamFees === undefined) {
       throw failed(
         'The price of blobs is unknown: the parties do not state a blob schedule that fits this chain. Check chainId, ' +

@@ -22,7 +22,8 @@ type Schedule = Readonly<Partial<Record<Fork, number>> & Record<'bpo1' | 'bpo2',
 
 /**
  * Activation timestamps of recent forks on mainnet, Sepolia and Hoodi, by chain id. A fork that is not listed here is
- * recognised by the fields of the block header.
+ * recognised by the fields of the block header. Mainnet's Amsterdam is left to that, since development chains with
+ * mainnet's id have it at other times.
  */
 export const SCHEDULES: Readonly<Partial<Record<number, Schedule>>> = {
   1: { osaka: 1764798551, bpo1: 1765290071, bpo2: 1767747671 },

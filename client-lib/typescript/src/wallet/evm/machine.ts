@@ -14,7 +14,7 @@ import type { AccountOverride, Message } from './request.js';
 import { RunState } from './state.js';
 import { requireEnoughGas, requireValid } from './validation.js';
 
-/** Maximum gas per request; the same as geth's default RPC gas cap. */
+/** Maximum gas per request, as geth's `--rpc.gascap` sets it. The EVM has no time limit, so this bounds a call. */
 export const GAS_CAP = 50_000_000n;
 
 /** CPU cost of setting up one execution, in units of one simple EVM instruction. */

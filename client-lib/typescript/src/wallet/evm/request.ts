@@ -142,7 +142,7 @@ export function accountOverridesOf(overrides: Fields): Map<Hex, AccountOverride>
 function overrideOf(entry: unknown): AccountOverride {
   const { nonce, balance, code, state, stateDiff, movePrecompileToAddress } = fieldsOf('state override', entry ?? {});
   if (!isAbsent(state) && !isAbsent(stateDiff)) {
-    throw failed("account has both 'state' and 'stateDiff'");
+    throw invalid("account has both 'state' and 'stateDiff'");
   }
   const slots = Object.entries(fieldsOf('overridden slots', state ?? stateDiff ?? {}));
   return {

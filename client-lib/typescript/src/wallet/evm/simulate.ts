@@ -18,7 +18,7 @@ import {
 } from './simulation-request.js';
 import { RunState } from './state.js';
 import { TransferLogs } from './transfer-logs.js';
-import { InvalidMessage, requireFeesCovered } from './validation.js';
+import { InvalidMessage, MAX_TRANSACTION_GAS, requireFeesCovered } from './validation.js';
 
 /** The system contract that stores the last HISTORY_BLOCKS beacon block roots (EIP-4788). */
 const BEACON_ROOTS: Hex = '0x000f3df6d732807ef1319fb7b8bb8522d0beac02';
@@ -105,11 +105,7 @@ export class Simulation {
 
   private async runCall(machine: Machine, call: SimulatedCall, available: bigint, miner: Hex): Promise<ExecutedCall> {
     const { validation, traceTransfers } = this.request;
-    const wanted = call.gas ?? available;
-    if (wanted > available) {
-      const why = `block gas limit reached: remaining: ${available}, required: ${wanted}`;
-      throw new ProviderError(SIMULATION_CODE.blockIsFull, why);
-    }
+    const wanted = this.gasLimitOf(call, available, machine.environment);
     const gas = wanted < this.gasLeft ? wanted : this.gasLeft;
     const nonce = this.state.loadAccount(call.from)?.nonce ?? 0n;
     if (nonce === MAX_NONCE && !validation) {
@@ -132,6 +128,22 @@ export class Simulation {
     } catch (error) {
       throw error instanceof InvalidMessage ? refusal(error, gas) : error;
     }
+  }
+
+  /** Returns the gas that a call states, or else all that it may have of the gas that is `available` in its block. */
+  private gasLimitOf(call: SimulatedCall, available: bigint, environment: Environment): bigint {
+    // Amsterdam caps only execution gas, and no longer a transaction's gas limit (EIP-7825, EIP-8037).
+    const isCapped = this.request.validation && environment.has('osaka') && !environment.has('amsterdam');
+    const gas = call.gas ?? (isCapped && available > MAX_TRANSACTION_GAS ? MAX_TRANSACTION_GAS : available);
+    if (isCapped && gas > MAX_TRANSACTION_GAS) {
+      const why = `transaction gas limit too high (cap: ${MAX_TRANSACTION_GAS}, tx: ${gas})`;
+      throw new ProviderError(CODE.invalidParameters, why);
+    }
+    if (gas > available) {
+      const why = `block gas limit reached: remaining: ${available}, required: ${gas}`;
+      throw new ProviderError(SIMULATION_CODE.blockIsFull, why);
+    }
+    return gas;
   }
 
   /**

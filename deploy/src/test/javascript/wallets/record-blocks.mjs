@@ -9,7 +9,7 @@ import { accountOf, hex, rpc } from './lib/util.mjs';
 
 const VECTORS = new URL('../../../../../proto/src/test/resources/vectors/wallet/blocks.json', import.meta.url);
 
-/** When the forks came on mainnet. Amsterdam has no time there yet. */
+/** When the forks came on mainnet. Amsterdam's recorded block has a later time than mainnet's first. */
 const TIMES = {
   paris: 1663224179,
   shanghai: 1681338455,
@@ -28,6 +28,8 @@ const BLOB_SCHEDULE = {
 };
 /** With this excess, each of the four constants gives another price. */
 const EXCESS_BLOB_GAS = 60_000_000;
+/** The system contracts of the fork after Amsterdam. With them the blocks would not be those of `fromParties`. */
+const OF_BOGOTA = /0000a087e18201adfab5f03b33cb571f7e158344|00001d225e8c1148b8f9c412a514727f9808ee20/i;
 const PERCENTILES = [10, 90];
 
 const sender = accountOf('sender');
@@ -47,7 +49,7 @@ function genesisOf(development, fork) {
     baseFeePerGas: hex(parseGwei(fork === 'paris' ? '8' : '1')),
     excessBlobGas: TIMES[fork] >= TIMES.cancun ? hex(EXCESS_BLOB_GAS) : null,
     alloc: {
-      ...development.alloc,
+      ...Object.fromEntries(Object.entries(development.alloc).filter(([address]) => !OF_BOGOTA.test(address))),
       [sender.address]: { balance: hex(10n ** 24n) },
       [LOGGER]: { balance: '0x0', code: LOGGING },
       [REVERTER]: { balance: '0x0', code: '0x60006000fd' },

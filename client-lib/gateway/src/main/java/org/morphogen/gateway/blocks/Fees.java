@@ -57,12 +57,12 @@ public final class Fees {
                 : upstream().gasPrice(latest);
     }
 
-    /** Answers eth_blobBaseFee; empty before Cancun, where execution clients answer null. */
+    /** Answers eth_blobBaseFee with the next block's; empty before Cancun, where execution clients answer null. */
     public Optional<BigInteger> blobPrice(BlockHeader latest) throws InterruptedException {
         if (HeaderJson.number(latest, "excessBlobGas").isEmpty()) {
             return Optional.empty();
         }
-        Optional<BigInteger> price = blobPrices.of(latest).filter(_ -> blocks.areFromParties());
+        Optional<BigInteger> price = blobPrices.after(latest).filter(_ -> blocks.areFromParties());
         if (price.isEmpty() && upstream.isEmpty()) {
             throw RpcError.failed(
                     "The price of blobs is unknown: the parties do not state a blob schedule that fits this"
