@@ -4,7 +4,7 @@
 #   geth.sh [--path]    --path builds nothing
 set -eu
 
-version=v1.17.11
+version=v1.17.12
 folder=${XDG_CACHE_HOME:-$HOME/.cache}/morphogen/geth-$version
 if [ ! -x "$folder/geth" ] && [ "${1:-}" != --path ]; then
     echo "Building geth $version into $folder; that takes some minutes, once." >&2

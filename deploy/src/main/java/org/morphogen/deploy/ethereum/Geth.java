@@ -107,6 +107,8 @@ public final class Geth implements AutoCloseable {
                 "--http.api=eth,debug,web3,dev",
                 "--miner.gaslimit=" + GAS_LIMIT,
                 "--rpc.txfeecap=0",
+                // The wallets' cap on the gas of a call, so that their answers can be compared with geth's.
+                "--rpc.gascap=50000000",
                 "--txpool.accountqueue=" + MAX_BLOCK_TRANSACTIONS,
                 "--txpool.globalqueue=" + MAX_BLOCK_TRANSACTIONS,
                 "--txpool.globalslots=" + MAX_BLOCK_TRANSACTIONS));

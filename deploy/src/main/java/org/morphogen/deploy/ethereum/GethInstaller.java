@@ -14,7 +14,7 @@ import org.morphogen.failure.FailureReason;
 /** Finds a geth on this machine, or builds one with Go. */
 public final class GethInstaller {
     /** The same as in {@code .ci/geth.sh}, which builds it into the same folder. */
-    static final String VERSION = "v1.17.11";
+    static final String VERSION = "v1.17.12";
 
     private static final Duration MAX_BUILD_TIME = Duration.ofMinutes(30);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.MorphogenClient;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.TestLauncher;
@@ -81,6 +83,12 @@ class PartyCommandIT {
         a.awaitLine("SERVING");
         b.awaitLine("SERVING");
         agreeOnANewBlock(geth, a, b);
+        try (MorphogenClient client = MorphogenClient.connect(
+                ClientSettings.named(a.listen().toString(), b.listen().toString()))) {
+            assertThat(client.chain().isPastAmsterdam())
+                    .as("geth's own genesis has Bogota")
+                    .isTrue();
+        }
         assertThat(frontPage(a)).contains("1337", "morphogen gateway " + a.listen() + " " + b.listen());
         assertThat(Launched.inJvm("admin", "--coordinator=" + a.listen(), "generations")
                         .code())
@@ -270,9 +278,8 @@ class PartyCommandIT {
     private Geth exportedGeth() throws Exception {
         Path gethFolder = folder.resolve("geth");
         Endpoint listen = ports.next();
-        try (Geth geth = Geth.start(GethParties.program(), gethFolder, listen, "--cache.gc=0", "--http.api=eth")) {
+        try (Geth geth = Geth.start(GethParties.program(), gethFolder, listen, "--cache.gc=0")) {
             IntStream.range(0, BLOCKS).forEach(_ -> pay(geth));
-            namesTheFlag(geth, "--http.api eth,debug");
         }
         run("Copy", gethFolder);
         String flags = commands("Start").strip().replace("api ", "api=").replace("gcmode ", "gcmode=");
@@ -284,7 +291,14 @@ class PartyCommandIT {
         return geth;
     }
 
-    private void namesTheFlag(Geth geth, String flag) throws IOException {
+    @Test
+    @Tag("slow")
+    void beforeAmsterdamAGethWithoutItsDebugCallsIsRefused() throws Exception {
+        var _ = Geth.init(GethParties.program(), folder.resolve("geth"), new GethGenesis());
+        Geth geth =
+                running.add(Geth.start(GethParties.program(), folder.resolve("geth"), ports.next(), "--http.api=eth"));
+        var _ = pay(geth);
+        String flag = "--http.api eth,debug";
         PartyService party = party("refused");
         assertThat(party.refusal("--ethereum-node=" + geth.url(), "--state=src/release/examples/genesis.json"))
                 .contains("cannot feed a party", flag);
