@@ -25,7 +25,8 @@ if (!Number.isInteger(rounds) || rounds < 1) {
 /** Returns the library as a page would get it. None of it has run before. */
 async function loadLibrary() {
   const contents = `export { BeaconApi } from './beacon-api.ts'; export { ChainConfig } from './chain-config.ts';
-    export { LightClient } from './light-client.ts'; export { bls12_381 } from '@noble/curves/bls12-381.js';`;
+    export { LightClient } from './light-client.ts'; export { prepareBls } from './committee.ts';
+    export { bls12_381 } from '@noble/curves/bls12-381.js';`;
   const resolveDir = fileURLToPath(new URL('../src/consensus', import.meta.url));
   const options = { bundle: true, minify: true, globalName: 'library', write: false };
   const { outputFiles } = await build({ stdin: { contents, resolveDir }, ...options });
@@ -87,11 +88,14 @@ async function measure({ checkpoint, polls }) {
     return new Response(body, { status: body ? 200 : 404 });
   });
   const notes = { getItem: () => null, setItem: () => {} };
-  const client = new LightClient(api, { config, checkpoint, maxAgeSeconds: 120 }, notes, () => config.timeOf(poll.slot));
+  const client = new LightClient(api, { config, checkpoint, maxAgeSeconds: 120 }, notes, () =>
+    config.timeOf(poll.slot),
+  );
   const millis = [];
   for (poll of polls) {
     millis.push(await cpuMillis(() => client.poll()));
-    if (client.problem || client.heads[0] !== poll.hash) throw new Error(`${poll.name}: ${client.problem ?? 'no head'}`);
+    if (client.problem || client.heads[0] !== poll.hash)
+      throw new Error(`${poll.name}: ${client.problem ?? 'no head'}`);
   }
   return millis;
 }
@@ -111,9 +115,10 @@ function measureBaseline(round) {
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
 const lives = [SEATS, TWO_THIRDS].map((signers) => ({ signers, ...life(signers), samples: [] }));
-const { BeaconApi, ChainConfig, LightClient, bls12_381 } = await loadLibrary();
+const { BeaconApi, ChainConfig, LightClient, prepareBls, bls12_381 } = await loadLibrary();
 // Node.js loads its HTTP classes at their first use, which is not the light client's work.
 await new Response('').text();
+const preparing = await cpuMillis(prepareBls);
 const [cold] = await measure(lives[0]);
 const baselines = [];
 for (let round = 0; round < rounds; round++) {
@@ -123,6 +128,7 @@ for (let round = 0; round < rounds; round++) {
 const baseline = median(baselines);
 const rows = [
   ['one bare BLS verification', 1, baseline],
+  ["the library's constants, once at the start", '', preparing],
   ['first poll, before any compilation', SEATS, cold],
   ...lives.flatMap(({ signers, polls, samples }) =>
     polls.map(({ name }, i) => [name, signers, median(samples.map((millis) => millis[i]))]),

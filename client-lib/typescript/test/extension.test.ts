@@ -8,6 +8,7 @@ import { resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { chromium, type Page } from 'playwright-core';
+import { consensusOn, skip as lacksConsensus } from './party/consensus.js';
 import { TwoParties } from './party/parties.js';
 import { PAYMENT } from './party/payment.js';
 import { Random } from './party/random.js';
@@ -18,7 +19,8 @@ const skip = !existsSync(BROWSER) && !process.env.CI && 'needs chromium; BROWSER
 const FOLDER = resolve('build/extension');
 
 const STATE = tokenState(Random.printed());
-const { parties } = new TwoParties(STATE);
+const both = new TwoParties(STATE);
+const { parties } = both;
 
 declare const chrome: any;
 
@@ -122,4 +124,30 @@ test('an extension loses nothing when its worker is stopped', { skip }, async (t
   assert.deepEqual(await ask(page, { method: 'eth_uninstallFilter', params: [filter] }, PAYMENT.nonce), [false, '0x1']);
   const holder = STATE.addressWith(0);
   assert.equal(await submit(page, '#address', `0x${holder}`, 'Read'), `${STATE.accounts.get(holder)!.balance} wei`);
+});
+
+// A service worker cannot import() a module, so this needs a bundle in one piece.
+test('the light client runs in the worker, and keeps its checkpoint', { skip: skip || lacksConsensus }, async (t) => {
+  const block = await (await both.connect()).newest();
+  const { consensusRpc: url, checkpoint } = await consensusOn(t, block);
+  const page = await openPopup(t);
+  const consensus = { url, checkpoint };
+  const settings = { parties: parties.map((party) => party.url), chainId: 1, maxAgeSeconds: 0, consensus };
+  assert.equal(await submit(page, '#settings', JSON.stringify(settings), 'Save'), 'Saved.');
+
+  const kept = await page.evaluate(async () => {
+    for (;;) {
+      const stored = Object.entries<string>(await chrome.storage.local.get());
+      const [, record] = stored.find(([key]) => key.startsWith('morphogen-checkpoint-')) ?? [];
+      // Only a verified signature moves it on from the user's.
+      if (record && JSON.parse(record).root !== JSON.parse(record).origin) {
+        return JSON.parse(record);
+      }
+      await new Promise((go) => setTimeout(go, 50));
+    }
+  });
+
+  assert.equal(kept.origin, checkpoint);
+  await page.getByText('Connected to both parties').waitFor();
+  assert.deepEqual(await ask(page, { method: 'eth_blockNumber' }), [`0x${block.number.toString(16)}`]);
 });

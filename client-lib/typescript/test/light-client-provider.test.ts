@@ -70,7 +70,10 @@ test("the server's checkpoint is used with a warning, and asynchronous notes kee
     beacon.requests.length = 0;
     const ethereum = await both.provider({ consensus, notes, remember: false, maxAgeSeconds: 0 });
 
-    assert.match((await nextProblem(ethereum)).message, new RegExp(`checkpoint ${beacon.checkpoint}, which was trusted`));
+    assert.match(
+      (await nextProblem(ethereum)).message,
+      new RegExp(`checkpoint ${beacon.checkpoint}, which was trusted`),
+    );
     assert.equal(beacon.requests.includes('beacon/states/head/finality_checkpoints'), isFirst);
     ethereum.close();
   }

@@ -5,9 +5,11 @@ import { createServer, type RequestListener } from 'node:http';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { test, type TestContext } from 'node:test';
+import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { BeaconApi } from '../src/consensus/beacon-api.js';
 import { ChainConfig } from '../src/consensus/chain-config.js';
 import { Checkpoints } from '../src/consensus/checkpoints.js';
+import { Committee } from '../src/consensus/committee.js';
 import { compareSpec } from '../src/consensus/spec-comparison.js';
 import { rootOfNumber, toHex } from '../src/consensus/ssz.js';
 import { Verifier } from '../src/consensus/verifier.js';
@@ -81,13 +83,20 @@ test('an unusable config is refused, with the key that is wrong', () => {
 });
 
 test('the warning of another config names the key and both values', () => {
-  const { message } = compareSpec(ChainConfig.of(1), { ...networks[1], GLOAS_FORK_EPOCH: NEVER, HEZE_FORK_EPOCH: '9' })!;
+  const { message } = compareSpec(ChainConfig.of(1), {
+    ...networks[1],
+    GLOAS_FORK_EPOCH: NEVER,
+    HEZE_FORK_EPOCH: '9',
+  })!;
 
   assert.match(message, /GLOAS_FORK_EPOCH is not scheduled there and 505600 here; HEZE_FORK_EPOCH is 9 there/);
 });
 
 test('a checkpoint outlives notes that fail', () => {
-  const checkpoints = new Checkpoints({ getItem: () => assert.fail(), setItem: () => assert.fail() }, ChainConfig.of(1));
+  const checkpoints = new Checkpoints(
+    { getItem: () => assert.fail(), setItem: () => assert.fail() },
+    ChainConfig.of(1),
+  );
   const checkpoint = { root: '0x01', slot: 32, origin: '0x01', isOriginTrusted: false } as const;
   assert.equal(checkpoints.load(), undefined);
 
@@ -150,4 +159,22 @@ test('a reply that never ends is given up', async () => {
 
   await assert.rejects(api.optimisticUpdate(), { code: 'UNREACHABLE', message: /does not answer within/ });
   assert.equal(signal?.aborted, true);
+});
+
+test('a signature outside the subgroup, or of keys that cancel out, is refused', async () => {
+  const { G1, G2, fields, longSignatures } = bls12_381;
+  const [message, key] = [new Uint8Array(32), G1.Point.BASE.toBytes()];
+  const right = longSignatures.hash(message, 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_');
+  // The point of the twist with x = 2 lies outside the subgroup.
+  const x = fields.Fp2.fromBigTuple([2n, 0n]);
+  const y = fields.Fp2.sqrt(fields.Fp2.add(fields.Fp2.pow(x, 3n), fields.Fp2.fromBigTuple([4n, 4n])));
+  assert.equal(G2.Point.fromAffine({ x, y }).isTorsionFree(), false);
+  const outside = Uint8Array.of(0x80, ...new Uint8Array(94), 2);
+  const infinity = Uint8Array.of(0xc0, ...new Uint8Array(95));
+  const committee = new Committee([key], key);
+
+  assert.equal(await committee.hasSigned(message, [true], right.toBytes()), true);
+  assert.throws(() => longSignatures.Signature.fromBytes(outside), /subgroup/);
+  assert.equal(await committee.hasSigned(message, [true], outside), false);
+  assert.equal(await committee.hasSigned(message, [false], infinity), false);
 });

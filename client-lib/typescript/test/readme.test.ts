@@ -52,7 +52,7 @@ async function printedBy(t: TestContext, index: number, given: object = {}): Pro
 }
 
 test('viem and ethers take the provider', async (t) => {
-  assert.equal(EXAMPLES.length, 3);
+  assert.equal(EXAMPLES.length, 4);
   assert.deepEqual(await printedBy(t, 0), [balance, `0x${WORD.toString(16).padStart(64, '0')}`]);
 });
 
@@ -64,12 +64,14 @@ test('the example for the demo runs as it is pasted', async () => {
   assert.equal(stdout, '0n\n');
 });
 
-test('Helios vouches for blocks', { skip }, async (t) => {
-  const printed = await printedBy(t, 1, await consensusOn(t, await (await both.connect()).newest()));
+for (const [i, source] of ['the light client', 'Helios'].entries()) {
+  test(`${source} vouches for blocks`, { skip }, async (t) => {
+    const printed = await printedBy(t, 1 + i, await consensusOn(t, await (await both.connect()).newest()));
 
-  assert.equal(printed.at(-1), `0x${balance.toString(16)}`);
-});
+    assert.equal(printed.at(-1), `0x${balance.toString(16)}`);
+  });
+}
 
 test('the client reads without a provider', async (t) => {
-  assert.deepEqual(await printedBy(t, 2), [balance, WORD, 2, 2 + code.length, nonce, true, 1]);
+  assert.deepEqual(await printedBy(t, 3), [balance, WORD, 2, 2 + code.length, nonce, true, 1]);
 });

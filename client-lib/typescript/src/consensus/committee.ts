@@ -10,6 +10,17 @@ const FLAGS_SHIFT = 381n;
 const [SMALLER_Y, LARGER_Y] = [0b100n, 0b101n];
 
 type Key = typeof bls12_381.G1.Point.BASE;
+type Signature = typeof bls12_381.G2.Point.BASE;
+
+/**
+ * Has the library compute its Frobenius constants now. It would otherwise do so within the first verification, in
+ * steps that are long enough to delay a wave of cover traffic.
+ */
+export async function prepareBls(): Promise<void> {
+  const { G2, fields } = bls12_381;
+  await step(() => G2.Point.BASE.double().isTorsionFree());
+  await step(() => fields.Fp12.frobeniusMap(fields.Fp12.ONE, 1));
+}
 
 /** The public keys of a sync committee. Use it only once a trusted state has proven its root. */
 export class Committee {
@@ -26,16 +37,22 @@ export class Committee {
 
   /** Returns whether exactly these seats made the signature. Lets the event loop run between the expensive steps. */
   async hasSigned(message: Uint8Array, signers: readonly boolean[], signature: Uint8Array): Promise<boolean> {
-    const { G1, longSignatures, pairing, fields } = bls12_381;
+    const { G1, longSignatures, millerLoopBatch, utils, fields } = bls12_381;
+    const pair = (key: Key, point: Signature): Parameters<typeof millerLoopBatch>[0][number] => {
+      const { x, y } = key.toAffine();
+      return [utils.calcPairingPrecomputes(point), x, y];
+    };
     try {
       const key = await this.sumOf(signers);
-      const hashed = await step(() => longSignatures.hash(message, CIPHERSUITE));
-      // These refuse a point that is at infinity or outside its subgroup.
+      // This refuses a point outside the subgroup.
       const point = await step(() => longSignatures.Signature.fromBytes(signature));
-      const left = await step(() => pairing(key.negate(), hashed, false));
-      const right = await step(() => pairing(G1.Point.BASE, point, false));
-      const product = await step(() => fields.Fp12.finalExponentiate(fields.Fp12.mul(left, right)));
-      return fields.Fp12.eql(product, fields.Fp12.ONE);
+      if (key.is0() || point.is0()) {
+        return false;
+      }
+      const hashed = await step(() => longSignatures.hash(message, CIPHERSUITE));
+      // The library's `verify` would check the key's subgroup too, and could not be interrupted.
+      const product = await step(() => millerLoopBatch([pair(key.negate(), hashed), pair(G1.Point.BASE, point)]));
+      return await step(() => fields.Fp12.eql(fields.Fp12.finalExponentiate(product), fields.Fp12.ONE));
     } catch {
       // The signature, or a key, is no valid point.
       return false;

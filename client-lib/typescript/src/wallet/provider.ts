@@ -92,9 +92,7 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
     }
     const kept = new WalletNotes(notes, chainId);
     await kept.load(consensus ? [consensus.noteKey] : []);
-    if (!settings.startOffline) {
-      await consensus?.start();
-    }
+    await consensus?.start(Boolean(settings.startOffline));
     return new Provider(link, chainId, kept, consensus, settings);
   } catch (error) {
     link.close();

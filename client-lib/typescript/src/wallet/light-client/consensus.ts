@@ -2,6 +2,7 @@
 import { BeaconApi } from '../../consensus/beacon-api.js';
 import { ChainConfig } from '../../consensus/chain-config.js';
 import { checkpointKey } from '../../consensus/checkpoints.js';
+import { prepareBls } from '../../consensus/committee.js';
 import { LightClient } from '../../consensus/light-client.js';
 import { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
@@ -49,8 +50,12 @@ export class Consensus {
     this.poller = new Poller(this.client, config, () => isOffline(parties), clock);
   }
 
-  /** Waits for the first poll. Rejects only if the user's checkpoint is stale, which no later poll can mend. */
-  async start(): Promise<void> {
+  /** Unless offline, waits for the first poll, and rejects if the user's checkpoint is stale: no poll can mend that. */
+  async start(startsOffline: boolean): Promise<void> {
+    await prepareBls();
+    if (startsOffline) {
+      return;
+    }
     await this.poller.tick();
     const { problem } = this.client;
     if (this.hasCheckpoint && problem?.code === 'STALE_CHECKPOINT') {
