@@ -129,7 +129,7 @@ test('an extension loses nothing when its worker is stopped', { skip }, async (t
 // A service worker cannot import() a module, so this needs a bundle in one piece.
 test('the light client runs in the worker, and keeps its checkpoint', { skip: skip || lacksConsensus }, async (t) => {
   const block = await (await both.connect()).newest();
-  const { consensusRpc: url, checkpoint } = await consensusOn(t, block);
+  const { consensusRpc: url, checkpoint } = await consensusOn(t, block, true);
   const page = await openPopup(t);
   const consensus = { url, checkpoint };
   const settings = { parties: parties.map((party) => party.url), chainId: 1, maxAgeSeconds: 0, consensus };

@@ -66,7 +66,8 @@ test('the example for the demo runs as it is pasted', async () => {
 
 for (const [i, source] of ['the light client', 'Helios'].entries()) {
   test(`${source} vouches for blocks`, { skip }, async (t) => {
-    const printed = await printedBy(t, 1 + i, await consensusOn(t, await (await both.connect()).newest()));
+    const block = await (await both.connect()).newest();
+    const printed = await printedBy(t, 1 + i, await consensusOn(t, block, source !== 'Helios'));
 
     assert.equal(printed.at(-1), `0x${balance.toString(16)}`);
   });

@@ -12,14 +12,20 @@ const isInstalled = existsSync(`${CONSENSUS}/node_modules`);
 export const skip =
   !isInstalled && !process.env.CI && 'run npm ci --ignore-scripts --prefix deploy/src/test/javascript first';
 
-/** Starts a consensus client that has signed this block, and an execution client that knows it, until the test ends. */
+/**
+ * Starts a consensus client that has signed this block, and an execution client that knows it, until the test ends.
+ *
+ * @param hasGloas whether the chain forks as mainnet does, which Helios cannot follow
+ */
 export async function consensusOn(
   t: TestContext,
   block: Block,
+  hasGloas = false,
 ): Promise<{ executionRpc: string; consensusRpc: string; checkpoint: string }> {
   const { startConsensus } = await import(`${CONSENSUS}/consensus/server.mjs`);
+  const { MAINNET } = await import(`${CONSENSUS}/consensus/config.mjs`);
   const executionRpc = await nodeWith(t, block);
-  const { url, checkpoint, stop } = await startConsensus(executionRpc);
+  const { url, checkpoint, stop } = await startConsensus(executionRpc, hasGloas ? { config: MAINNET } : {});
   t.after(() => stop());
   return { executionRpc, consensusRpc: url, checkpoint };
 }
