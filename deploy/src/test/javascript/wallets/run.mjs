@@ -28,7 +28,7 @@ const SHORT = {
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
     cover-ticks-on-the-system-clock two-names-tell-the-chain sending-at-random
-    provider-sending-through-a-wallet`.split(/\s+/),
+    provider-sending-through-a-wallet provider-helios-recipe`.split(/\s+/),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;

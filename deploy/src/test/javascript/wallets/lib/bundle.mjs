@@ -35,3 +35,21 @@ export async function browserBundle(contents) {
   });
   return outputFiles[0].text;
 }
+
+/**
+ * Returns a user's module as one file for a page. It imports the client and the client's development packages by their names.
+ *
+ * @param {string} contents
+ * @returns {Promise<string>}
+ */
+export async function pageModule(contents) {
+  const { outputFiles } = await createRequire(CLIENT)('esbuild').build({
+    stdin: { contents, resolveDir: CLIENT },
+    absWorkingDir: CLIENT,
+    alias: { '@morphogen/client': './src/index.ts', '@morphogen/client/evm': './src/wallet/index.ts' },
+    bundle: true,
+    format: 'esm',
+    write: false,
+  });
+  return outputFiles[0].text;
+}
