@@ -47,14 +47,15 @@ function valueAtHead(leaf) {
 /**
  * @param {unknown[]} params
  * @param {number} depth how far the named block is below the head
+ * @param {string} [fork] the rules, if not the block's own
  */
-function simulate(params, depth) {
+function simulate(params, depth, fork) {
   const block = { header: headers[depth], ancestors: headers.slice(depth).map(({ parentHash }) => parentHash) };
   const read = async (leaves) => {
     assert.equal(depth, 0, 'the set has only the state at its head');
     return Object.fromEntries(leaves.map((leaf) => [leaf, valueAtHead(leaf)]));
   };
-  return new Evm({ chainId }).answer('eth_simulateV1', params, block, { first: {}, read, done() {} });
+  return new Evm({ chainId, fork }).answer('eth_simulateV1', params, block, { first: {}, read, done() {} });
 }
 
 /**
@@ -73,12 +74,20 @@ function withStandIns(blocks, ours) {
 /** The cases in which we differ on purpose, with our error. */
 const REFUSED = {
   'empty-with-block-num-set-firstblock': /no fork from London/,
-  // geth 1.17.11 refuses this too (EIP-2681); the one that recorded the set did not.
+  // geth refuses this too (EIP-2681); the one that recorded the set did not.
   'overflow-nonce': /nonce has max value/,
 };
 
-/** In this case the set counts reverted logs, which geth 1.17.11 no longer does. */
+/** In this case the set counts reverted logs, which geth no longer does. */
 const WITH_REVERTED_LOGS = 'use-as-many-features-as-possible';
+
+/** In these the set lets a validated call exceed Osaka's cap (EIP-7825), which geth 1.17.12 no longer does. Prague has none. */
+const WITHOUT_GAS_CAP = [
+  'blobs',
+  'check-that-nonce-increases',
+  'fee-recipient-receiving-funds',
+  'simple-validation-fulltx',
+];
 
 /** @param {{ calls: { logs: { logIndex: string }[] }[] }} block */
 function renumberLogs({ calls }) {
@@ -93,7 +102,7 @@ for (const file of readdirSync(join(set, 'eth_simulateV1'))) {
   // A future block is refused before the EVM is asked. The wallet case simulate-future-block compares that with geth.
   if (depth < 0) continue;
   await test(name, async () => {
-    const simulation = simulate(params, depth);
+    const simulation = simulate(params, depth, WITHOUT_GAS_CAP.includes(name) ? 'prague' : undefined);
     if (error || name in REFUSED) {
       await assert.rejects(simulation, REFUSED[name] ?? { code: error.code });
     } else {
