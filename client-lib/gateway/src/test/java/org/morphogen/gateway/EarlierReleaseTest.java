@@ -4,33 +4,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.gateway.disk.UrlSecret;
 
 /** The gateway goes on with the folder of each earlier release. The provider's test of the same name reads the same records. */
 class EarlierReleaseTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Path RELEASES = Story.VECTORS.resolve("../../releases");
+    private static final Path VALUES_STORY = Story.VECTORS.resolve("earlier-values.json");
+    private static final String VALUES_SUFFIX = "-gateway-values.json";
+
     @ParameterizedTest
     @CsvSource({
         "0.4.0,earlier-release",
         "0.5.0,earlier-release",
         "0.5.0,earlier-public-code",
-        "0.5.0,earlier-default-id"
+        "0.5.0,earlier-default-id",
+        "0.6.0,earlier-release",
+        "0.6.0,earlier-public-code",
+        "0.6.0,earlier-default-id"
     })
     void knowsWhatWasReadAndSent(String release, String name, @TempDir Path folder) throws IOException {
-        JsonNode record = Story.read(Story.VECTORS.resolve("../../releases/" + release + "-wallets.json"))
-                .path("gateway");
-        for (Map.Entry<String, JsonNode> file : record.path("files").properties()) {
-            Files.createDirectories(folder.resolve(file.getKey()).resolveSibling(""));
-            Files.writeString(folder.resolve(file.getKey()), file.getValue().asText(), StandardCharsets.ISO_8859_1);
-        }
+        JsonNode record =
+                Story.read(RELEASES.resolve(release + "-wallets.json")).path("gateway");
+        unpack(record.path("files"), folder);
         String text = Files.readString(Story.VECTORS.resolve(name + ".json"));
         for (String path : List.of(
                 "head",
@@ -44,11 +55,47 @@ class EarlierReleaseTest {
                 "pending/from")) {
             text = text.replace("\"$" + path + "\"", record.at("/" + path).toString());
         }
-        JsonNode plan = new ObjectMapper().readTree(text);
 
-        try (Story story = new Story(plan, folder)) {
-            plan.path("steps").forEach(story::play);
-        }
+        play(JSON.readTree(text), "steps", folder);
+
         assertThat(record.path("url").asText()).endsWith("/" + UrlSecret.in(folder));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "0.6.0")
+    void needsNoLookupForRememberedValues(String release, @TempDir Path folder) throws IOException {
+        unpack(Story.read(RELEASES.resolve(release + VALUES_SUFFIX)), folder);
+
+        play(Story.read(VALUES_STORY), "steps", folder);
+    }
+
+    /** Records the values that this version remembers. CONTRIBUTING.md says when. */
+    @Test
+    @EnabledIfSystemProperty(named = "record.release", matches = ".+")
+    @Tag("record")
+    void record(@TempDir Path folder) throws IOException {
+        play(Story.read(VALUES_STORY), "recorded", folder);
+        ObjectNode files = JSON.createObjectNode();
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
+                files.put(folder.relativize(file).toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        Files.writeString(
+                RELEASES.resolve(System.getProperty("record.release") + VALUES_SUFFIX), files.toPrettyString() + "\n");
+    }
+
+    private static void play(JsonNode plan, String steps, Path folder) {
+        try (Story story = new Story(plan, folder)) {
+            plan.required(steps).forEach(story::play);
+        }
+    }
+
+    /** Writes files from their recorded texts, in which each character is one byte. */
+    private static void unpack(JsonNode files, Path folder) throws IOException {
+        for (Map.Entry<String, JsonNode> file : files.properties()) {
+            Files.createDirectories(folder.resolve(file.getKey()).resolveSibling(""));
+            Files.writeString(folder.resolve(file.getKey()), file.getValue().asText(), StandardCharsets.ISO_8859_1);
+        }
     }
 }

@@ -132,6 +132,19 @@ class NextSnapshotTest {
                 .isEqualTo(digests);
     }
 
+    /** The digests are those that 0.6.0 gives. Parties of two releases must renew to the same bytes. */
+    @Test
+    void forecastSizingIsRenewedToTheBytesOfEarlierReleases() throws IOException {
+        List<SnapshotDirectory> before =
+                List.of(state, snapshot("forecast", export(10_000), TableSizing.FORECAST, Optional.of(10L)));
+        List<String> digests = List.of(
+                "7ceb5e15c6d42212cdd2cc8bc622dc0f5388ea3c64e91fb60a3f3c48871b5338",
+                "4533325f07a327be8fdd5f24eca15dc14c0219b30a539db12f4df2f8bb5b4bbc");
+
+        assertThat(before.stream().map(snapshot -> snapshot.digest().hex())).isEqualTo(digests);
+        assertThat(renew(before.getLast()).digest().hex()).isEqualTo(digests.getLast());
+    }
+
     @Test
     void aRebuildMovesASnapshotToTheForecast() throws IOException {
         StateOrigin earlier = new SnapshotOrigin(fixed("earlier", 1000, Optional.empty()));

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.fixture.FolderArchive;
 
 class PartyFolderTest {
     @TempDir
@@ -29,6 +34,25 @@ class PartyFolderTest {
 
         assertThat(folder.joinToken()).hasContent(token);
         assertThat(folder.read()).isEqualTo(record);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.6.0, a, 0, false", "0.6.0, b, 1, true"})
+    void opensTheFolderOfAnEarlierRelease(String release, String name, int party, boolean joined) throws IOException {
+        try (InputStream archive =
+                Files.newInputStream(Path.of("src/test/resources/releases", release + "-parties.zip"))) {
+            FolderArchive.read(archive, root);
+        }
+        PartyFolder folder = new PartyFolder(root.resolve(name));
+        String token = Files.readString(folder.joinToken());
+
+        folder.open().close();
+
+        assertThat(folder.read()).isEqualTo(new PartyRecord(party, joined, "", 2L << 30, true));
+        assertThat(folder.joinToken()).hasContent(token);
+        assertThat(folder.snapshotBytes()).isPositive();
+        assertThat(List.of(folder.firstSnapshot(), folder.node(), folder.zooKeeper(), folder.paired()))
+                .allSatisfy(path -> assertThat(path).exists());
     }
 
     @Test

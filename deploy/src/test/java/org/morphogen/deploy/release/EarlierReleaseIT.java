@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.client.BlockLookups;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
@@ -51,6 +51,8 @@ import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;
 import org.morphogen.deploy.cluster.PartyParts;
+import org.morphogen.fixture.FolderArchive;
+import org.morphogen.fixture.Tier;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.QueryRequest;
@@ -92,8 +94,14 @@ class EarlierReleaseIT {
         }
     }
 
+    /** The short form leaves out 0.4.0, whose kinds of files 0.3.0 and 0.5.0 also have. */
+    static List<String> releases() {
+        return Tier.IS_LONG ? List.of("0.3.0", "0.4.0", "0.5.0", "0.6.0") : List.of("0.3.0", "0.5.0", "0.6.0");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0"})
+    @MethodSource("releases")
+    @Tag("sized")
     void goesOnWithArchivesSavedEpochsBackupsAndRounds(String release) throws Exception {
         unzip(release);
         boolean hasChangeLists = !List.of("0.3.0", "0.4.0").contains(release);
