@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { build, type Metafile } from 'esbuild';
 
-const LIGHT_CLIENT = /^src\/consensus\/|^src\/wallet\/light-client\/(?!settings)/;
+const LIGHT_CLIENT = /^src\/consensus\/|^src\/wallet\/light-client\/(?!settings)|light-client-source/;
 
 /** Returns the compressed size and the sources of the chunks that load at once, and of those that load on demand. */
 async function bundle(entry: string, splitting: boolean) {

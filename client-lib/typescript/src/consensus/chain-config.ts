@@ -62,13 +62,13 @@ export class ChainConfig {
       );
     }
     const root = given?.GENESIS_VALIDATORS_ROOT;
-    const isOtherChain = root !== undefined && String(root).toLowerCase() !== builtIn?.GENESIS_VALIDATORS_ROOT;
+    const isOtherChain = typeof root === 'string' && root.toLowerCase() !== builtIn?.GENESIS_VALIDATORS_ROOT;
     return new ChainConfig({ ...(isOtherChain ? {} : builtIn), ...given });
   }
 
   private constructor(given: ConfigKeys) {
-    const preset = String(given.PRESET_BASE ?? 'mainnet');
-    if (!Object.hasOwn(PRESETS, preset)) {
+    const preset = given.PRESET_BASE ?? 'mainnet';
+    if (typeof preset !== 'string' || !Object.hasOwn(PRESETS, preset)) {
       throw invalid("PRESET_BASE must be 'mainnet' or 'minimal'");
     }
     const keys: ConfigKeys = { SECONDS_PER_SLOT: 12, ...PRESETS[preset], ...given };

@@ -49,7 +49,11 @@ export class LightWallet {
         return () => void this.timers.delete(timer);
       },
     };
-    const parties = (this.parties = new StoryParties(chain, clock.wallTime, async () => {}));
+    const parties = (this.parties = new StoryParties(
+      chain,
+      () => clock.wallTime(),
+      async () => {},
+    ));
     const notes = usualNotes();
     const consensus = (this.consensus = new Consensus(beacon.settings, settings, TEST_CHAIN, parties, notes, clock));
     const peers = { parties, consensus, notes, chainId: new ChainId(TEST_CHAIN, parties), evm: storyEvm(clock) };

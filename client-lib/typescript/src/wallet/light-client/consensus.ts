@@ -12,11 +12,11 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
 import { isOffline } from '../head/first-cause.js';
 import { DEFAULT_MAX_AGE_SECONDS } from '../head/freshness.js';
+import { LightClientSource } from '../head/light-client-source.js';
 import type { Parties } from '../head/parties.js';
 import type { TrustedBlocks } from '../head/trusted-node.js';
 import { Poller } from './poller.js';
 import { type ConsensusSettings, consensusSettingsOf } from './settings.js';
-import { VerifiedBlocks } from './verified-blocks.js';
 
 const TIMEOUT_MILLIS = 10_000;
 
@@ -28,7 +28,7 @@ export class Consensus {
   private readonly client: LightClient;
   private readonly poller: Poller;
   private readonly hasCheckpoint: boolean;
-  private blocks: VerifiedBlocks | undefined;
+  private source: LightClientSource | undefined;
   /** The problem's code and the warnings' messages, as last handed out. */
   private told: readonly string[] = [];
 
@@ -65,12 +65,12 @@ export class Consensus {
 
   /** Returns the source of headers for the wallet that has this cache of headers. Call it once. */
   attach(chain: HeaderChain): TrustedBlocks {
-    return (this.blocks = new VerifiedBlocks(this.client, chain, this.parties, this.clock));
+    return (this.source = new LightClientSource(this.client, chain, this.parties, this.clock));
   }
 
   /** Returns the state root of a block on the verified chain. Throws if no verified head is known. */
   stateRootOf(number: number, hash: Hex): Hex | undefined {
-    return this.blocks?.stateRootOf(number, hash);
+    return this.source?.stateRootOf(number, hash);
   }
 
   /** Polls if that is due. Only a timer may call this. */
@@ -80,7 +80,7 @@ export class Consensus {
 
   /** Fetches the finalized block's header if it is missing. Only a timer may call this. */
   async followFinality(): Promise<void> {
-    await this.blocks?.followFinality();
+    await this.source?.followFinality();
   }
 
   /** Returns the problem and the warnings that have begun since the last call. */

@@ -2,21 +2,20 @@ import type { LightClient } from '../../consensus/light-client.js';
 import { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
 import type { BlockHeader } from '../../view/block-header.js';
+import { ALIGNED } from '../blocks/block-range.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import { MAX_SUFFIX, type PartyHistory } from '../blocks/party-history.js';
 import type { Clock } from '../clock.js';
-import { NotOnChain } from '../head/header-trust.js';
-import type { TrustedBlock, TrustedBlocks } from '../head/trusted-node.js';
+import { NotOnChain } from './header-trust.js';
+import type { TrustedBlock, TrustedBlocks } from './trusted-node.js';
 
-/** The finalized block is usually 64 to 96 blocks behind the head. */
-const ANCESTORS_PER_REQUEST = 96;
 const RETRY_MILLIS = 12_000;
 
 /**
- * The blocks that the light client vouches for. It knows only hashes; numbers, times and state roots come from the
+ * The light client as a source of headers. It knows only hashes; numbers, times and state roots come from the
  * cached headers with those hashes. No question makes a network request.
  */
-export class VerifiedBlocks implements TrustedBlocks {
+export class LightClientSource implements TrustedBlocks {
   private finalized: BlockHeader | undefined;
   private searchDue = -Infinity;
 
@@ -69,7 +68,7 @@ export class VerifiedBlocks implements TrustedBlocks {
     while (this.chain.known(wanted) === undefined) {
       const cached = this.chain.cachedAncestry(head, MAX_SUFFIX + 1);
       const oldest = cached[cached.length - 1];
-      const count = Math.min(ANCESTORS_PER_REQUEST, MAX_SUFFIX + 1 - cached.length, oldest.number);
+      const count = Math.min(ALIGNED, MAX_SUFFIX + 1 - cached.length, oldest.number);
       const fetched = count > 0 ? await this.parties.ancestors(oldest, count) : [];
       fetched.forEach((header) => this.chain.add(header));
       if (count === 0 || fetched.length < count) {
