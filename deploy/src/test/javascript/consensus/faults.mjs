@@ -9,12 +9,12 @@ import { NEVER } from './config.mjs';
 export const withoutLightClientApi = (path, reply) => (path.includes('/light_client/') ? 404 : reply);
 
 /**
- * Labels the signed heads with a fork of this name.
+ * Labels the light clients' messages with a fork of this name.
  *
  * @param {string} version
  * @returns {Fault}
  */
-export const namingFork = (version) => (path, reply) => (path.endsWith('_update') ? { ...reply, version } : reply);
+export const namingFork = (version) => (_path, reply) => (reply.version ? { ...reply, version } : reply);
 
 /**
  * @param {import('./config.mjs').Config} keys

@@ -114,7 +114,8 @@ function replyTo({ pathname, searchParams }, follower) {
  *
  * @param {import('./chain.mjs').Block} block
  */
-function signedBlock({ fork, beacon: { body_root: _, ...header }, body }) {
+function signedBlock({ fork, beacon, body }) {
+  const { body_root: _root, ...header } = beacon;
   return { version: fork, data: { message: { ...header, body: body.toJson() }, signature: `0x${'00'.repeat(96)}` } };
 }
 

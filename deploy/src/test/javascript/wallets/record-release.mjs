@@ -10,7 +10,7 @@ import { payment } from './cases/history.mjs';
 import { Chain } from './lib/chain.mjs';
 import { context } from './lib/context.mjs';
 import { ENDPOINTS } from './lib/endpoints.mjs';
-import { accountOf, rpc, sleep } from './lib/util.mjs';
+import { accountOf, rpc, sleep, until } from './lib/util.mjs';
 import { fill, TOKENS } from './lib/world.mjs';
 
 /** The number of blocks after which a transaction's outcome is settled. */
@@ -64,8 +64,8 @@ const provider = await use('provider', await ENDPOINTS.provider(stack, {}, notes
 const first = await ENDPOINTS.gateway(stack, { flags: ['--secret-url'] });
 const gateway = await use('gateway', first);
 const consensus = await startConsensus(stack.node);
-const again = await first.again({ flags: [`--consensus=${consensus.url}`, `--checkpoint=${consensus.checkpoint}`] });
-await rpc(again.url, 'eth_blockNumber');
+const again = await first.again({ flags: [], consensus: { url: consensus.url, checkpoint: consensus.checkpoint } });
+await until('the light client', () => rpc(again.url, 'eth_blockNumber'));
 await again.stop();
 
 const record = {

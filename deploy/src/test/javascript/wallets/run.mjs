@@ -4,8 +4,9 @@
 //
 // A NAME selects the cases whose names begin with it. Those that begin with "long-list" need a chain of their own, and that flag.
 //
-// A file of cases exports up to three groups. `reads` run side by side on a chain that stands still; `journeys` run side
+// A file of cases exports up to four groups. `reads` run side by side on a chain that stands still; `journeys` run side
 // by side while blocks come; `alone` have the chain to themselves. Names that begin with "gateway" or "provider" are for that alone.
+// `forking` takes a chain from Osaka to Amsterdam for good, so it runs last, and once for all of `stack.kinds`.
 import { refused } from './lib/loopback.mjs';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
@@ -20,15 +21,17 @@ import { fill } from './lib/world.mjs';
 const SHORT = {
   gateway: `state-accounts call-reverts call-override-storage estimate-swap access-list fees-and-blocks logs-in-range
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
-    reorg upstream-forges gateway-helios carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
+    reorg upstream-forges carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
-    cover-ticks-on-the-system-clock two-names-tell-the-chain gateway-dashboard`.split(/\s+/),
+    cover-ticks-on-the-system-clock two-names-tell-the-chain gateway-dashboard
+    consensus-refuses-forgeries gateway-consensus-catches-up-without-node-js consensus-crosses-the-fork`.split(/\s+/),
   provider:
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
     cover-ticks-on-the-system-clock two-names-tell-the-chain sending-at-random
-    provider-sending-through-a-wallet provider-helios-recipe`.split(/\s+/),
+    provider-sending-through-a-wallet provider-helios-recipe
+    consensus-refuses-forgeries consensus-catches-up consensus-tells-the-remedy consensus-crosses-the-fork`.split(/\s+/),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;
@@ -65,7 +68,10 @@ function casesOf(group, kind) {
 }
 
 const kinds = Object.keys(ENDPOINTS).filter((kind) => kind === (options.only ?? kind));
-if (!kinds.some((kind) => Object.keys(AT_ONCE).some((group) => casesOf(group, kind).length > 0))) {
+stack.kinds = kinds;
+const forking = stack.fork === 'osaka' ? casesOf('forking', kinds[0]) : [];
+const hasCases = (kind) => Object.keys(AT_ONCE).some((group) => casesOf(group, kind).length > 0);
+if (forking.length === 0 && !kinds.some(hasCases)) {
   throw new Error(`no case is selected by ${process.argv.slice(3).join(' ')}`);
 }
 
@@ -112,6 +118,11 @@ describe('wallets', () => {
         }
       });
     }
+  }
+  for (const [name, body] of forking) {
+    it(`${kinds.join(' and ')} ${name}`, { timeout: CASE_TIMEOUT_MILLIS }, (t) =>
+      run(t, 'forking', context(stack, kinds[0], endpoints[0].endpoint), body),
+    );
   }
   after(async () => {
     await Promise.all(endpoints.map(({ endpoint }) => endpoint.stop()));

@@ -1,15 +1,12 @@
-// What only the gateway has: its health, its flags, and Helios behind it and in front of it.
+// What only the gateway has: its health and its flags.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
-import { createRequire } from 'node:module';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { pad } from 'viem';
-import { startConsensus } from '../../consensus/server.mjs';
 import { expect, expectError } from '../lib/context.mjs';
+import { pathWithoutNodeJs } from '../lib/endpoints.mjs';
 import { accountOf, ask, listen, post, rpc, show, until } from '../lib/util.mjs';
 import { TOKENS } from '../lib/world.mjs';
 import { payment } from './history.mjs';
@@ -30,8 +27,6 @@ async function ready(c, { url }) {
   await c.settled(url);
 }
 
-const consensusFlags = ({ url, checkpoint }) => [`--consensus=${url}`, `--checkpoint=${checkpoint}`];
-
 /** Returns the ids of the gateway's child processes that run a script. */
 function children({ pid }, script) {
   const listed = execFileSync('ps', ['-o', 'pid=,args=', '--ppid', `${pid}`], { encoding: 'utf8' });
@@ -41,86 +36,7 @@ function children({ pid }, script) {
     .map((line) => Number.parseInt(line));
 }
 
-async function heliosInFront(c, { url, checkpoint }, gateway) {
-  const client = createRequire(new URL('../../../../../../client-lib/typescript/', import.meta.url));
-  const module = join(client.resolve('ws'), '../../@a16z/helios/dist/lib.mjs');
-  const { createHeliosProvider } = await import(pathToFileURL(module));
-  const settings = { executionRpc: gateway, consensusRpc: url, checkpoint, network: 'mainnet', dbType: 'config' };
-  const helios = await createHeliosProvider(settings, 'ethereum');
-  c.atEnd(() => helios.shutdown());
-  await helios.waitSynced();
-  for (const [method, ...params] of [
-    ['eth_getBalance', alice, 'latest'],
-    ['eth_getCode', TOKENS[0], 'latest'],
-    ['eth_call', { ...c.tokenCall('balanceOf', alice), to: TOKENS[3] }, 'latest'],
-  ]) {
-    // Helios writes a balance in decimal.
-    expect(
-      `${method} by Helios`,
-      BigInt(await helios.request({ method, params })),
-      BigInt(await rpc(c.node, method, ...params)),
-    );
-  }
-}
-
 export const alone = {
-  async 'gateway-helios'(c) {
-    const consensus = c.stopAtEnd(await startConsensus(c.node));
-    const gateway = await c.another({ flags: consensusFlags(consensus) });
-    expect('whose word', /word of the light client Helios/.test(gateway.printed()), true);
-    await c.sameAt(gateway.url, 'eth_call', c.tokenCall('balanceOf', alice), 'latest');
-    await heliosInFront(c, consensus, c.url);
-  },
-  async 'gateway-helios-follows-ends-and-remembers'(c) {
-    const consensus = c.stopAtEnd(await startConsensus(c.node));
-    const gateway = await c.another({ flags: consensusFlags(consensus) });
-    await c.mine(1, gateway.url);
-    const [first] = children(gateway, 'helios.mjs');
-    process.kill(first, 'SIGKILL');
-    await until('a new Helios', () => children(gateway, 'helios.mjs').some((pid) => pid !== first));
-    await c.mine(1, gateway.url);
-    await gateway.stop();
-    const again = c.stopAtEnd(await gateway.again({ flags: [`--consensus=${consensus.url}`] }));
-    await c.settled(again.url);
-    expect('a warning', /was trusted/.test(again.printed()), false);
-    await heliosInFront(c, consensus, (await c.another({ flags: ['--no-evm'] })).url);
-  },
-  async 'gateway-helios-without-a-checkpoint'(c) {
-    const consensus = c.stopAtEnd(await startConsensus(c.node));
-    const gateway = await c.another({ flags: [`--consensus=${consensus.url}`] });
-    const warning = new RegExp(`checkpoint ${consensus.checkpoint}, which was trusted`);
-    await until('the warning', () => warning.test(gateway.printed()));
-    expect('the warning on the page', warning.test(await (await fetch(gateway.url)).text()), true);
-    await c.sameAt(gateway.url, 'eth_call', c.tokenCall('balanceOf', alice), 'latest');
-  },
-  async 'gateway-helios-on-another-chain'(c) {
-    const other = await c.proxy((_method, _params, block) => ({ ...block, hash: pad('0x07'), stateRoot: pad('0x08') }));
-    const gateway = await c.another({ flags: consensusFlags(c.stopAtEnd(await startConsensus(other.url))) });
-    await complains(gateway, /Both parties have another block/);
-    for (const call of [
-      ['eth_getBalance', alice],
-      ['eth_getProof', alice, []],
-      ['eth_call', c.probeCall('sender')],
-    ]) {
-      expectError(call[0], await ask(gateway.url, ...call), /Both parties have another block/);
-    }
-  },
-  async 'gateway-helios-is-refused-or-awaited'(c) {
-    const old = c.stopAtEnd(await startConsensus(c.node, 15 * 7200));
-    for (const [flags, words] of [
-      [consensusFlags(old), /too old to be safe/],
-      [[...consensusFlags(old), '--chain-id=11155111'], /Sepolia.*--headers/],
-      [[...consensusFlags(old), '--chain-id=560048'], /not chain 560048/],
-    ]) {
-      const refusal = await c.another({ flags }).catch((error) => error.message);
-      expect(refusal, words.test(refusal), true);
-    }
-    await complains(await c.another({ flags: [`--consensus=${old.url}`] }), /too old to be safe.*in sync/);
-    await old.stop();
-    const gateway = await c.another({ flags: consensusFlags(old) });
-    await complains(gateway, /Helios does not run. The consensus client/);
-    expectError('a balance', await ask(gateway.url, 'eth_getBalance', alice), /Helios does not run/);
-  },
   async 'gateway-admits-named-origins'(c) {
     const { url } = await c.another({
       flags: ['--no-evm', '--allow-origin=HTTP://localhost:3000/', '--allow-origin=https://app.example:443'],
@@ -190,12 +106,7 @@ export const alone = {
   },
 
   async 'gateway-without-node-js'(c) {
-    const bin = join(c.stack.folder, `bin-${Date.now()}`);
-    mkdirSync(bin);
-    for (const name of readdirSync('/usr/bin').filter((one) => !/^(node|npm)/.test(one))) {
-      symlinkSync(join('/usr/bin', name), join(bin, name));
-    }
-    const gateway = await c.another({ env: { PATH: bin } });
+    const gateway = await c.another({ env: { PATH: pathWithoutNodeJs(c.stack) } });
     await complains(gateway, /The EVM does not run.*Node.js 20/);
     expectError('a call', await ask(gateway.url, 'eth_call', c.probeCall('sender')), /Node.js 20/);
     await c.sameAt(gateway.url, 'eth_getCode', TOKENS[0], 'latest');

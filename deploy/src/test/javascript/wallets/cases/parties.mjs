@@ -1,8 +1,6 @@
 // Parties that lie about change lists and blocks, or watch who needs them.
-import { hexToBytes, keccak256, toRlp } from 'viem';
-
 import { expect, expectError } from '../lib/context.mjs';
-import { asReleased, windowOf } from '../lib/party-proxy.mjs';
+import { asReleased, emptyList, stateEmptyLists } from '../lib/party-proxy.mjs';
 import { ask, hex, rpc, show, sleep, until } from '../lib/util.mjs';
 import { balanceSlot, PAYEE, TOKENS } from '../lib/world.mjs';
 import { payment } from './history.mjs';
@@ -11,13 +9,6 @@ import { payment } from './history.mjs';
 const DELAY_MILLIS = 4000;
 /** Finality lags by 64 to 95 slots on mainnet. */
 const MAINNET_LAG = 95;
-
-/** Returns a well-formed list by which a block has changed nothing. */
-const emptyList = (hash) => toRlp([hash, []]);
-
-function stateEmptyLists(view) {
-  view.serving.changeLists = windowOf(view).map((hash) => hexToBytes(keccak256(emptyList(hash))));
-}
 
 /** Returns a wallet that watches a payer. `pay` makes a block that changes all that it watches. */
 async function watching(c, endpoint) {

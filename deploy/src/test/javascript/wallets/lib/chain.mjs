@@ -35,6 +35,13 @@ export class Chain {
     });
   }
 
+  /** Makes the first block under Amsterdam's rules, which begin at `time`, and returns its hash. */
+  async crossToAmsterdam(time, transactions) {
+    const parent = await rpc(this.url, 'eth_getBlockByNumber', 'latest', false);
+    this.fork = 'amsterdam';
+    return this.mine(1, { seconds: time - Number(parent.timestamp), transactions });
+  }
+
   /** Forgets the blocks after this one, so that the next ones are a reorg. */
   async rewind(number) {
     await rpc(this.url, 'debug_setHead', hex(number));

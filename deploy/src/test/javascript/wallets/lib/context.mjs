@@ -117,9 +117,9 @@ export function context(stack, kind, endpoint) {
       await c.settled(at);
       return receipt;
     },
-    /** Starts another endpoint of the same kind, which knows nothing yet. */
-    async another(settings = {}) {
-      return c.stopAtEnd(await ENDPOINTS[kind](stack, settings));
+    /** Starts another endpoint, by default of the same kind, which knows nothing yet. */
+    async another(settings = {}, itsKind = kind) {
+      return c.stopAtEnd(await ENDPOINTS[itsKind](stack, settings));
     },
     /** Starts proxies before the parties' coordinators; party-proxy.mjs tells what they can do. */
     async parties(lies) {

@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import nodeFetch from 'node-fetch';
+import { SocksProxyAgent } from 'socks-proxy-agent';
 import { WebSocket, WebSocketServer } from 'ws';
 import { bundle } from './bundle.mjs';
 import { agentEnvironment, stepGateway, stepProvider } from './stepped-cover.mjs';
@@ -22,6 +24,15 @@ function newFolder(stack) {
   return folder;
 }
 
+/** Returns a value for PATH with the system's programs, except Node.js and npm. */
+export function pathWithoutNodeJs(stack) {
+  const bin = mkdtempSync(join(stack.folder, 'bin-'));
+  for (const name of readdirSync('/usr/bin').filter((one) => !/^(node|npm)/.test(one))) {
+    symlinkSync(join('/usr/bin', name), join(bin, name));
+  }
+  return bin;
+}
+
 /** Writes a list of addresses to a file, and returns its name. */
 function listFile(folder, list) {
   if (!Array.isArray(list)) return list;
@@ -29,10 +40,18 @@ function listFile(folder, list) {
   return join(folder, 'contracts.txt');
 }
 
+/** Writes a chain's config as YAML, and returns the file's name. */
+function configFile(folder, config) {
+  if (!config) return undefined;
+  const lines = Object.entries(config).map(([key, value]) => `${key}: ${value}\n`);
+  writeFileSync(join(folder, 'config.yaml'), lines.join(''));
+  return join(folder, 'config.yaml');
+}
+
 /**
  * Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. With `isStepped`, either
  * endpoint has a `cover` as in stepped-cover.mjs. With `areNamesSwapped`, it gets two names, party 1's first.
- * `wallet` is the provider's `fallback`, in place of the relay.
+ * `wallet` is the provider's `fallback`, in place of the relay. `proxy` is the URL of a SOCKS5 proxy.
  */
 async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   const { upstream, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
@@ -41,6 +60,10 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
     upstream,
     relay,
     headers,
+    consensus: options.consensus?.url,
+    checkpoint: options.consensus?.checkpoint,
+    'consensus-config': configFile(folder, options.consensus?.config),
+    proxy: options.proxy,
     cover: options.coverSeconds,
     'chain-id': chainId,
     'max-age': maxAgeSeconds,
@@ -130,7 +153,13 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   };
   /** The receivers and sizes of all queries. */
   const sent = [];
+  const agent = options.proxy && new SocksProxyAgent(options.proxy);
+  const proxied = agent && { fetch: (url, init) => nodeFetch(url, { ...init, agent }) };
   class Recorded extends WebSocket {
+    constructor(url, protocols) {
+      super(url, protocols, { agent });
+    }
+
     send(message) {
       if (this.url.endsWith('/Query')) sent.push(`${this.url} ${message.length}`);
       super.send(message);
@@ -142,6 +171,8 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     webSocket: Recorded,
     notes: { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value) },
     headers: options.headers && { request },
+    consensus: options.consensus && { ...options.consensus, ...proxied },
+    tor: options.proxy && true,
     fallback: options.wallet ?? (relay ? onlySending(relay) : undefined),
     upstream: upstream ?? undefined,
     maxAgeSeconds,

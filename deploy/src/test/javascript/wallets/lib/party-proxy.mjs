@@ -6,7 +6,7 @@ import http2 from 'node:http2';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 
-import { bytesToHex, hexToBytes } from 'viem';
+import { bytesToHex, hexToBytes, keccak256, toRlp } from 'viem';
 import { WebSocket, WebSocketServer } from 'ws';
 
 import { bundle } from './bundle.mjs';
@@ -35,6 +35,13 @@ export function asReleased(view) {
 
 /** Returns the hashes of a view's blocks. */
 export const windowOf = (view) => view.serving?.window.map(({ blockHash }) => bytesToHex(blockHash)) ?? [];
+
+/** Returns a well-formed list by which a block has changed nothing. */
+export const emptyList = (hash) => toRlp([hash, []]);
+
+export function stateEmptyLists(view) {
+  view.serving.changeLists = windowOf(view).map((hash) => hexToBytes(keccak256(emptyList(hash))));
+}
 
 /** Returns what becomes of one call: a function for each message of the reply, and one for its end. */
 function treatment(wire, party, method, request, { asked, served, lies, redirect, changes }) {
@@ -198,7 +205,7 @@ async function webProxy(target, treat) {
  * Starts the proxies, and returns the options that lead an endpoint through them. `asked` lists all calls but queries and those for views.
  * `served` has those for headers, blocks and lists whose reply was passed on unchanged, and was not empty.
  *
- * `lies.view(view, party)` may change each view. `lies.GetBlock(rlp, call)` and `lies.GetChangeList(rlp, call)` return what is
+ * `lies.view(view, party)` may change each view. `lies.GetBlock(rlp, call)`, `GetChangeList` and `GetAccessList` return what is
  * sent in place of the right RLP, or nothing. Each may be set at any time. With `lies.ReadPlain(response, call)`, which may change
  * an answer and must be given at the start, the nodes get proxies too. So they do with `lies.Query(request, call)`, which may
  * return a function that is given the answer and returns another.

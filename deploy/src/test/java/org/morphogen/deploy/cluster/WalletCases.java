@@ -26,6 +26,8 @@ final class WalletCases implements AutoCloseable {
     private static final Path OWN_CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final String SCRIPTS = "deploy/src/test/javascript/wallets";
     private static final Path REPORTS = OWN_CHECKOUT.resolve("deploy/target/node-reports");
+    /** When Amsterdam begins on a chain under Osaka: later than any time that a call overrides. */
+    private static final long AMSTERDAM_TIME = 1L << 33;
 
     private final Form form;
     private final Path scripts;
@@ -64,13 +66,12 @@ final class WalletCases implements AutoCloseable {
         this.form = form;
         scripts = wallets.orElse(OWN_CHECKOUT).resolve(SCRIPTS);
         // With mainnet's id, libraries and Helios behave as they do there. Cases about age have days to choose from.
-        GethGenesis genesis = new GethGenesis(Instant.now().minus(Duration.ofDays(10)))
+        Instant start = Instant.now().minus(Duration.ofDays(10));
+        GethGenesis genesis = new GethGenesis(start)
                 .chainId(1)
                 .accounts((ObjectNode)
                         JSON.readTree(node(folder, Stream.concat(Stream.of("genesis.mjs"), form.flags()))));
-        if (!fork.equals("osaka")) {
-            genesis.fork(fork, 0);
-        }
+        genesis.fork("amsterdam", fork.equals("osaka") ? AMSTERDAM_TIME - start.getEpochSecond() : 0);
         parties = new GethParties(
                 folder,
                 secondParty.map(WalletCases::launcherOf),
@@ -99,6 +100,7 @@ final class WalletCases implements AutoCloseable {
                     Map.of(
                             "folder", folder.toString(),
                             "fork", fork,
+                            "amsterdamTime", AMSTERDAM_TIME,
                             "coverAgent", SteppedCoverAgent.writeJar(folder).toString(),
                             "newLeaders",
                                     "http://127.0.0.1:" + control.getAddress().getPort(),

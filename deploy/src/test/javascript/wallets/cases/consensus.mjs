@@ -1,0 +1,334 @@
+// The wallets' own light client: it follows what a sync committee signs, and neither the parties nor the consensus client.
+import { mkdirSync, mkdtempSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { MAINNET, NEVER } from '../../consensus/config.mjs';
+import { forgedUpdates, namingFork, statingConfig, withoutLightClientApi } from '../../consensus/faults.mjs';
+import { expect, expectError } from '../lib/context.mjs';
+import { ENDPOINTS, pathWithoutNodeJs } from '../lib/endpoints.mjs';
+import { emptyList, stateEmptyLists, windowOf } from '../lib/party-proxy.mjs';
+import { bootstrapsOf, DAY_SECONDS, EPOCH_SLOTS, pastMainnet, PERIOD_SLOTS } from '../lib/signed-chain.mjs';
+import { polled, reaches, sign, steppedConsensus } from '../lib/signed-chain.mjs';
+import { startSocks } from '../lib/socks.mjs';
+import { ask, rpc, until } from '../lib/util.mjs';
+import { balanceSlot, PAYEE, TOKENS } from '../lib/world.mjs';
+import { payment } from './history.mjs';
+
+/** Two weeks less a day. */
+const SLEPT_DAYS = 13;
+/** A wallet refuses `latest` once its source of headers lags by this many blocks. */
+const MAX_LAG = 8;
+/** Each refused update makes a wallet pause for 4 s, so the short tier has only these. */
+const SHORT_FORGERIES = ['under two thirds', 'an index as before Gloas'];
+const TRUSTED = /began with the checkpoint (0x\w{64}), which was trusted/;
+/** For gateways that run no call, which then start sooner. */
+const NO_EVM = { flags: ['--no-evm'] };
+
+const newestOf = (c) => rpc(c.node, 'eth_getBlockByNumber', 'latest', false);
+const says = (wallet, words) => until(`${words}`, async () => words.test(await wallet.told()));
+
+/** Returns a new user. Each of its payments changes the answers to all `reads`, which lack their block. */
+async function newPayer(c) {
+  const user = await c.user();
+  let nonce = 0;
+  const payer = {
+    reads: [
+      ['eth_getBalance', user.address],
+      ['eth_getTransactionCount', user.address],
+      ['eth_getStorageAt', TOKENS[0], balanceSlot(user.address)],
+    ],
+    payment: () => payment(c, user, nonce++),
+    pay: async () => c.chain.mine(1, { transactions: [await payer.payment()] }),
+  };
+  return payer;
+}
+
+/** Waits until a wallet's tag names a block, and requires geth's answers at that block. */
+async function agrees(c, wallet, reads, hash, tag = 'latest') {
+  await reaches(wallet, hash, tag);
+  const same = async (read) =>
+    expect(
+      `${read[0]} at ${tag}`,
+      await rpc(wallet.url, ...read, tag),
+      await rpc(c.node, ...read, { blockHash: hash }),
+    );
+  await Promise.all(reads.map(same));
+  const block = await rpc(c.node, 'eth_getBlockByHash', hash, true);
+  expect(`the ${tag} block`, await rpc(wallet.url, 'eth_getBlockByNumber', tag, true), block);
+}
+
+/** Has the parties extend the chain in place of the block that was signed last, and returns their new head. */
+async function forgeChain(c, payer, lies) {
+  const shown = [];
+  lies.view = (view, party) => (shown[party] = windowOf(view).at(-1));
+  await c.chain.rewind((await c.chain.head()) - 1);
+  await payer.pay();
+  const hash = await payer.pay();
+  await until('the forged block in both views', () => shown[0] === hash && shown[1] === hash);
+  return newestOf(c);
+}
+
+/** Requires that no name of a block gets geth's present answers out of a wallet. */
+async function withholds(c, wallet, reads, forged) {
+  // A wallet waits some seconds for a block that it lacks.
+  const names = c.stack.isShort ? ['latest'] : ['latest', forged.number, { blockHash: forged.hash }];
+  const withheld = async (read) => {
+    const value = await rpc(c.node, ...read, 'latest');
+    const replies = await Promise.all(names.map((name) => ask(wallet.url, ...read, name)));
+    expect(`forged answers to ${read[0]}`, replies.filter(({ result }) => result === value).length, 0);
+  };
+  await Promise.all(reads.map(withheld));
+}
+
+/** Lets a wallet store a checkpoint that is `SLEPT_DAYS` old, wakes it with no other, and requires today's answers. */
+async function catchesUp(c, config) {
+  const consensus = await pastMainnet(c, SLEPT_DAYS + 0.01, config);
+  await consensus.advance(2 * consensus.follower.chain.schedule.epochSlots);
+  const stored = consensus.follower.head.finalized.root;
+  const { hash } = await newestOf(c);
+  const asleep = await c.another({ ...NO_EVM, consensus: consensus.setting });
+  await reaches(asleep, hash);
+  await asleep.stop();
+
+  const payer = await newPayer(c);
+  await payer.pay();
+  const today = await payer.pay();
+  await c.settled();
+  Object.assign(consensus, { isStepped: false, requests: [] });
+  const awake = c.stopAtEnd(await asleep.again({ consensus: { url: consensus.url, config } }));
+  await agrees(c, awake, payer.reads, today);
+  expect('bootstraps', bootstrapsOf(consensus), [stored]);
+  expect('a warning', TRUSTED.test(await awake.told()), false);
+  return consensus;
+}
+
+/** Requires that a wallet gives no value, but this message, and that its repeated polls do not repeat the message. */
+async function complainsOnce(wallet, consensus, words) {
+  await says(wallet, words);
+  expectError('a balance', await ask(wallet.url, 'eth_getBalance', PAYEE, 'latest'), words);
+  await polled(consensus, 'light_client');
+  const log = wallet.printed?.() ?? (await wallet.told());
+  expect(`how often ${words} is in ${log}`, log.match(new RegExp(words, 'g'))?.length, 1);
+}
+
+export const forking = {
+  async 'consensus-crosses-the-fork'(c) {
+    const gloasSlot = 3 * PERIOD_SLOTS + 4 * EPOCH_SLOTS;
+    const consensus = await steppedConsensus(c, gloasSlot);
+    const { follower } = consensus;
+    await follower.growTo(2 * PERIOD_SLOTS + 1);
+    const wallets = await Promise.all(c.stack.kinds.map((kind) => c.another({ consensus: consensus.setting }, kind)));
+    const payer = await newPayer(c);
+    const reads = [...payer.reads, ['eth_call', c.tokenCall('balanceOf', PAYEE)]];
+    const each = (work) => Promise.all(wallets.map(work));
+    /** Runs what makes a block and returns its hash, compares all answers, and checks whether they took lookups. */
+    async function refresh(what, isLookup, work) {
+      const before = await each((wallet) => wallet.waves());
+      const hash = await work();
+      await each((wallet) => agrees(c, wallet, reads, hash));
+      const tookLookups = await each(async (wallet, i) => (await wallet.waves()) > before[i]);
+      expect(`lookups ${what}`, tookLookups, Array(wallets.length).fill(isLookup));
+    }
+    const paidAt = (slot) => async () => {
+      const hash = await payer.pay();
+      await follower.growTo(slot);
+      return hash;
+    };
+    const agreeOnFinalized = () =>
+      each((wallet) => agrees(c, wallet, reads, follower.head.finalized.execution.hash, 'finalized'));
+
+    await refresh('at first', true, paidAt(2 * PERIOD_SLOTS + 2));
+    await refresh('with the next committee', true, paidAt(3 * PERIOD_SLOTS + 1));
+    await refresh('before the fork', true, paidAt(3 * PERIOD_SLOTS + 2));
+    await agreeOnFinalized();
+
+    let first;
+    await refresh('at the last block of Osaka', true, async () => {
+      const last = await paidAt(gloasSlot - 1)();
+      first = await c.chain.crossToAmsterdam(c.stack.amsterdamTime, [await payer.payment()]);
+      // The first header under Gloas still proves its parent's payload.
+      await follower.growTo(gloasSlot);
+      await c.settled();
+      return last;
+    });
+    // A fork may change state outside the access list, so its own block carries nothing.
+    await refresh('at the first block of Amsterdam', true, () => follower.growTo(gloasSlot + 1).then(() => first));
+    await refresh('with the next committee after the fork', false, paidAt(4 * PERIOD_SLOTS + 1));
+    await refresh('after the fork', false, paidAt(4 * PERIOD_SLOTS + 3));
+    await agreeOnFinalized();
+
+    const gateway = wallets[c.stack.kinds.indexOf('gateway')];
+    if (gateway) {
+      const [, trust] = /id="trust"[^>]*>([^<]*)/.exec(await gateway.told());
+      expect(
+        trust,
+        /rest on the word of .*sync committee.* by access lists, which the headers commit to\.$/.test(trust),
+        true,
+      );
+    }
+  },
+};
+
+export const alone = {
+  async 'consensus-refuses-forgeries'(c) {
+    const consensus = await steppedConsensus(c);
+    const otherEpochs = statingConfig({ GLOAS_FORK_EPOCH: NEVER });
+    consensus.fault = otherEpochs;
+    const { options, lies } = await c.parties({
+      view: stateEmptyLists,
+      GetChangeList: (_, { hash }) => emptyList(hash),
+      GetAccessList: () => '0xc0',
+    });
+    const wallet = await c.another({ ...options, ...NO_EVM, consensus: consensus.setting });
+    const payer = await newPayer(c);
+    await agrees(c, wallet, payer.reads, (await newestOf(c)).hash);
+    await says(wallet, /GLOAS_FORK_EPOCH (is not scheduled|unscheduled)/);
+
+    // By both parties' lists, this block changes nothing.
+    const paid = await payer.pay();
+    await sign(consensus);
+    await agrees(c, wallet, payer.reads, paid);
+
+    const signed = await c.chain.mine(1, { transactions: [] });
+    await sign(consensus);
+    await reaches(wallet, signed);
+    const forged = await forgeChain(c, payer, lies);
+    await polled(consensus);
+    await withholds(c, wallet, payer.reads, forged);
+
+    const { chain, blocks } = consensus.follower;
+    const replay = chain.optimisticUpdate(blocks[0]);
+    const forgeries = Object.entries(forgedUpdates(consensus.follower, forged))
+      .filter(([name]) => !c.stack.isShort || SHORT_FORGERIES.includes(name))
+      .map(([, update]) => update);
+    consensus.fault = (path, reply) =>
+      path.endsWith('optimistic_update') ? (forgeries.shift() ?? replay) : otherEpochs(path, reply);
+    await says(wallet, /(refused|has sent) a message/);
+    await until('the last forgery', () => forgeries.length === 0);
+    await polled(consensus);
+    await withholds(c, wallet, payer.reads, forged);
+
+    // The server stalls, and the parties go on.
+    const last = await c.chain.mine(MAX_LAG);
+    await until('a refusal', async () => 'error' in (await ask(wallet.url, ...payer.reads[0], 'latest')));
+    await withholds(c, wallet, payer.reads, forged);
+
+    // The control: once the committee signs the same blocks, they count.
+    consensus.fault = undefined;
+    await sign(consensus);
+    await agrees(c, wallet, payer.reads, last);
+  },
+
+  async 'consensus-stalls'(c) {
+    const consensus = await pastMainnet(c, SLEPT_DAYS);
+    // geth's blocks are ten days old, and pass for fresh.
+    const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting, maxAgeSeconds: 12 * DAY_SECONDS });
+    await says(wallet, /has (verified|sent) no block.* since/);
+    const payer = await newPayer(c);
+    await payer.pay();
+    const last = await c.chain.mine(MAX_LAG);
+    await until('a refusal', async () => 'error' in (await ask(wallet.url, ...payer.reads[0], 'latest')));
+    await withholds(c, wallet, payer.reads, await newestOf(c));
+    consensus.isStepped = false;
+    await agrees(c, wallet, payer.reads, last);
+  },
+
+  async 'consensus-catches-up'(c) {
+    await catchesUp(c);
+  },
+
+  /** Moves mainnet's genesis, so that the built-in epoch of Gloas began a week ago, whatever the date. */
+  async 'consensus-catches-up-across-gloas'(c) {
+    const genesis = Math.floor(Date.now() / 1000) - 7 * DAY_SECONDS - MAINNET.GLOAS_FORK_EPOCH * 32 * 12;
+    const { follower } = await catchesUp(c, { GENESIS_TIME: genesis });
+    expect('the forks', [follower.blocks[0].fork, follower.head.fork], ['fulu', 'gloas']);
+  },
+
+  /** With the checkpoint that release 0.6.0 kept for Helios. */
+  async 'gateway-consensus-catches-up-without-node-js'(c) {
+    const consensus = Object.assign(await pastMainnet(c, SLEPT_DAYS), { isStepped: false });
+    const folder = mkdtempSync(join(c.stack.folder, 'released-'));
+    const file = join(mkdirSync(join(folder, 'helios'), { recursive: true }), 'checkpoint-mainnet');
+    writeFileSync(file, `${consensus.checkpoint}\n`);
+    const written = Date.now() / 1000 - SLEPT_DAYS * DAY_SECONDS;
+    utimesSync(file, written, written);
+    const payer = await newPayer(c);
+    const today = await payer.pay();
+    const options = { ...NO_EVM, consensus: { url: consensus.url }, env: { PATH: pathWithoutNodeJs(c.stack) } };
+    const gateway = c.stopAtEnd(await ENDPOINTS.gateway(c.stack, options, folder));
+    await agrees(c, gateway, payer.reads, today);
+    expect('bootstraps', bootstrapsOf(consensus), [consensus.checkpoint]);
+  },
+
+  async 'consensus-without-a-checkpoint'(c) {
+    const consensus = await steppedConsensus(c);
+    const wallet = await c.another({ ...NO_EVM, consensus: { ...consensus.setting, checkpoint: undefined } });
+    const { reads } = await newPayer(c);
+    const { hash } = await newestOf(c);
+    await agrees(c, wallet, reads, hash);
+    await says(wallet, TRUSTED);
+    expect('the root in the warning', TRUSTED.exec(await wallet.told())[1], consensus.checkpoint);
+
+    // A restart does not make that checkpoint any safer, but naming it does.
+    await wallet.stop();
+    const again = c.stopAtEnd(await wallet.again());
+    await says(again, TRUSTED);
+    await again.stop();
+    const named = c.stopAtEnd(await again.again({ consensus: consensus.setting }));
+    await agrees(c, named, reads, hash);
+    expect('a warning', TRUSTED.test(await named.told()), false);
+  },
+
+  async 'consensus-tells-the-remedy'(c) {
+    const stale = await pastMainnet(c, 15);
+    const refusal = await c.another({ ...NO_EVM, consensus: stale.setting }).catch((error) => error.message);
+    expect(refusal, /more than two weeks old.*finalized checkpoint/.test(refusal), true);
+
+    const faults = [
+      [namingFork('heze'), /the fork heze[^.]*\. Upgrade/],
+      [withoutLightClientApi, /does not serve the light.client API\. Turn on/],
+    ];
+    const complaints = faults.map(async ([fault, words]) => {
+      const consensus = Object.assign(await steppedConsensus(c), { fault });
+      await complainsOnce(await c.another({ ...NO_EVM, consensus: consensus.setting }), consensus, words);
+    });
+    await Promise.all(complaints);
+  },
+
+  async 'consensus-through-a-proxy'(c) {
+    const [consensus, socks] = [await steppedConsensus(c), c.stopAtEnd(await startSocks())];
+    const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting, proxy: socks.url });
+    const payer = await newPayer(c);
+    const paid = await payer.pay();
+    await sign(consensus);
+    await agrees(c, wallet, payer.reads, paid);
+
+    const isToServer = ({ targetPort }) => targetPort === Number(new URL(consensus.url).port);
+    const own = socks.connections.filter(isToServer);
+    const direct = consensus.requests.filter(({ port }) => !own.some(({ ownPort }) => ownPort === port));
+    expect('requests beside the proxy', direct, []);
+    // The provider's circuits are its caller's choice.
+    if (c.kind === 'gateway') {
+      const sharing = socks.connections.filter((one) => !isToServer(one) && own.some(({ user }) => user === one.user));
+      expect("other peers on the consensus client's circuit", sharing, []);
+    }
+  },
+
+  async 'consensus-under-cover'(c) {
+    const consensus = await steppedConsensus(c);
+    const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting, coverSeconds: 1 });
+    const payer = await newPayer(c);
+    await payer.pay();
+    const paid = await c.chain.head();
+    // Without access lists, `latest` moves only every few blocks.
+    const { hash } = await until('a block after the payment', async () => {
+      await c.mine();
+      await sign(consensus);
+      await polled(consensus);
+      const block = await rpc(wallet.url, 'eth_getBlockByNumber', 'latest', false);
+      return Number(block.number) >= paid && block;
+    });
+    for (const read of payer.reads) {
+      expect(read[0], await rpc(wallet.url, ...read, 'latest'), await rpc(c.node, ...read, { blockHash: hash }));
+    }
+  },
+};
