@@ -53,7 +53,7 @@ async function use(kind, endpoint) {
 
 function filesIn(folder) {
   const isKept = (name) =>
-    /^(private|code|public-code|helios\/checkpoint)/.test(name) && statSync(join(folder, name)).isFile();
+    /^(private|code|public-code|checkpoints)/.test(name) && statSync(join(folder, name)).isFile();
   const names = readdirSync(folder, { recursive: true }).filter(isKept);
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'latin1')]));
 }
@@ -63,15 +63,23 @@ const provider = await use('provider', await ENDPOINTS.provider(stack, {}, notes
 
 const first = await ENDPOINTS.gateway(stack, { flags: ['--secret-url'] });
 const gateway = await use('gateway', first);
-const consensus = await startConsensus(stack.node);
-const again = await first.again({ flags: [], consensus: { url: consensus.url, checkpoint: consensus.checkpoint } });
-await until('the light client', () => rpc(again.url, 'eth_blockNumber'));
-await again.stop();
+
+// Both also store a checkpoint. The provider's other notes must stay as its user left them, so it gets new ones.
+const { url, checkpoint } = await startConsensus(stack.node);
+const consensus = { url, checkpoint };
+const checkpointNotes = new Map();
+for (const wallet of [
+  await first.again({ flags: [], consensus }),
+  await ENDPOINTS.provider(stack, { consensus }, checkpointNotes),
+]) {
+  await until('the light client', () => rpc(wallet.url, 'eth_blockNumber'));
+  await wallet.stop();
+}
 
 const record = {
   about: 'Made by record-release.mjs. Each character of a file is one byte.',
   gateway: { ...gateway, url: first.url, files: filesIn(first.folder) },
-  provider: { ...provider, notes: Object.fromEntries(notes) },
+  provider: { ...provider, notes: Object.fromEntries([...checkpointNotes, ...notes]) },
 };
 writeFileSync(file, `${JSON.stringify(record, null, 1)}\n`);
 process.exit(0);
