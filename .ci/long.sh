@@ -45,6 +45,7 @@ PATH=$PATH:/opt/nvcc/bin
 
 if data=$(cd "${MORPHOGEN_TEST_DATA:-../shared/data}" 2>/dev/null && pwd); then
     [ ! -d "$data/mainnet" ] || set -- "-DmainnetBlocks=$data/mainnet" "$@"
+    [ ! -d "$data/light-client" ] || set -- "-DlightClient=$data/light-client" "$@"
     [ ! -d "$data/execution-apis" ] || set -- "-DexecutionApis=$data/execution-apis" "$@"
 else
     echo "The public test sets were not found. Set MORPHOGEN_TEST_DATA as CONTRIBUTING.md says."

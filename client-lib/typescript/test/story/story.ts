@@ -5,6 +5,7 @@ import { ChainId } from '../../src/wallet/head/chain-id.js';
 import { quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
+import { storyConsensus } from './consensus.js';
 import { storyEvm } from './evm.js';
 import { StoryParties } from './parties.js';
 import { StorySending } from './sending.js';
@@ -75,7 +76,7 @@ export class Story {
   }
 
   private start(more: object): WalletNode {
-    const { headers, upstream, ...settings } = (this.settings = { ...this.settings, ...more });
+    const { headers, consensus, upstream, ...settings } = (this.settings = { ...this.settings, ...more });
     const { chain, notes, timers } = this;
     // As in a new page, the monotonic clock has another origin.
     const origin = this.millis;
@@ -106,6 +107,7 @@ export class Story {
       chainId: this.chainId,
       parties: this.parties,
       headers: headers === 'function' ? stateRootOf : (headers || undefined) && { request: askSource },
+      consensus: consensus && storyConsensus(chain, this.parties, () => this.source, clock),
       upstream: upstream && { request: askUpstream },
       fallback: { request: ({ method }: any) => this.askRelay(method) },
       dropped: ({ message }: { message: string }) => void (this.sending.notice = message),

@@ -38,7 +38,8 @@ public final class BlockLookups {
     private final Supplier<BlockChoice> block;
     private final CallCounts counts;
 
-    BlockLookups(Lookups lookups, StateReader state, PlainReaders plain, Supplier<BlockChoice> block, CallCounts counts) {
+    BlockLookups(
+            Lookups lookups, StateReader state, PlainReaders plain, Supplier<BlockChoice> block, CallCounts counts) {
         this.lookups = lookups;
         this.state = state;
         this.plain = plain;

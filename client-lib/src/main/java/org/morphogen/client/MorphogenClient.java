@@ -136,7 +136,8 @@ public final class MorphogenClient implements AutoCloseable {
                 views, streams, generator, choices.order(), choices.codes(), settings.lookupLimits(), executor);
         this.linked = headers.filter(HeadSource.class::isInstance)
                 .map(source -> new LinkedHeaders((HeadSource) source, this::blocks, blockParts::headers));
-        Optional<HeaderSource> roots = linked.<HeaderSource>map(source -> source).or(() -> headers);
+        Optional<HeaderSource> roots =
+                linked.<HeaderSource>map(source -> source).or(() -> headers);
         this.state = new StateReader(lookups, roots, settings.stateReaderSettings(), executor);
         this.plain = new PlainReaders(
                 views,

@@ -93,7 +93,8 @@ final class WalletNode implements AutoCloseable {
         HeaderTrust anchors = new HeaderTrust(peers.sources());
         this.chain = new HeaderChain(Optional.of(peers.parties()), upstream, anchors, cover.isPresent());
         this.lightClient = peers.lightClient().map(client -> new LightClientSource(client, chain, peers.parties()));
-        this.trust = new HeaderTrust(Stream.<TrustedSource>concat(peers.sources().stream(), lightClient.stream()).toList());
+        this.trust = new HeaderTrust(Stream.<TrustedSource>concat(peers.sources().stream(), lightClient.stream())
+                .toList());
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), clock, wallClock);
         this.parties = peers.parties();
         this.wakeUp = new WakeUp(settings.head().timeout().multipliedBy(2), clock, wallClock);

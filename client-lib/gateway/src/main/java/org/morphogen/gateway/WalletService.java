@@ -66,7 +66,13 @@ final class WalletService implements AutoCloseable {
                             chainId.value(),
                             of.fork())));
             this.node = parts.add(new WalletNode(
-                    new WalletNode.Peers(parties, nodes.headers().stream().toList(), lightClient, nodes.upstream(), nodes.relay(), evm.map(Evm.class::cast)),
+                    new WalletNode.Peers(
+                            parties,
+                            nodes.headers().stream().toList(),
+                            lightClient,
+                            nodes.upstream(),
+                            nodes.relay(),
+                            evm.map(Evm.class::cast)),
                     ofWallet,
                     MonotonicClock.SYSTEM,
                     InstantSource.system()));

@@ -31,7 +31,14 @@ final class FakeServices {
         @Override
         public Overview overview() {
             return new Overview(
-                    Optional.empty(), List.of(), 0, 0, List.of(), List.of(), problems.contains("backing off"), List.of());
+                    Optional.empty(),
+                    List.of(),
+                    0,
+                    0,
+                    List.of(),
+                    List.of(),
+                    problems.contains("backing off"),
+                    List.of());
         }
 
         @Override

@@ -38,6 +38,8 @@ import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.head.LightClientSource;
+import org.morphogen.gateway.head.SignedHeads;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.history.LogContract;
@@ -144,7 +146,7 @@ final class Story implements AutoCloseable {
                 settings.has("headers") && settings.path("headers").asBoolean(true)
                         ? List.of(new TrustedNode(this::askSource))
                         : List.of(),
-                Optional.empty(),
+                Optional.<SignedHeads>of(new StoryHeads(chain, () -> source)).filter(_ -> settings.has("consensus")),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),
                 Optional.of(sending.relay(settings, (method, _) -> askRelay(method))),
                 Optional.of(new StoryEvm(this::outlastBurst)));
@@ -310,6 +312,7 @@ final class Story implements AutoCloseable {
             wallet.wakeUp().tick();
             wallet.head().poll();
             wallet.head().checkSources();
+            wallet.lightClient().ifPresent(LightClientSource::followFinality);
             followParties();
             Optional<BlockInfo> unheld = wallet.head().unheld();
             if (unheld.isPresent()) {

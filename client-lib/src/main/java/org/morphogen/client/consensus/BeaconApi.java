@@ -34,31 +34,31 @@ record BeaconApi(EthereumNodeHttp http) {
 
     private record Reply(int status, JsonNode json) {}
 
-    /** Returns the bootstrap; empty if the server has the light-client API, but not this checkpoint. */
+    /** Returns the bootstrap; empty if the server lacks this checkpoint, or the whole API. */
     Optional<Message> bootstrap(Bytes32 checkpoint) throws SyncException, InterruptedException {
-        Optional<Message> reply = get(LIGHT_CLIENT + "bootstrap/" + checkpoint, MAX_BYTES);
-        if (reply.isEmpty()) {
-            get(LIGHT_CLIENT + "optimistic_update", MAX_BYTES).orElseThrow(BeaconApi::noApi);
-            return Optional.empty();
+        return dataAt(LIGHT_CLIENT + "bootstrap/" + checkpoint);
+    }
+
+    void requireLightClientApi() throws SyncException, InterruptedException {
+        if (get(LIGHT_CLIENT + "optimistic_update", MAX_BYTES).isEmpty()) {
+            throw noApi();
         }
-        return Optional.of(dataOf(reply.get()));
     }
 
     /** Returns the replies of consecutive periods, for {@link #dataOf}: those before an unknown fork still count. */
     List<Message> updates(long firstPeriod, int count) throws SyncException, InterruptedException {
         return get(LIGHT_CLIENT + "updates?start_period=" + firstPeriod + "&count=" + count, MAX_UPDATES_BYTES)
                 .orElseThrow(BeaconApi::noApi)
-                .elements(0, count);
+                .firstElements(count);
     }
 
     /** Returns the finality update; a server has none before it has seen a block finalized. */
     Optional<Message> finalityUpdate() throws SyncException, InterruptedException {
-        Optional<Message> reply = get(LIGHT_CLIENT + "finality_update", MAX_BYTES);
-        return reply.isPresent() ? Optional.of(dataOf(reply.get())) : Optional.empty();
+        return dataAt(LIGHT_CLIENT + "finality_update");
     }
 
     Message optimisticUpdate() throws SyncException, InterruptedException {
-        return dataOf(get(LIGHT_CLIENT + "optimistic_update", MAX_BYTES).orElseThrow(BeaconApi::noApi));
+        return dataAt(LIGHT_CLIENT + "optimistic_update").orElseThrow(BeaconApi::noApi);
     }
 
     Bytes32 finalizedCheckpoint() throws SyncException, InterruptedException {
@@ -86,11 +86,18 @@ record BeaconApi(EthereumNodeHttp http) {
         return reply.field("data");
     }
 
+    private Optional<Message> dataAt(String path) throws SyncException, InterruptedException {
+        Optional<Message> reply = get(path, MAX_BYTES);
+        return reply.isPresent() ? Optional.of(dataOf(reply.get())) : Optional.empty();
+    }
+
     private Optional<Message> get(String path, long maxBytes) throws SyncException, InterruptedException {
         Reply reply;
         try {
             reply = http.get(
-                    path, maxBytes, (status, body) -> new Reply(status, status == OK ? JSON.readTree(body) : JSON.nullNode()));
+                    path,
+                    maxBytes,
+                    (status, body) -> new Reply(status, status == OK ? JSON.readTree(body) : JSON.nullNode()));
         } catch (IOException e) {
             throw unreachable(HttpFailures.describe(e));
         }

@@ -151,7 +151,7 @@ public final class BeaconChain {
     }
 
     private void schedule(Fork fork, long epoch) {
-        if (fork != Fork.values()[forks.size()]
+        if (List.of(Fork.values()).indexOf(fork) != forks.size()
                 || (!forks.isEmpty() && epoch < forks.getLast().epoch())) {
             throw new IllegalArgumentException(fork.epochKey() + " needs all earlier forks, at no later epochs");
         }

@@ -58,7 +58,9 @@ record BeaconConfig(Map<String, String> keys) {
                 throw new IOException("it has more than one document");
             }
         } catch (JacksonException e) {
-            String line = e.getLocation() == null ? "" : " near line " + e.getLocation().getLineNr();
+            String line = e.getLocation() == null
+                    ? ""
+                    : " near line " + e.getLocation().getLineNr();
             throw new IOException("it is not YAML or JSON" + line + ": " + PrintableText.of(e.getOriginalMessage()), e);
         }
         return new BeaconConfig(keys);

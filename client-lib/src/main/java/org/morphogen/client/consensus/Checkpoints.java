@@ -43,62 +43,75 @@ final class Checkpoints {
 
     LightClientStore bootstrap() throws SyncException, InterruptedException {
         Optional<StoredCheckpoint> stored = current.isPresent() ? current : read();
-        return named.isPresent() ? fromNamed(named.get(), stored) : fromStoredOrServer(stored);
+        if (named.isEmpty()) {
+            return fromStoredOrServer(stored);
+        }
+        try {
+            return fromNamed(named.get(), stored.filter(one -> one.origin().equals(named)));
+        } catch (SyncException e) {
+            // Release 0.6.0 let an old --checkpoint stay in a service's command, and did not store the origin.
+            Optional<StoredCheckpoint> released =
+                    stored.filter(one -> one.origin().isEmpty() && !isStale(one));
+            if (released.isEmpty() || (e.kind() != Kind.STALE_CHECKPOINT && e.kind() != Kind.CHECKPOINT_NOT_SERVED)) {
+                throw e;
+            }
+            return open(released.get()).orElseThrow(() -> e);
+        }
     }
 
-    private LightClientStore fromNamed(Bytes32 root, Optional<StoredCheckpoint> stored)
+    private LightClientStore fromNamed(Bytes32 root, Optional<StoredCheckpoint> descendant)
             throws SyncException, InterruptedException {
-        Optional<StoredCheckpoint> descendant =
-                stored.filter(one -> one.origin().equals(named)).map(StoredCheckpoint::confirmed);
-        Optional<LightClientStore> found = open(descendant);
-        if (found.isEmpty() && descendant.filter(one -> one.root().equals(root)).isEmpty()) {
-            found = open(Optional.of(StoredCheckpoint.first(root, /* isTrusted= */ false)));
+        boolean hasExpired = descendant.filter(this::isStale).isPresent();
+        Optional<LightClientStore> found = Optional.empty();
+        if (descendant.isPresent() && !hasExpired && !descendant.get().root().equals(root)) {
+            found = open(descendant.get().confirmed());
         }
-        Optional<StoredCheckpoint> released = stored.filter(one -> one.origin().isEmpty());
         if (found.isEmpty()) {
-            found = open(released);
+            found = open(StoredCheckpoint.first(root, /* isTrusted= */ false));
         }
         if (found.isPresent()) {
             return found.get();
         }
-        Optional<StoredCheckpoint> newest = descendant.or(() -> released);
-        boolean isStale = newest.isPresent()
-                ? isStale(newest.get()) && (descendant.isPresent() || isStale(root))
-                : isStale(root);
-        throw isStale ? stale("--checkpoint: it") : notServed();
+        if (isStale(root)) {
+            throw stale("--checkpoint: it");
+        }
+        api.requireLightClientApi();
+        throw hasExpired ? stale("--checkpoint: it") : notServed();
     }
 
     private LightClientStore fromStoredOrServer(Optional<StoredCheckpoint> stored)
             throws SyncException, InterruptedException {
-        Optional<LightClientStore> found = open(stored);
-        if (found.isPresent()) {
-            return found.get();
-        }
         if (stored.isPresent() && !isStale(stored.get())) {
-            throw notServed();
+            Optional<LightClientStore> found = openUnlessStale(stored.get());
+            if (found.isPresent()) {
+                return found.get();
+            }
         }
         if (stored.filter(one -> one.origin().isPresent() && !one.isOriginTrusted())
                 .isPresent()) {
             throw stale("The stored checkpoint");
         }
-        Bytes32 root = api.finalizedCheckpoint();
-        return open(Optional.of(StoredCheckpoint.first(root, /* isTrusted= */ true)))
-                .orElseThrow(() -> isStale(root)
-                        ? new SyncException(
-                                Kind.STALE_CHECKPOINT,
-                                SyncException.SERVER + " has no finalized checkpoint of the last two weeks. Check"
-                                        + " that it is in sync on " + chain.name() + ", and this machine's clock.")
-                        : notServed());
+        return openUnlessStale(StoredCheckpoint.first(api.finalizedCheckpoint(), /* isTrusted= */ true))
+                .orElseThrow(() -> new SyncException(
+                        Kind.STALE_CHECKPOINT,
+                        SyncException.SERVER + " has no finalized checkpoint of the last two weeks. Check that it is"
+                                + " in sync on " + chain.name() + ", and this machine's clock."));
+    }
+
+    private Optional<LightClientStore> openUnlessStale(StoredCheckpoint checkpoint)
+            throws SyncException, InterruptedException {
+        Optional<LightClientStore> found = open(checkpoint);
+        if (found.isEmpty() && !isStale(checkpoint)) {
+            api.requireLightClientApi();
+            throw notServed();
+        }
+        return found;
     }
 
     /** Bootstraps from a checkpoint; empty if that is stale or not served. */
-    private Optional<LightClientStore> open(Optional<StoredCheckpoint> checkpoint)
-            throws SyncException, InterruptedException {
-        if (checkpoint.isEmpty() || isStale(checkpoint.get())) {
-            return Optional.empty();
-        }
-        Bytes32 root = checkpoint.get().root();
-        Optional<Message> bootstrap = api.bootstrap(root);
+    private Optional<LightClientStore> open(StoredCheckpoint checkpoint) throws SyncException, InterruptedException {
+        Bytes32 root = checkpoint.root();
+        Optional<Message> bootstrap = isStale(root) ? Optional.empty() : api.bootstrap(root);
         if (bootstrap.isEmpty()) {
             return Optional.empty();
         }
@@ -110,7 +123,7 @@ final class Checkpoints {
             staleSlots.put(root, opened.finalized().slot());
             return Optional.empty();
         }
-        write(checkpoint.get().movedTo(opened.finalized()));
+        write(checkpoint.movedTo(opened.finalized()));
         return Optional.of(opened);
     }
 
@@ -142,8 +155,7 @@ final class Checkpoints {
     /** Stores a newly finalized block if it begins its epoch, since not all servers have bootstraps for others. */
     void keep(BeaconHeader finalized) {
         if (finalized.slot() % chain.epochSlots() == 0) {
-            current.filter(one -> !one.root().equals(finalized.root()))
-                    .ifPresent(one -> write(one.movedTo(finalized)));
+            current.filter(one -> !one.root().equals(finalized.root())).ifPresent(one -> write(one.movedTo(finalized)));
         }
     }
 

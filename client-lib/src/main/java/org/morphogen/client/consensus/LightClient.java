@@ -96,7 +96,9 @@ public final class LightClient implements HeadSource, AutoCloseable {
         polling.lockInterruptibly();
         try {
             state = sync.poll();
-            return state.problem().isPresent() ? failurePause() : chain.slotDuration().dividedBy(POLLS_PER_SLOT);
+            return state.problem().isPresent() && !state.has(Kind.STALLED)
+                    ? failurePause()
+                    : chain.slotDuration().dividedBy(POLLS_PER_SLOT);
         } finally {
             firstPoll.countDown();
             polling.unlock();
@@ -114,7 +116,9 @@ public final class LightClient implements HeadSource, AutoCloseable {
                     Thread.sleep(poll());
                 } catch (RuntimeException e) {
                     // Only the class is logged, since a transport's message may have the URL.
-                    LOG.warn("A poll of the light client has failed with {}.", e.getClass().getName());
+                    LOG.warn(
+                            "A poll of the light client has failed with {}.",
+                            e.getClass().getName());
                     Thread.sleep(failurePause());
                 }
             }

@@ -73,7 +73,6 @@ final class LightClientSync {
             problem = Optional.of(e);
             store = store.filter(any -> e.kind() != Kind.CONFLICTING_COMMITTEES);
         }
-        store.map(LightClientStore::finalized).ifPresent(checkpoints::keep);
         return state();
     }
 
@@ -93,9 +92,13 @@ final class LightClientSync {
         }
         configDue = clock.instant().plus(CONFIG_INTERVAL);
         try {
-            api.config().ifPresent(theirs -> configWarning = chain.differenceTo(theirs)
-                    .map(difference -> SyncException.SERVER + " " + difference + " on " + chain.name()
-                            + ". Upgrade whichever is older, or correct the light client with --consensus-config."));
+            api.config()
+                    .ifPresent(
+                            theirs -> configWarning = chain.differenceTo(theirs)
+                                    .map(
+                                            difference ->
+                                                    SyncException.SERVER + " " + difference + " on " + chain.name()
+                                                            + ". Upgrade whichever is older, or correct the light client with --consensus-config."));
         } catch (SyncException | IllegalArgumentException e) {
             LOG.debug("The consensus client's config cannot be compared: {}", e.getMessage());
         }
@@ -123,8 +126,7 @@ final class LightClientSync {
         while (known < open.lastPeriod() && open.lastPeriod() < wanted) {
             known = open.lastPeriod();
             for (Message reply : api.updates(known, (int) Math.min(wanted - known, BeaconApi.MAX_UPDATES))) {
-                open.accept(BeaconApi.dataOf(reply), currentSlot());
-                checkpoints.keep(open.finalized());
+                accept(open, BeaconApi.dataOf(reply));
             }
         }
     }
@@ -133,8 +135,13 @@ final class LightClientSync {
     private void acceptIfNewer(LightClientStore open, Message update, String header, BeaconHeader known)
             throws SyncException {
         if (update.field(header).field("beacon").field("slot").slot() > known.slot() && open.hasSupermajority(update)) {
-            open.accept(update, currentSlot());
+            accept(open, update);
         }
+    }
+
+    private void accept(LightClientStore open, Message update) throws SyncException {
+        open.accept(update, currentSlot());
+        checkpoints.keep(open.finalized());
     }
 
     /** Thread-safe. */

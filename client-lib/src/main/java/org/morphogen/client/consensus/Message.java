@@ -30,10 +30,16 @@ record Message(JsonNode json, String name) {
     }
 
     List<Message> elements(int min, int max) throws SyncException {
-        require(json.isArray() && json.size() >= min && json.size() <= max);
-        List<Message> elements = new ArrayList<>();
-        json.forEach(element -> elements.add(new Message(element, name)));
-        return elements;
+        require(json.size() >= min && json.size() <= max);
+        return firstElements(max);
+    }
+
+    List<Message> firstElements(int max) throws SyncException {
+        require(json.isArray());
+        return json.valueStream()
+                .limit(max)
+                .map(element -> new Message(element, name))
+                .toList();
     }
 
     BigInteger uint(int bits) throws SyncException {

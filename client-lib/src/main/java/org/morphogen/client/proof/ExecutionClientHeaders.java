@@ -119,7 +119,8 @@ public final class ExecutionClientHeaders implements HeaderSource, AutoCloseable
         return http.post(request.toString(), MAX_BYTES, (status, body) -> {
             JsonNode reply = status == HttpURLConnection.HTTP_OK ? JSON.readTree(body) : JSON.missingNode();
             if (reply.path("error").has("code")) {
-                throw failed("JSON-RPC error " + reply.path("error").path("code").asInt());
+                throw failed(
+                        "JSON-RPC error " + reply.path("error").path("code").asInt());
             }
             if (!reply.has("result")) {
                 throw failed("no result, HTTP status " + status);

@@ -335,7 +335,9 @@ final class GatewayCommand implements Callable<Integer> {
                         Optional.ofNullable(headers),
                         Optional.ofNullable(consensus)
                                 .map(url -> new ConsensusSettings(
-                                        url, Optional.ofNullable(checkpoint).map(Bytes32::parse), Optional.ofNullable(consensusConfig))),
+                                        url,
+                                        Optional.ofNullable(checkpoint).map(Bytes32::parse),
+                                        Optional.ofNullable(consensusConfig))),
                         proxy.forNodes(client, upstream, relay, headers, consensus)),
                 noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
                 folder,

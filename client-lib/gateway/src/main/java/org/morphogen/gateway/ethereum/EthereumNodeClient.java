@@ -86,7 +86,8 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         this.url = EthereumNodeUrl.of(url);
         this.secrets = new UrlSecrets(url);
         this.deadline = proxy.stretched(url, timeout);
-        this.http = new EthereumNodeHttp(this.url, deadline, EthereumNodeHttp.Encoding.GZIP, proxy.transportTo(url, deadline));
+        this.http = new EthereumNodeHttp(
+                this.url, deadline, EthereumNodeHttp.Encoding.GZIP, proxy.transportTo(url, deadline));
     }
 
     /** Calls a JSON-RPC method of the node and returns the result; fails with UNAVAILABLE if there is none. */

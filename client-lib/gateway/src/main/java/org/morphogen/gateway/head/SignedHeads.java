@@ -49,7 +49,9 @@ public interface SignedHeads {
         @Override
         public String authority() {
             return "the sync committee of " + client.chain().name() + ", as the light client (--consensus) verifies it"
-                    + client.origin().map(root -> " from the checkpoint " + root).orElse("");
+                    + client.origin()
+                            .map(root -> " from the checkpoint " + root)
+                            .orElse("");
         }
     }
 }
