@@ -21,6 +21,7 @@ import org.morphogen.bench.crowd.Script.Action;
 import org.morphogen.bench.crowd.Tally.TimedWave;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.wallet.Costs;
+import org.morphogen.bench.wallet.Fork;
 import org.morphogen.bench.wallet.GatewayBuild;
 import org.morphogen.bench.wallet.Journey;
 import org.morphogen.bench.wallet.MeteredNode;
@@ -71,7 +72,8 @@ public final class CrowdBench implements AutoCloseable {
      */
     public CrowdBench(Path folder, Path kept, int leaves, int shards, boolean withFailover)
             throws IOException, InterruptedException {
-        parties = new WalletBench(folder, kept, leaves, TIMEOUT, new WalletBench.Nodes(shards, this::before));
+        parties =
+                new WalletBench(folder, kept, leaves, TIMEOUT, new WalletBench.Nodes(shards, this::before), Fork.OSAKA);
         try {
             LocalCluster cluster = parties.chain().cluster();
             script = record();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "crowd",
         description = {
             "Many wallets at one party of real processes, each from a loopback address of its own, while blocks arrive.",
-            "They replay what a real gateway sends in the half hour of 'bench wallet'. Each iteration tries one crowd, in a search",
+            "They replay what a real gateway sends in the half hour of 'bench wallet --fork osaka'. Each iteration tries one crowd, in a search",
             "for the largest at which the p99 of a wave is within three times a lone wave's time.",
             "With one shard follow: a crowd that saturates the node, twice that crowd, greedy addresses, idle connections, and a",
             "silent replica and coordinator.",

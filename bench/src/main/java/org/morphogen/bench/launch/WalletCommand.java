@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.wallet.Costs;
+import org.morphogen.bench.wallet.Fork;
 import org.morphogen.bench.wallet.GatewayBuild;
 import org.morphogen.bench.wallet.Journey;
 import org.morphogen.bench.wallet.Line;
@@ -25,7 +26,6 @@ import picocli.CommandLine.Option;
         description = {
             "A wallet's journeys on real contracts, through the gateway and two parties of real processes.",
             "Each is played on loopback, for its time in passes, and on a shaped line, for its time in seconds.",
-            "Blocks follow Osaka's rules; the session is then repeated with Amsterdam's access lists.",
             "Both parties run on this machine, so the baseline, a pass, scans the tables of both.",
             "A request that fails or has a wrong result is named in its row, and the exit code is then 1.",
             "Needs a checkout, Node.js 20 or newer with npm, and some 130 bytes of memory and 300 of disk for each leaf."
@@ -49,6 +49,15 @@ final class WalletCommand implements Callable<Integer> {
                 "unlisted-1000, which takes many minutes and is not among all."
             })
     private List<String> names = List.of();
+
+    @Option(
+            names = "--fork",
+            paramLabel = "NAME",
+            defaultValue = "amsterdam",
+            description =
+                    "The blocks' rules: amsterdam, the default, or osaka. After osaka the session is repeated under"
+                            + " Amsterdam's, to compare change lists with access lists.")
+    private Fork fork = Fork.AMSTERDAM;
 
     @Option(
             names = "--minutes",
@@ -115,7 +124,8 @@ final class WalletCommand implements Callable<Integer> {
                         state.keep().orElse(folder.path()),
                         leaves,
                         Duration.ofSeconds(timeoutSeconds),
-                        WalletBench.Nodes.ONE)) {
+                        WalletBench.Nodes.ONE,
+                        fork)) {
             bench.warmUp(own.build());
             report.progress("the parties are ready");
             double pass = journeys(bench, journeys, line, own, other);
@@ -179,25 +189,28 @@ final class WalletCommand implements Callable<Integer> {
 
     private void sessions(WalletBench bench, Player own, Optional<Player> other, Costs withAccessLists)
             throws Exception {
-        bench.session(own.build(), minutes, 0, false, own.played().loopback());
+        bench.session(own.build(), minutes, 0, own.played().loopback());
         if (other.isPresent()) {
             int played = Math.clamp(againstMinutes, 1, minutes);
             bench.session(
                     other.get().build(),
                     played,
                     minutes - played,
-                    false,
                     other.get().played().loopback());
         }
-        bench.session(own.build(), minutes, 0, true, withAccessLists);
+        if (fork == Fork.OSAKA) {
+            bench.activateAmsterdam();
+            bench.session(own.build(), minutes, 0, withAccessLists);
+        }
     }
 
-    private static String baseline(WalletResults results, Optional<Line> line, GatewayBuild build) {
+    private String baseline(WalletResults results, Optional<Line> line, GatewayBuild build) {
         return String.format(
                 Locale.ROOT,
-                "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms%s%s",
+                "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms; the fork is %s%s%s",
                 results.passBytes() / 1e9,
                 results.passNanos() / 1e6,
+                fork.name().toLowerCase(Locale.ROOT),
                 line.map(one -> "; the line has " + one.text()).orElse(""),
                 build.takesList() ? "" : "; this gateway takes no list");
     }

@@ -19,7 +19,7 @@ import org.morphogen.bench.wallet.Journey;
 /**
  * Turns what a wallet's journeys took into results. A row that rests on a failed request has no goal, so that it reaches none.
  *
- * @param withAccessLists what the session took on a chain with access lists
+ * @param withAccessLists what the session took when it was repeated with access lists; nothing unless the run was under Osaka's rules
  * @param other what they took with another build of the gateway
  * @param isHomeLine whether the goals in seconds apply
  */
@@ -166,14 +166,16 @@ record WalletResults(
                         String.format(
                                 Locale.ROOT,
                                 "whole views: %.2f MB",
-                                own.loopback().views().whole() / 1e6)),
-                ratio(
-                        "  its keys over those with access lists",
-                        whole,
-                        withLists,
-                        WalletResults::workOf,
-                        Goal.atMost(1.1),
-                        "with access lists: " + detail(withLists))));
+                                own.loopback().views().whole() / 1e6))));
+        if (!withLists.isEmpty()) {
+            rows.add(ratio(
+                    "  its keys over those with access lists",
+                    whole,
+                    withLists,
+                    WalletResults::workOf,
+                    Goal.atMost(1.1),
+                    "with access lists: " + detail(withLists)));
+        }
         other.map(played -> played.loopback().of(Journey.SESSION)).ifPresent(theirs -> {
             ToDoubleFunction<Cost> bytes =
                     cost -> cost.usage().nodeBytes() + cost.usage().coordinatorBytes();

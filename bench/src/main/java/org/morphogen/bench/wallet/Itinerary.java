@@ -14,7 +14,7 @@ import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * Plays the chosen journeys once, under Osaka's rules. Each is a first call, of users whom its gateway has not read. Journeys share
+ * Plays the chosen journeys once. Each is a first call, of users whom its gateway has not read. Journeys share
  * a gateway only if their tokens differ, since one without a list would have the code cached.
  */
 record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs costs) {
@@ -67,7 +67,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
     }
 
     private void starts() throws IOException, InterruptedException {
-        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, false)) {
+        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR)) {
             costs.add(Journey.FIRST_START, visit.readList());
             visit.restart();
             costs.add(Journey.LATER_START, visit.readList());
@@ -150,7 +150,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
     }
 
     private void cover() throws IOException, InterruptedException {
-        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, false, "--cover=6")) {
+        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, "--cover=6")) {
             var _ = visit.readList();
             costs.add(Journey.COVER_MINUTE, visit.idle(Duration.ofMinutes(1)));
             Holdings few = new Holdings(List.of(visit.newUser(), visit.newUser(), visit.newUser()), 0, FEW);

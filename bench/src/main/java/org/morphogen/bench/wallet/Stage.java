@@ -15,14 +15,26 @@ import org.morphogen.coordinator.feed.account.SlotChange;
  * @param settings the client settings that lead to the parties, through the meter
  * @param timeout how long a request may take
  */
-record Stage(Path folder, Path settings, FollowChainBench parties, Meter meter, Portfolio portfolio, Duration timeout) {
+record Stage(
+        Path folder,
+        Path settings,
+        FollowChainBench parties,
+        Meter meter,
+        Portfolio portfolio,
+        Duration timeout,
+        Fork fork) {
     private static final int CHANGED_ACCOUNTS = 100;
     private static final int CHANGED_SLOTS = 200;
     private static final String EVM_SCRIPTS = "evm-*.mjs";
 
+    /** Returns the same parties and gateways under other rules. No block of Osaka can follow one of Amsterdam. */
+    Stage under(Fork later) {
+        return new Stage(folder, settings, parties, meter, portfolio, timeout, later);
+    }
+
     /** Adds a block that has these writes among others, and returns its number. */
-    long addBlock(List<SlotChange> writes, boolean withAccessList) {
-        return parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, writes, withAccessList);
+    long addBlock(List<SlotChange> writes) {
+        return parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, writes, fork == Fork.AMSTERDAM);
     }
 
     /** Returns a folder for a gateway that has nothing but the EVM, which takes npm a while to make. */

@@ -22,7 +22,6 @@ final class Visit implements AutoCloseable {
     private final Stage stage;
     private final GatewayBuild build;
     private final Costs costs;
-    private final boolean withAccessLists;
     private final List<String> flags;
     private final Path folder;
     private final Path list;
@@ -41,16 +40,14 @@ final class Visit implements AutoCloseable {
      * Starts a gateway whose list has the first {@code listed} tokens.
      *
      * @param costs gets the gateway's memory
-     * @param withAccessLists whether the blocks are of Amsterdam, and not of Osaka
      * @param flags further ones for the gateway
      */
-    Visit(Stage stage, GatewayBuild build, Costs costs, int listed, boolean withAccessLists, String... flags)
+    Visit(Stage stage, GatewayBuild build, Costs costs, int listed, String... flags)
             throws IOException, InterruptedException {
         this.stage = stage;
         this.build = build;
         this.costs = costs;
         this.flags = List.of(flags);
-        this.withAccessLists = withAccessLists;
         folder = stage.newGatewayFolder();
         list = Files.write(
                 stage.folder().resolve("list-" + listed + ".txt"),
@@ -58,16 +55,16 @@ final class Visit implements AutoCloseable {
         gateway = start();
     }
 
-    /** Returns a visit under Osaka's rules, whose gateway has read a list with the first {@code listed} tokens. */
+    /** Returns a visit whose gateway has read a list with the first {@code listed} tokens. */
     static Visit withListRead(Stage stage, GatewayBuild build, Costs costs, int listed, String... flags)
             throws IOException, InterruptedException {
-        Visit visit = new Visit(stage, build, costs, listed, false, flags);
+        Visit visit = new Visit(stage, build, costs, listed, flags);
         var _ = visit.readList();
         return visit;
     }
 
     private GatewayProcess start() throws IOException, InterruptedException {
-        long block = stage.addBlock(List.of(), withAccessLists);
+        long block = stage.addBlock(List.of());
         GatewayProcess started = new GatewayProcess(build, stage.settings(), list, folder, stage.timeout(), flags);
         stage.keepEvm(folder);
         started.awaitBlock(block);
@@ -86,7 +83,7 @@ final class Visit implements AutoCloseable {
         close();
         // A start adds the last block.
         for (int block = 1; block < blocks; block++) {
-            var _ = stage.addBlock(block == 1 ? writes : List.of(), withAccessLists);
+            var _ = stage.addBlock(block == 1 ? writes : List.of());
         }
         gateway = start();
     }
@@ -112,7 +109,7 @@ final class Visit implements AutoCloseable {
     /** Adds a block with these writes, and waits until the gateway has it. */
     void nextBlock(List<SlotChange> writes) throws IOException, InterruptedException {
         recover();
-        gateway.awaitBlock(stage.addBlock(writes, withAccessLists));
+        gateway.awaitBlock(stage.addBlock(writes));
     }
 
     Cost ask(Ask ask) throws IOException, InterruptedException {
@@ -131,7 +128,7 @@ final class Visit implements AutoCloseable {
         return measure(() -> {
             CompletableFuture<Optional<String>> loading = gateway.ask(List.of(load), false);
             gateway.awaitBurstOr(loading);
-            var _ = stage.addBlock(List.of(), withAccessLists);
+            var _ = stage.addBlock(List.of());
             Thread.sleep(HEAD_START);
             Optional<String> tooLate = loading.isDone() ? Optional.of("the load had ended before") : Optional.empty();
             Answer answer = timed(asks, false);

@@ -25,7 +25,7 @@ public final class WalletBench implements AutoCloseable {
     /** In a token that is not listed, and stands behind a proxy. */
     private static final Tokens.Holding UNLISTED = new Tokens.Holding(0, Tokens.ALL - 1);
 
-    private final Stage stage;
+    private Stage stage;
 
     /** How many nodes each party has, one for each shard, and what stands before them. */
     public record Nodes(int count, Front front) {
@@ -44,7 +44,7 @@ public final class WalletBench implements AutoCloseable {
      * @param kept where the state is kept for later runs
      * @param timeout how long a request may take before it counts as failed
      */
-    public WalletBench(Path folder, Path kept, int leaves, Duration timeout, Nodes nodes)
+    public WalletBench(Path folder, Path kept, int leaves, Duration timeout, Nodes nodes, Fork fork)
             throws IOException, InterruptedException {
         Contracts contracts = Contracts.deploy();
         List<RealAccount> real = Tokens.accounts(contracts, leaves);
@@ -64,7 +64,12 @@ public final class WalletBench implements AutoCloseable {
                 new FollowChainBench.Additions(
                         real, Optional.of(state), (cluster, party) -> meter.prepare(cluster, party, nodes)));
         Path settings = Files.writeString(folder.resolve("client.yaml"), meter.clientSettings());
-        stage = new Stage(folder, settings, parties, meter, new Portfolio(contracts), timeout);
+        stage = new Stage(folder, settings, parties, meter, new Portfolio(contracts), timeout, fork);
+    }
+
+    /** Has all further blocks follow Amsterdam's rules. */
+    public void activateAmsterdam() {
+        stage = stage.under(Fork.AMSTERDAM);
     }
 
     /** Returns the parties, and the chain that they follow. */
@@ -102,32 +107,30 @@ public final class WalletBench implements AutoCloseable {
      * balances change each minute.
      *
      * @param unplayed number of further minutes, which are counted with the cost of the last refresh
-     * @param withAccessLists whether the blocks are of Amsterdam; no block of Osaka can follow those
      */
-    public void session(GatewayBuild build, int minutes, int unplayed, boolean withAccessLists, Costs costs)
+    public void session(GatewayBuild build, int minutes, int unplayed, Costs costs)
             throws IOException, InterruptedException {
-        session(build, minutes, unplayed, withAccessLists, _ -> {}, costs);
+        session(build, minutes, unplayed, _ -> {}, costs);
     }
 
-    /** Runs that wallet under Osaka's rules, and tells when it comes to each minute's requests, from 1. */
+    /** Runs that wallet, and tells when it comes to each minute's requests, from 1. */
     public void session(GatewayBuild build, int minutes, IntConsumer clock, Costs costs)
             throws IOException, InterruptedException {
-        session(build, minutes, 0, false, clock, costs);
+        session(build, minutes, 0, clock, costs);
     }
 
     /** Has a new wallet read enough balances for a wave of the largest shape. */
     public Cost largePortfolio(GatewayBuild build, Costs costs) throws IOException, InterruptedException {
-        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, false)) {
+        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR)) {
             var _ = visit.readList();
             return visit.ask(stage.portfolio().byMulticall(LARGE));
         }
     }
 
-    private void session(
-            GatewayBuild build, int minutes, int unplayed, boolean withAccessLists, IntConsumer clock, Costs costs)
+    private void session(GatewayBuild build, int minutes, int unplayed, IntConsumer clock, Costs costs)
             throws IOException, InterruptedException {
         Portfolio portfolio = stage.portfolio();
-        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, withAccessLists);
+        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR);
                 ViewMeter views = stage.meter().watchViews()) {
             Usage before = stage.meter().usage();
             List<Cost> all = new ArrayList<>(List.of(visit.readList(), visit.ask(portfolio.byMulticall(OF_SESSION))));

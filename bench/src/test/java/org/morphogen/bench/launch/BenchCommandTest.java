@@ -167,7 +167,18 @@ class BenchCommandTest {
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString())
                 .contains("1,000 tokens by checker", "on the line", "the session: keys a row", "most resident memory")
-                .containsPattern("its views +0\\.\\d+ MB .* whole views: (?!0\\.00)");
+                .containsPattern("its views +0\\.\\d+ MB .* whole views: (?!0\\.00)")
+                .contains("the fork is amsterdam")
+                .doesNotContain("with access lists");
+    }
+
+    @Test
+    @Tag("long")
+    void underOsakaTheSessionIsComparedWithAmsterdams() {
+        int code = run("wallet", "--leaves=300000", "--fork=osaka", "--journeys=session", "--minutes=1", "--line=none");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("the fork is osaka", "its keys over those with access lists");
     }
 
     @Test
@@ -223,6 +234,8 @@ class BenchCommandTest {
         assertThat(err.toString()).contains("lots");
         assertThat(run("wallet", "--journeys=listed,moon")).isEqualTo(2);
         assertThat(err.toString()).contains("moon", "unlisted-1000");
+        assertThat(run("wallet", "--fork=prague")).isEqualTo(2);
+        assertThat(err.toString()).contains("prague", "AMSTERDAM");
     }
 
     private int run(String... arguments) {
