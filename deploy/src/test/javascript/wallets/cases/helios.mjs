@@ -10,9 +10,10 @@ import { ABSENT, balanceSlot, MULTICALL, PAYEE, TOKENS } from '../lib/world.mjs'
 /** @typedef {import('../lib/helios.mjs').Helios} Helios */
 
 const MAX_STEPS = 6;
+const PROXIES = 5;
 const HOLDER = accountOf(1).address;
 
-/** Returns a Multicall3 of the holder's balances in 20 tokens, of which five are proxies. */
+/** Returns a Multicall3 of the holder's balances in all 20 tokens. */
 function portfolio(c) {
   const { data: callData } = c.tokenCall('balanceOf', HOLDER);
   const calls = TOKENS.map((target) => ({ target, allowFailure: false, callData }));
@@ -62,6 +63,8 @@ async function sendsAndFollows(c, helios) {
   expect('the error of sending', error, undefined);
   const { blockNumber } = await c.mineWith(hash);
   await until("Helios's next block", async () => (await helios.ask('eth_blockNumber')).result >= Number(blockNumber));
+  // Helios may know the block before its execution client does.
+  await until('the receipt', async () => (await helios.ask('eth_getTransactionReceipt', hash)).result);
   const outcome = ({ status, blockHash, gasUsed, logs }) => [status, blockHash, gasUsed, logs.map(({ data }) => data)];
   await same(c, helios, ['eth_getTransactionReceipt', hash], outcome);
   await same(c, helios, ['eth_call', c.tokenCall('balanceOf', PAYEE), 'latest']);
@@ -112,7 +115,8 @@ export const alone = {
     const empty = { gasUsed: '0x0', accessList: [] };
     const { url } = await c.proxy((method, _params, result) => (method === 'eth_createAccessList' ? empty : result));
     const helios = await heliosInProcess(c, await consensusOf(c), url);
-    expect('steps', await same(c, helios, ['eth_call', portfolio(c), 'latest']), 62);
+    // Three steps reach Multicall3. Each token then takes its account, its code and a slot, and so does each implementation.
+    expect('steps', await same(c, helios, ['eth_call', portfolio(c), 'latest']), 3 + 3 * (TOKENS.length + PROXIES));
     await helios.end();
   },
 };
