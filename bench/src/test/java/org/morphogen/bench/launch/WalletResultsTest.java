@@ -18,6 +18,7 @@ class WalletResultsTest {
 
     private final Costs loopback = costs();
     private final Costs line = costs();
+    private final Costs withAccessLists = costs();
 
     @Test
     void passesAreFromLoopbackSecondsFromTheLineAndBytesFromTheNodes() {
@@ -52,6 +53,21 @@ class WalletResultsTest {
     }
 
     @Test
+    void aSessionIsComparedWithAccessListsOnlyIfItWasRepeated() {
+        String comparison = "  its keys over those with access lists";
+        loopback.add(Journey.REFRESH, cost(1, 1));
+        loopback.add(Journey.SESSION, cost(9, 1));
+        assertThat(results(true).all())
+                .extracting(Result::name)
+                .contains("the session: keys a row")
+                .doesNotContain(comparison);
+
+        withAccessLists.add(Journey.SESSION, cost(9, 1));
+
+        assertThat(results(true).all()).extracting(Result::name).contains(comparison);
+    }
+
+    @Test
     void aFailedRequestIsNamedAndReachesNoGoal() {
         loopback.add(Journey.THOUSAND, new Cost(SECOND, USAGE, 0, Optional.of("execution aborted")));
 
@@ -76,8 +92,8 @@ class WalletResultsTest {
     }
 
     private WalletResults results(boolean isHomeLine) {
-        return new WalletResults(
-                new WalletResults.Played(loopback, line), costs(), Optional.empty(), isHomeLine, PASS_NANOS, 1);
+        WalletResults.Played own = new WalletResults.Played(loopback, line);
+        return new WalletResults(own, withAccessLists, Optional.empty(), isHomeLine, PASS_NANOS, 1);
     }
 
     private static Cost cost(int seconds, int evmSeconds) {
