@@ -1,18 +1,14 @@
 // Measures the processor time of the light client's polls on mainnet under Gloas, with 512 distinct keys. The baseline is one
-// bare BLS verification by the same library. Messages come from the tests' model of a beacon chain, without a network.
+// bare BLS verification by the same library. It replays the polls of `morphogen bench light-client`, without a network.
 //
-//   npm ci --ignore-scripts --prefix ../../deploy/src/test/javascript && node bench/light-client.mjs [ROUNDS]
+//   node bench/light-client.mjs [ROUNDS]
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { gunzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
-const MODEL = new URL('../../../deploy/src/test/javascript/consensus/', import.meta.url);
-const { BeaconChain } = await import(`${MODEL}chain.mjs`);
-const { MAINNET } = await import(`${MODEL}config.mjs`);
-const SEATS = 512;
-const TWO_THIRDS = 342;
-/** The first slot of a period under Gloas. */
-const PERIOD_START = 2000 * 8192;
+const POLLS = new URL('../../../bench/src/main/resources/org/morphogen/bench/consensus/polls.json.gz', import.meta.url);
 
 const rounds = Number(process.argv[2] ?? 7);
 if (!Number.isInteger(rounds) || rounds < 1) {
@@ -20,7 +16,7 @@ if (!Number.isInteger(rounds) || rounds < 1) {
   process.exit(2);
 }
 
-/** @typedef {{ name: string, slot: number, hash: string, replies: Record<string, string> }} Poll */
+/** @typedef {{ name: string, time: number, hash: string, replies: Record<string, string> }} Poll */
 
 /** Returns the library as a page would get it. None of it has run before. */
 async function loadLibrary() {
@@ -31,40 +27,6 @@ async function loadLibrary() {
   const options = { bundle: true, minify: true, globalName: 'library', write: false };
   const { outputFiles } = await build({ stdin: { contents, resolveDir }, ...options });
   return runInThisContext(`${outputFiles[0].text}; library`);
-}
-
-/**
- * Returns the polls of one light client's life. Each brings a new head; most bring new finality too, in a message with
- * a signature of its own.
- *
- * @param {number} signers
- * @returns {{ checkpoint: string, polls: Poll[] }}
- */
-function life(signers) {
-  const chain = new BeaconChain(MAINNET);
-  const block = (slot, finalized) =>
-    chain.addBlock({ slot, finalized, execution: { hash: `0x${slot.toString(16).padStart(64, '0')}` } });
-  const withFinality = (slot) => ({
-    finality_update: chain.finalityUpdate(block(slot - 1, block(slot - 4)), { signers }),
-    optimistic_update: chain.optimisticUpdate(block(slot), { signers }),
-  });
-  const poll = (name, messages) => ({
-    name,
-    slot: chain.head.slot + 1,
-    hash: chain.head.execution.hash,
-    replies: Object.fromEntries(Object.entries(messages).map(([route, reply]) => [route, JSON.stringify(reply)])),
-  });
-  const first = block(PERIOD_START);
-  const polls = [
-    poll('first poll', { [first.root]: chain.bootstrap(first), ...withFinality(PERIOD_START + 36) }),
-    poll('new head', { optimistic_update: chain.optimisticUpdate(block(PERIOD_START + 37), { signers }) }),
-    poll('new head and finality', withFinality(PERIOD_START + 68)),
-    poll('change of committee', {
-      updates: [chain.update(block(PERIOD_START + 8190), { signers })],
-      ...withFinality(PERIOD_START + 8192),
-    }),
-  ];
-  return { checkpoint: first.root, polls };
 }
 
 /** @param {() => unknown} task */
@@ -88,9 +50,7 @@ async function measure({ checkpoint, polls }) {
     return new Response(body, { status: body ? 200 : 404 });
   });
   const notes = { getItem: () => null, setItem: () => {} };
-  const client = new LightClient(api, { config, checkpoint, maxAgeSeconds: 120 }, notes, () =>
-    config.timeOf(poll.slot),
-  );
+  const client = new LightClient(api, { config, checkpoint, maxAgeSeconds: 120 }, notes, () => 1000 * poll.time);
   const millis = [];
   for (poll of polls) {
     millis.push(await cpuMillis(() => client.poll()));
@@ -114,7 +74,7 @@ function measureBaseline(round) {
 /** @param {number[]} values */
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
-const lives = [SEATS, TWO_THIRDS].map((signers) => ({ signers, ...life(signers), samples: [] }));
+const lives = JSON.parse(gunzipSync(readFileSync(POLLS)).toString()).map((life) => ({ ...life, samples: [] }));
 const { BeaconApi, ChainConfig, LightClient, prepareBls, bls12_381 } = await loadLibrary();
 // Node.js loads its HTTP classes at their first use, which is not the light client's work.
 await new Response('').text();
@@ -129,7 +89,7 @@ const baseline = median(baselines);
 const rows = [
   ['one bare BLS verification', 1, baseline],
   ["the library's constants, once at the start", '', preparing],
-  ['first poll, before any compilation', SEATS, cold],
+  ['first poll, before any compilation', lives[0].signers, cold],
   ...lives.flatMap(({ signers, polls, samples }) =>
     polls.map(({ name }, i) => [name, signers, median(samples.map((millis) => millis[i]))]),
   ),

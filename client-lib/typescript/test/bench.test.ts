@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { skip as lacksModel } from './party/consensus.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState } from './party/state.js';
@@ -39,7 +38,7 @@ for (const [place, browser] of [
   });
 }
 
-test("the light client's benchmark gives a ratio for each kind of poll", { skip: lacksModel }, async () => {
+test("the light client's benchmark gives a ratio for each kind of poll", async () => {
   const { stdout } = await promisify(execFile)(process.execPath, ['bench/light-client.mjs', '1']);
 
   assert.equal(stdout.match(/^\| [a-z ]+ \| (512|342) \| \d+ \| \d+\.\d \|$/gm)?.length, 8, stdout);

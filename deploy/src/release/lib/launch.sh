@@ -138,7 +138,14 @@ launch() {
             fi
             ;;
         # Left alone, the young generation grows with the machine's memory, and all of it becomes resident.
-        gateway) memory="-Xms192m -Xmn48m -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
+        gateway)
+            memory="-Xms192m -Xmn48m -Xmx1g -XX:+UseSerialGC"
+            # Without the optimizing compiler, a BLS signature takes over three times as long to verify.
+            case " $* " in
+                *" --consensus"[\ =]*) memory="$memory $unprofiled" ;;
+                *) memory="$memory -XX:TieredStopAtLevel=1" ;;
+            esac
+            ;;
         query) memory="-Xmx1g -XX:+UseSerialGC" ;;
         *) memory="-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
     esac

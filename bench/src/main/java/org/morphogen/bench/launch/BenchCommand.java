@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
             EnduranceCommand.class,
             GethCommand.class,
             WalletCommand.class,
+            LightClientCommand.class,
             CrowdCommand.class,
             SizingCommand.class,
             BrowserCommand.class,

@@ -126,6 +126,15 @@ class BenchCommandTest {
     }
 
     @Test
+    @Tag("long")
+    void aPollOfTheLightClientIsComparedWithOneSignature() {
+        int code = run("light-client", "--iterations=1");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("one bare BLS verification", "change of committee, 342 signers");
+    }
+
+    @Test
     @Tag("slow")
     void lanesAreComparedWithPlainKeys() {
         int code = run("lanes", "--memory=16MiB", "--iterations=1");
