@@ -30,6 +30,17 @@ test('the provider and its client read at the verified block', { skip }, async (
   assert.deepEqual([block.hash, root], [SIGNED, 'header']);
 });
 
+test('the client takes a verified block for the latest only while it is young enough', { skip }, async (t) => {
+  const ethereum = await both.provider({ consensus: (await beaconOf(1)).settings });
+  await ethereum.request(BALANCE);
+  assert.equal((await ethereum.client.account(HOLDER)).block.hash, SIGNED);
+
+  // The fake parties' blocks are of the year 2100.
+  t.mock.method(Date, 'now', () => Date.UTC(2101, 0));
+
+  await assert.rejects(ethereum.client.account(HOLDER), /source of headers does not have block/);
+});
+
 test('parties on another chain are not believed, by the client either', { skip }, async () => {
   const { settings } = await beaconOf(1, `0x${'77'.repeat(32)}`);
   const ethereum = await both.provider({ consensus: settings, maxAgeSeconds: 0 });

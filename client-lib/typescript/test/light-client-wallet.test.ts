@@ -156,7 +156,7 @@ test('polls do not depend on what the wallet reads', { skip }, async () => {
   );
 });
 
-test('after a failed poll it waits for a slot, and while offline for 30 s', { skip }, async () => {
+test('after a second failed poll it waits for a slot, and while offline for 30 s', { skip }, async () => {
   const wallet = await LightWallet.start();
   wallet.beacon.fault = () => 503;
   const pollsIn = async (seconds: number): Promise<number> => {
@@ -167,7 +167,7 @@ test('after a failed poll it waits for a slot, and while offline for 30 s', { sk
     return wallet.beacon.requests.length;
   };
 
-  assert.equal(await pollsIn(4 + 36), 4);
+  assert.equal(await pollsIn(4 + 4 + 36), 5);
   wallet.parties.behaviour = { away: true, unreachable: [0, 1] };
   assert.equal(await pollsIn(89), 2);
   wallet.parties.behaviour = {};

@@ -11,6 +11,8 @@ const MAX_BYTES = 1 << 20;
 const MAX_UPDATES_BYTES = 4 << 20;
 /** Consensus clients answer with these for a route, or an object, that they do not have. */
 const NOT_SERVED = [400, 404, 405, 501];
+/** Lodestar has this status too for a bootstrap or a finality update that it lacks. */
+const LACKING = [...NOT_SERVED, 500];
 const VERSIONS: readonly string[] = [...EARLIER_FORKS.slice(1), ...FORKS];
 
 /** The standard `fetch`, or a stand-in such as that of the package node-fetch. */
@@ -29,14 +31,14 @@ export class BeaconApi {
 
   /** Returns undefined if the server lacks this bootstrap, or the whole route. */
   async bootstrap(root: Hex): Promise<unknown> {
-    const reply = await this.get(`${LIGHT_CLIENT}/bootstrap/${root}`);
+    const reply = await this.get(`${LIGHT_CLIENT}/bootstrap/${root}`, LACKING);
     return reply === undefined ? undefined : dataOf(reply);
   }
 
   /** Yields the updates one by one, so that those before an unknown fork still count. */
   async *updates(firstPeriod: number, count: number): AsyncIterable<unknown> {
     const path = `${LIGHT_CLIENT}/updates?start_period=${firstPeriod}&count=${count}`;
-    const reply = served(await this.get(path, MAX_UPDATES_BYTES));
+    const reply = served(await this.get(path, NOT_SERVED, MAX_UPDATES_BYTES));
     requireThat(Array.isArray(reply), 'its updates are no list');
     for (const element of reply.slice(0, count)) {
       yield dataOf(element);
@@ -45,7 +47,7 @@ export class BeaconApi {
 
   /** Returns undefined if there is none, as before the chain's first finality. */
   async finalityUpdate(): Promise<unknown> {
-    const reply = await this.get(`${LIGHT_CLIENT}/finality_update`);
+    const reply = await this.get(`${LIGHT_CLIENT}/finality_update`, LACKING);
     return reply === undefined ? undefined : dataOf(reply);
   }
 
@@ -74,12 +76,12 @@ export class BeaconApi {
     this.running?.abort();
   }
 
-  /** Returns a reply's JSON, or undefined for a status in `NOT_SERVED`. */
-  private async get(path: string, maxBytes = MAX_BYTES): Promise<unknown> {
+  /** Returns a reply's JSON, or undefined for a status in `lacking`. */
+  private async get(path: string, lacking = NOT_SERVED, maxBytes = MAX_BYTES): Promise<unknown> {
     const request = (this.running = new AbortController());
     try {
       const late = (): Error => unreachable(`does not answer within ${this.timeoutMillis / 1000} s`);
-      return await within(this.timeoutMillis, this.exchange(path, maxBytes, request.signal), late);
+      return await within(this.timeoutMillis, this.exchange(path, lacking, maxBytes, request.signal), late);
     } catch (error) {
       // The platform's own message may quote the URL, which may hold an API key.
       throw error instanceof Problem
@@ -90,7 +92,7 @@ export class BeaconApi {
     }
   }
 
-  private async exchange(path: string, maxBytes: number, signal: AbortSignal): Promise<unknown> {
+  private async exchange(path: string, lacking: number[], maxBytes: number, signal: AbortSignal): Promise<unknown> {
     if (this.isClosed) {
       throw unreachable('is no longer asked');
     }
@@ -104,7 +106,7 @@ export class BeaconApi {
       cache: 'no-store',
       signal,
     });
-    if (NOT_SERVED.includes(response.status)) {
+    if (lacking.includes(response.status)) {
       return undefined;
     }
     if (response.status !== 200) {

@@ -76,8 +76,13 @@ export class LightClient {
       await this.compareSpecIfDue();
       this.requireKnownFork();
       const verifier = await this.bootstrapIfNeeded();
+      const { knownPeriod } = verifier;
       await this.followCommittees(verifier);
-      await this.followHeads(verifier);
+      // An update with a committee has finality too. Asking again would make this the most expensive poll.
+      if (verifier.knownPeriod === knownPeriod) {
+        await this.followFinality(verifier);
+      }
+      await this.followHead(verifier);
       this.problem = this.stall(verifier);
     } catch (error) {
       if (!(error instanceof Problem)) {
@@ -118,7 +123,8 @@ export class LightClient {
   }
 
   private async followCommittees(verifier: Verifier): Promise<void> {
-    const period = this.config.periodOf(this.currentSlot());
+    // A signature may be one slot ahead of the clock.
+    const period = this.config.periodOf(this.currentSlot() + 1);
     for (let asked = -1; verifier.knownPeriod < period && verifier.knownPeriod > asked;) {
       asked = verifier.knownPeriod;
       for await (const json of this.api.updates(asked, Math.min(period - asked, MAX_UPDATES))) {
@@ -127,7 +133,7 @@ export class LightClient {
     }
   }
 
-  private async followHeads(verifier: Verifier): Promise<void> {
+  private async followFinality(verifier: Verifier): Promise<void> {
     const quarter = Math.floor((4 * this.currentSlot()) / this.config.slotsPerEpoch);
     if (quarter !== this.finalityQuarter) {
       this.finalityQuarter = quarter;
@@ -136,6 +142,9 @@ export class LightClient {
         await this.acceptIfSupermajority(verifier, finality);
       }
     }
+  }
+
+  private async followHead(verifier: Verifier): Promise<void> {
     const optimistic = await this.api.optimisticUpdate();
     if (claimedSlot(optimistic, 'attested_header') > verifier.newest.slot) {
       await this.acceptIfSupermajority(verifier, optimistic);

@@ -30,6 +30,12 @@ export interface Events {
 export type Headers =
   KnownBlock | Requests | ((number: number, hash: Hex) => Promise<Hex | undefined> | Hex | undefined);
 
+/**
+ * The provider's light client has a second function under this key, for the choice of the newest block. Its answers
+ * expire, so they are not remembered.
+ */
+export const IF_CURRENT = Symbol('ifCurrent');
+
 const PATIENCE_MILLIS = 30_000;
 /** A light client is a block or two behind the parties. */
 const MOST_LAG = 8;
@@ -53,11 +59,16 @@ export class Vouching {
 
   /** Fails unless a block's header has the state root that both parties state. */
   async require(block: BlockInfo): Promise<void> {
-    await this.newestOf([block]);
+    await this.find([block]);
   }
 
   /** Returns the newest of these blocks, which are oldest first, that the source has too. */
-  async newestOf(blocks: readonly BlockInfo[]): Promise<BlockInfo> {
+  newestOf(blocks: readonly BlockInfo[]): Promise<BlockInfo> {
+    const ifCurrent = (this.source as { [IF_CURRENT]?: Headers } | undefined)?.[IF_CURRENT];
+    return (ifCurrent === undefined ? this : new Vouching(ifCurrent)).find(blocks);
+  }
+
+  private async find(blocks: readonly BlockInfo[]): Promise<BlockInfo> {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const silence = new Promise<undefined>(
       (resolve) => (timer = setTimeout(() => resolve(undefined), PATIENCE_MILLIS)),

@@ -1,9 +1,10 @@
 import type { Client } from '../client.js';
 import { Connector } from '../connector.js';
+import type { Hex } from '../hex.js';
 import type { PartyNames } from '../transport/party-name.js';
 import { type AnyNotes, openNotes } from '../read/note-cache.js';
 import { stretched } from '../transport/tor.js';
-import type { Events, Headers, Requests } from '../view/headers.js';
+import { type Events, type Headers, IF_CURRENT, type Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
 import { ChainId } from './head/chain-id.js';
@@ -78,7 +79,9 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
   const notes = await openNotes(settings.notes);
   let consensus: Consensus | undefined;
   // Reads through `client` rest on the light client too.
-  const verified: Headers = (number, hash) => consensus?.stateRootOf(number, hash);
+  const verified: Headers = Object.assign((number: number, hash: Hex) => consensus?.stateRootOf(number, hash), {
+    [IF_CURRENT]: (number: number, hash: Hex) => consensus?.currentStateRootOf(number, hash),
+  });
   const headers = settings.consensus === undefined ? settings.headers : verified;
   const link = new PartyLink(new Connector({ ...settings, notes, headers }));
   try {

@@ -44,10 +44,10 @@ export class LightClientSource implements TrustedBlocks {
     return number !== undefined && this.canonical(number)?.hash === hash ? number : undefined;
   }
 
-  /** Returns the state root of a block, if it is on the verified chain. */
-  stateRootOf(number: number, hash: Hex): Hex | undefined {
+  /** Returns the state root of a block, if it is on the verified chain and its timestamp is at least `oldest`. */
+  stateRootOf(number: number, hash: Hex, oldest = 0): Hex | undefined {
     const header = this.canonical(number);
-    return header?.hash === hash ? header.stateRoot : undefined;
+    return header?.hash === hash && header.timestamp >= oldest ? header.stateRoot : undefined;
   }
 
   /**

@@ -28,6 +28,7 @@ export class Consensus {
   private readonly client: LightClient;
   private readonly poller: Poller;
   private readonly hasCheckpoint: boolean;
+  private readonly maxAgeSeconds: number;
   private source: LightClientSource | undefined;
   /** The problem's code and the warnings' messages, as last handed out. */
   private told: readonly string[] = [];
@@ -43,6 +44,7 @@ export class Consensus {
     const { url, checkpoint, config: keys, fetch } = consensusSettingsOf(given, wallet.tor);
     const config = ChainConfig.of(chainId, keys);
     const maxAgeSeconds = Number(wallet.maxAgeSeconds ?? DEFAULT_MAX_AGE_SECONDS);
+    this.maxAgeSeconds = maxAgeSeconds;
     this.noteKey = checkpointKey(config);
     this.hasCheckpoint = checkpoint !== undefined;
     this.api = new BeaconApi(url, stretched(TIMEOUT_MILLIS, wallet), fetch);
@@ -71,6 +73,12 @@ export class Consensus {
   /** Returns the state root of a block on the verified chain. Throws if no verified head is known. */
   stateRootOf(number: number, hash: Hex): Hex | undefined {
     return this.source?.stateRootOf(number, hash);
+  }
+
+  /** Does the same, unless the block is too old to count as the latest. */
+  currentStateRootOf(number: number, hash: Hex): Hex | undefined {
+    const oldest = this.maxAgeSeconds === 0 ? 0 : this.clock.wallTime() / 1000 - this.maxAgeSeconds;
+    return this.source?.stateRootOf(number, hash, oldest);
   }
 
   /** Polls if that is due. Only a timer may call this. */

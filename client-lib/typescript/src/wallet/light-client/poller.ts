@@ -6,11 +6,12 @@ import { OFFLINE_PAUSE_MILLIS } from '../head/head-poller.js';
 const POLLS_PER_SLOT = 3;
 const MIN_RETRY_MILLIS = 4000;
 
-/** Polls a light client in every third of a slot, and less often after a failure. No request of the wallet moves it. */
+/** Polls a light client in every third of a slot, and less often after repeated failures. No request of the wallet moves it. */
 export class Poller {
   private running: Promise<void> | undefined;
   private polledThird: number | undefined;
   private failedAt = -Infinity;
+  private hasFailed = false;
 
   /** @param isOffline tells whether the machine seems to have no network */
   constructor(
@@ -35,6 +36,9 @@ export class Poller {
   private async poll(): Promise<void> {
     await this.client.poll();
     const { problem } = this.client;
-    this.failedAt = problem === undefined || problem.code === 'STALLED' ? -Infinity : this.clock.now();
+    const hasFailed = problem !== undefined && problem.code !== 'STALLED';
+    // After sleep, the first request often meets a dead connection.
+    this.failedAt = hasFailed && this.hasFailed ? this.clock.now() : -Infinity;
+    this.hasFailed = hasFailed;
   }
 }

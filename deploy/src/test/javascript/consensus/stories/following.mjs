@@ -45,7 +45,7 @@ export const FOLLOWING = [
       const all = handovers.map((block) => s.chain.update(block));
       s.poll({
         at: 49,
-        asks: [updates(1, 5, all), finality(), s.head(head)],
+        asks: [updates(1, 5, all), s.head(head)],
         heads: [head, ...handovers.toReversed(), start],
       });
       s.poll({ at: 56, asks: [updates(6, 1, [all[2]])], problem: 'INVALID_UPDATE' });
@@ -71,10 +71,15 @@ export const FOLLOWING = [
           s.bootstrap(stored),
           updates(0, 11, all.slice(0, 4)),
           updates(4, 7, all.slice(4)),
-          finality(s.chain.finalityUpdate(head)),
           s.head(head),
         ],
         heads: [head, ...handovers.toReversed(), stored],
+        finalized: stored,
+        stored: record(stored, start),
+      });
+      s.poll({
+        at: head.slot + 1,
+        asks: [finality(s.chain.finalityUpdate(head)), s.head(head)],
         finalized,
         stored: record(finalized, start),
       });
@@ -89,11 +94,17 @@ export const FOLLOWING = [
     s.poll({ at: head.slot + 1, asks, problem: 'INVALID_UPDATE' });
   }),
 
+  story('a clock that is a slot behind does not keep the next committee away', (s) => {
+    const start = s.begin();
+    const [handover, head] = [s.block(60), s.block(63)];
+    s.poll({ at: 63, asks: [updates(0, 1, [s.chain.update(handover)]), s.head(head)], heads: [head, handover, start] });
+  }),
+
   story('updates beyond the count are ignored', (s) => {
     const start = s.begin();
     const last = s.block(60);
     const reply = [s.chain.update(last), { version: 'gloas', data: {} }];
-    s.poll({ at: 64, asks: [updates(0, 1, reply), finality(), s.head(last)], heads: [last, start] });
+    s.poll({ at: 64, asks: [updates(0, 1, reply), s.head(last)], heads: [last, start] });
   }),
 
   story('a next committee that was signed in another period does not count', (s) => {
@@ -105,7 +116,6 @@ export const FOLLOWING = [
       asks: [
         updates(0, 2, [s.chain.update(handover)]),
         updates(1, 1, [s.chain.update(last, { signatureSlot: 64 })]),
-        finality(),
         s.head(s.block(127), { committee: s.chain.committee(1, 'rival') }),
       ],
       heads: [last, handover, start],
@@ -174,8 +184,9 @@ export const FOLLOWING = [
     for (const status of [400, 404, 405, 501]) {
       s.poll({ at: 49, asks: [optimistic(status)], problem: 'NO_LIGHT_CLIENT_API' });
     }
-    s.poll({ at: 50, asks: [finality(500)], problem: 'UNREACHABLE' });
+    s.poll({ at: 50, asks: [finality(503)], problem: 'UNREACHABLE' });
     s.poll({ at: 51, asks: [s.head(start)] });
+    s.poll({ at: 52, asks: [finality(500), s.head(start)] });
     s.poll({ at: 64, asks: [updates(0, 1, 404)], problem: 'NO_LIGHT_CLIENT_API' });
   }),
 ];

@@ -25,8 +25,8 @@ export const STARTING = [
     const [given, later] = [s.block(48), s.block(56)];
     s.checkpoint = given.root;
     s.stored = record(later, given);
-    s.poll({ at: 57, asks: [s.spec(), s.bootstrap(later, 500)], problem: 'UNREACHABLE' });
-    s.poll({ at: 58, asks: [s.bootstrap(later, 404), ...s.quietStart(given)], ...only(given), stored: record(given) });
+    s.poll({ at: 57, asks: [s.spec(), s.bootstrap(later, 503)], problem: 'UNREACHABLE' });
+    s.poll({ at: 58, asks: [s.bootstrap(later, 500), ...s.quietStart(given)], ...only(given), stored: record(given) });
   }),
 
   story("withholding the user's checkpoint forces neither the server's nor a stored one of another origin", (s) => {
@@ -97,7 +97,8 @@ export const STARTING = [
       const [given, later] = [s.block(48), s.block(48 + 2 * TWO_WEEKS)];
       s.checkpoint = given.root;
       s.stored = record(later, given);
-      s.poll({ at: later.slot + 1, asks: [s.spec(), ...s.quietStart(later)], ...only(later) });
+      const offers = [s.bootstrap(given)];
+      s.poll({ at: later.slot + 1, asks: [s.spec(), ...s.quietStart(later)], offers, ...only(later) });
       const asks = [s.spec(), s.bootstrap(given, 404), s.head(later)];
       const nothing = { heads: [], finalized: null };
       s.poll({ at: later.slot + TWO_WEEKS + 1, restart: true, asks, ...nothing, problem: STALE });

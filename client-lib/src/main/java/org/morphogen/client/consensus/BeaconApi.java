@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,9 @@ record BeaconApi(EthereumNodeHttp http) {
     private static final String LIGHT_CLIENT = "/eth/v1/beacon/light_client/";
     private static final int OK = 200;
     private static final Set<Integer> NOT_SERVED = Set.of(400, 404, 405, 501);
+    /** Lodestar has this status too for a bootstrap or a finality update that it lacks. */
+    private static final Set<Integer> LACKING = Sets.union(NOT_SERVED, Set.of(500));
+
     private static final long MAX_BYTES = 1 << 20;
     private static final long MAX_UPDATES_BYTES = 4 << 20;
     /** A limit on bytes is not enough, since a parsed empty object takes forty times the memory of its text. */
@@ -36,33 +40,36 @@ record BeaconApi(EthereumNodeHttp http) {
 
     /** Returns the bootstrap; empty if the server lacks this checkpoint, or the whole API. */
     Optional<Message> bootstrap(Bytes32 checkpoint) throws SyncException, InterruptedException {
-        return dataAt(LIGHT_CLIENT + "bootstrap/" + checkpoint);
+        return dataAt(LIGHT_CLIENT + "bootstrap/" + checkpoint, LACKING);
     }
 
     void requireLightClientApi() throws SyncException, InterruptedException {
-        if (get(LIGHT_CLIENT + "optimistic_update", MAX_BYTES).isEmpty()) {
+        if (get(LIGHT_CLIENT + "optimistic_update", NOT_SERVED, MAX_BYTES).isEmpty()) {
             throw noApi();
         }
     }
 
     /** Returns the replies of consecutive periods, for {@link #dataOf}: those before an unknown fork still count. */
     List<Message> updates(long firstPeriod, int count) throws SyncException, InterruptedException {
-        return get(LIGHT_CLIENT + "updates?start_period=" + firstPeriod + "&count=" + count, MAX_UPDATES_BYTES)
+        return get(
+                        LIGHT_CLIENT + "updates?start_period=" + firstPeriod + "&count=" + count,
+                        NOT_SERVED,
+                        MAX_UPDATES_BYTES)
                 .orElseThrow(BeaconApi::noApi)
                 .firstElements(count);
     }
 
     /** Returns the finality update; a server has none before it has seen a block finalized. */
     Optional<Message> finalityUpdate() throws SyncException, InterruptedException {
-        return dataAt(LIGHT_CLIENT + "finality_update");
+        return dataAt(LIGHT_CLIENT + "finality_update", LACKING);
     }
 
     Message optimisticUpdate() throws SyncException, InterruptedException {
-        return dataAt(LIGHT_CLIENT + "optimistic_update").orElseThrow(BeaconApi::noApi);
+        return dataAt(LIGHT_CLIENT + "optimistic_update", NOT_SERVED).orElseThrow(BeaconApi::noApi);
     }
 
     Bytes32 finalizedCheckpoint() throws SyncException, InterruptedException {
-        return get(FINALITY_CHECKPOINTS, MAX_BYTES)
+        return get(FINALITY_CHECKPOINTS, NOT_SERVED, MAX_BYTES)
                 .orElseThrow(BeaconApi::noApi)
                 .field("data")
                 .field("finalized")
@@ -71,7 +78,7 @@ record BeaconApi(EthereumNodeHttp http) {
     }
 
     Optional<BeaconConfig> config() throws SyncException, InterruptedException {
-        return get("/eth/v1/config/spec", MAX_BYTES)
+        return get("/eth/v1/config/spec", NOT_SERVED, MAX_BYTES)
                 .map(reply -> reply.json().path("data"))
                 .filter(JsonNode::isObject)
                 .map(BeaconConfig::of);
@@ -86,12 +93,13 @@ record BeaconApi(EthereumNodeHttp http) {
         return reply.field("data");
     }
 
-    private Optional<Message> dataAt(String path) throws SyncException, InterruptedException {
-        Optional<Message> reply = get(path, MAX_BYTES);
+    private Optional<Message> dataAt(String path, Set<Integer> lacking) throws SyncException, InterruptedException {
+        Optional<Message> reply = get(path, lacking, MAX_BYTES);
         return reply.isPresent() ? Optional.of(dataOf(reply.get())) : Optional.empty();
     }
 
-    private Optional<Message> get(String path, long maxBytes) throws SyncException, InterruptedException {
+    private Optional<Message> get(String path, Set<Integer> lacking, long maxBytes)
+            throws SyncException, InterruptedException {
         Reply reply;
         try {
             reply = http.get(
@@ -101,7 +109,7 @@ record BeaconApi(EthereumNodeHttp http) {
         } catch (IOException e) {
             throw unreachable(HttpFailures.describe(e));
         }
-        if (reply.status() != OK && !NOT_SERVED.contains(reply.status())) {
+        if (reply.status() != OK && !lacking.contains(reply.status())) {
             throw unreachable("HTTP status " + reply.status());
         }
         if (reply.json().isMissingNode()) {

@@ -49,10 +49,11 @@ final class Checkpoints {
         try {
             return fromNamed(named.get(), stored.filter(one -> one.origin().equals(named)));
         } catch (SyncException e) {
-            // Release 0.6.0 let an old --checkpoint stay in a service's command, and did not store the origin.
+            // Release 0.6.0 let an old --checkpoint stay in a service's command, and did not store the origin. A server
+            // cannot fake that a checkpoint is old.
             Optional<StoredCheckpoint> released =
                     stored.filter(one -> one.origin().isEmpty() && !isStale(one));
-            if (released.isEmpty() || (e.kind() != Kind.STALE_CHECKPOINT && e.kind() != Kind.CHECKPOINT_NOT_SERVED)) {
+            if (released.isEmpty() || e.kind() != Kind.STALE_CHECKPOINT) {
                 throw e;
             }
             return open(released.get()).orElseThrow(() -> e);
@@ -189,7 +190,7 @@ final class Checkpoints {
     /** Returns a warning unless the light client's trust goes back to the user's checkpoint. */
     Optional<String> warning() {
         if (named.isPresent() && current.isPresent() && origin().isEmpty()) {
-            return Optional.of("--checkpoint is too old or is not served, so the light client began with the"
+            return Optional.of("--checkpoint is too old, so the light client began with the"
                     + " checkpoint that release 0.6.0 had stored." + SyncException.CHECKPOINT_ADVICE);
         }
         return current.filter(StoredCheckpoint::isOriginTrusted)

@@ -95,8 +95,10 @@ public final class LightClient implements HeadSource, AutoCloseable {
     public Duration poll() throws InterruptedException {
         polling.lockInterruptibly();
         try {
+            boolean hadFailed = state.hasFailed();
             state = sync.poll();
-            return state.problem().isPresent() && !state.has(Kind.STALLED)
+            // One failure is usual after sleep, when the first request meets a dead connection.
+            return hadFailed && state.hasFailed()
                     ? failurePause()
                     : chain.slotDuration().dividedBy(POLLS_PER_SLOT);
         } finally {

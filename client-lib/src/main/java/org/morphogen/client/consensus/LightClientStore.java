@@ -16,7 +16,7 @@ final class LightClientStore {
     private static final int MAX_HEADS = 32;
     private static final int MAX_COMMITTEES = 3;
     /** Allows for a clock that is a little behind. */
-    private static final int MAX_SLOTS_AHEAD = 1;
+    static final int MAX_SLOTS_AHEAD = 1;
 
     private final BeaconChain chain;
     private final NavigableMap<Long, SyncCommittee> committees = new TreeMap<>();
@@ -91,7 +91,11 @@ final class LightClientStore {
         require(hasSupermajority(update), "under two thirds of the sync committee's signatures");
         SyncCommittee committee = committees.get(chain.periodOf(signatureSlot));
         if (committee == null) {
-            throw SyncException.invalid("a signature of an unknown sync committee");
+            throw new SyncException(
+                    SyncException.Kind.INVALID_UPDATE,
+                    SyncException.SERVER + " has not supplied the sync committee of period "
+                            + chain.periodOf(signatureSlot)
+                            + ". It may lack older updates: use another one, or a newer --checkpoint.");
         }
         byte[] signature =
                 update.field("sync_aggregate").field("sync_committee_signature").bytes(SyncCommittee.SIGNATURE_BYTES);

@@ -25,7 +25,7 @@ final class LightClientSync {
     private Optional<LightClientStore> store = Optional.empty();
     private Optional<SyncException> problem = Optional.empty();
     private Optional<String> configWarning = Optional.empty();
-    private Instant configDue = Instant.MIN;
+    private Instant configAskedAt = Instant.EPOCH;
     private long finalityPoll = -1;
 
     /** What is known after a poll. Heads are newest first. */
@@ -36,6 +36,10 @@ final class LightClientSync {
             Optional<SyncException> problem,
             Optional<String> checkpointWarning,
             Optional<String> configWarning) {
+        boolean hasFailed() {
+            return problem.isPresent() && !has(Kind.STALLED);
+        }
+
         boolean has(Kind kind) {
             return problem.filter(one -> one.kind() == kind).isPresent();
         }
@@ -87,10 +91,10 @@ final class LightClientSync {
     }
 
     private void compareConfig() throws InterruptedException {
-        if (clock.instant().isBefore(configDue)) {
+        if (Duration.between(configAskedAt, clock.instant()).abs().compareTo(CONFIG_INTERVAL) < 0) {
             return;
         }
-        configDue = clock.instant().plus(CONFIG_INTERVAL);
+        configAskedAt = clock.instant();
         try {
             api.config()
                     .ifPresent(
@@ -105,7 +109,19 @@ final class LightClientSync {
     }
 
     private void follow(LightClientStore open) throws SyncException, InterruptedException {
+        long lastPeriod = open.lastPeriod();
         learnCommittees(open);
+        // An update with a committee has finality too. Asking again would make this the most expensive poll.
+        if (open.lastPeriod() == lastPeriod) {
+            followFinality(open);
+        }
+        acceptIfNewer(open, api.optimisticUpdate(), "attested_header", open.newest());
+        if (!isFresh(open.newest())) {
+            throw stalled(open.newest());
+        }
+    }
+
+    private void followFinality(LightClientStore open) throws SyncException, InterruptedException {
         long due = FINALITY_POLLS_PER_EPOCH * currentSlot() / chain.epochSlots();
         if (due != finalityPoll) {
             finalityPoll = due;
@@ -114,14 +130,10 @@ final class LightClientSync {
                 acceptIfNewer(open, update.get(), "finalized_header", open.finalized());
             }
         }
-        acceptIfNewer(open, api.optimisticUpdate(), "attested_header", open.newest());
-        if (!isFresh(open.newest())) {
-            throw stalled(open.newest());
-        }
     }
 
     private void learnCommittees(LightClientStore open) throws SyncException, InterruptedException {
-        long wanted = chain.periodOf(currentSlot());
+        long wanted = chain.periodOf(currentSlot() + LightClientStore.MAX_SLOTS_AHEAD);
         long known = -1;
         while (known < open.lastPeriod() && open.lastPeriod() < wanted) {
             known = open.lastPeriod();

@@ -8,7 +8,7 @@ import org.morphogen.hash.Bytes32;
 /**
  * A source of headers that knows only block hashes, as a light client does from Gloas on. A client that is connected
  * with one takes the headers from the parties, and verifies them by these hashes and their parents' hashes. Its newest
- * block is then the newest head that both parties serve.
+ * block is then the newest head that both parties serve, and a read stays with that block as with a chosen one.
  */
 public interface HeadSource extends HeaderSource {
     /**

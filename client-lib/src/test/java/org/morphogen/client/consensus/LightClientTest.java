@@ -3,6 +3,7 @@ package org.morphogen.client.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import org.morphogen.hash.Bytes32;
 
 /** What the shared stories leave out: the background thread, files, and checkpoints of release 0.6.0. */
 class LightClientTest {
-    private static final Bytes32 PRUNED = Bytes32.parse("11".repeat(32));
+    private static final Bytes32 WITHHELD = Bytes32.parse("11".repeat(32));
     private static final long FIFTEEN_DAYS = Duration.ofDays(15).toSeconds();
 
     private final StoryServer server = new StoryServer(Vectors.story("it starts from a checkpoint of Gloas"));
@@ -86,17 +87,28 @@ class LightClientTest {
     }
 
     @Test
-    void thatRootOutlivesAPrunedCheckpointInTheCommandButIsNeverTakenForTheUsers() throws Exception {
+    void aServerCannotForceThatRootByWithholdingTheUsers() throws Exception {
         server.store.write(server.checkpoint() + "\n");
 
+        LightClient client = polled(server.settings().withCheckpoint(WITHHELD));
+
+        assertThat(client.problem()).get().asString().contains("does not serve the checkpoint");
+        assertThat(client.finalized()).isEmpty();
+    }
+
+    @Test
+    void thatRootOutlivesAStaleCheckpointInTheCommandButIsNeverTakenForTheUsers() throws Exception {
+        JsonNode story = Vectors.story("a stale checkpoint of the user's is fine");
+        StoryServer both = new StoryServer(story);
+        both.store.write(story.at("/stored/root").asText() + "\n");
+
         for (int start = 0; start < 2; start++) {
-            LightClient client = polled(server.settings().withCheckpoint(PRUNED));
+            LightClient client = polled(both.settings());
 
             assertThat(client.problem()).isEmpty();
             assertThat(client.origin()).isEmpty();
             assertThat(client.warnings()).singleElement().asString().contains("release 0.6.0 had stored");
         }
-        assertThat(polled(server.settings()).warnings()).isEmpty();
     }
 
     private static LightClient polled(LightClientSettings settings) throws InterruptedException {

@@ -25,8 +25,14 @@ public final class DirectHttp implements HttpTransport {
         HttpRequest.Builder builder = HttpRequest.newBuilder(request.target());
         request.headers().forEach(builder::header);
         request.body().ifPresent(body -> builder.POST(BodyPublishers.ofString(body)));
-        HttpResponse<InputStream> response = client.send(builder.build(), BodyHandlers.ofInputStream());
-        return new Response(response.statusCode(), response.headers()::firstValue, response.body());
+        HttpRequest built = builder.build();
+        try {
+            HttpResponse<InputStream> response = client.send(built, BodyHandlers.ofInputStream());
+            return new Response(response.statusCode(), response.headers()::firstValue, response.body());
+        } catch (IllegalArgumentException e) {
+            // Java's client throws this for a Content-Length that is no number, and quotes the server's text.
+            throw new IOException("the reply has a malformed header");
+        }
     }
 
     @Override

@@ -11,10 +11,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +56,28 @@ class EthereumNodeHttpTest {
                     .isEqualTo("/api/eth/v1?key=1 Basic bWU6aGlkZGVu ");
             assertThat(http.<String>get("/eth/v1?count=2", MAX_BYTES, (_, body) -> text(body)))
                     .startsWith("/api/eth/v1?count=2&key=1 ");
+        }
+    }
+
+    @Test
+    void aMalformedLengthIsAnIoFailureThatDoesNotQuoteIt() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                EthereumNodeHttp http = new EthereumNodeHttp(
+                        EthereumNodeUrl.of(URI.create("http://127.0.0.1:" + server.getLocalPort())),
+                        LONG,
+                        EthereumNodeHttp.Encoding.GZIP)) {
+            var reply = new FutureTask<>(() -> http.get("/", MAX_BYTES, (_, body) -> text(body)));
+            Thread.startVirtualThread(reply);
+            try (Socket socket = server.accept()) {
+                assertThat(socket.getInputStream().read()).isPositive();
+                socket.getOutputStream()
+                        .write("HTTP/1.1 200 OK\r\nContent-Length: evil\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+                assertThatThrownBy(reply::get)
+                        .cause()
+                        .isInstanceOf(IOException.class)
+                        .hasMessageNotContaining("evil");
+            }
         }
     }
 

@@ -120,7 +120,7 @@ public final class ChainHead {
             trust.check(newest, chain);
             clearConflict();
         } catch (HeaderTrust.Conflict e) {
-            recordConflict(newest.orElseThrow(), String.valueOf(e.getMessage()));
+            newest.ifPresent(block -> recordConflict(block, String.valueOf(e.getMessage())));
         } catch (RpcError e) {
             // A failure to reach the user's light client or own node is ignored here, because poll() reports it.
         }
