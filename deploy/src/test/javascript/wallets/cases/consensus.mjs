@@ -20,11 +20,17 @@ const MAX_LAG = 8;
 /** Each refused update makes a wallet pause for 4 s, so the short tier has only these. */
 const SHORT_FORGERIES = ['under two thirds', 'an index as before Gloas'];
 const TRUSTED = /began with the checkpoint (0x\w{64}), which was trusted/;
+const STALLED = /has (verified|sent) no block.* since/;
 /** For gateways that run no call, which then start sooner. */
 const NO_EVM = { flags: ['--no-evm'] };
 
 const newestOf = (c) => rpc(c.node, 'eth_getBlockByNumber', 'latest', false);
 const says = (wallet, words) => until(`${words}`, async () => words.test(await wallet.told()));
+const refuses = ({ url }, words) =>
+  until(`${words}`, async () => {
+    expectError('a balance', await ask(url, 'eth_getBalance', PAYEE, 'latest'), words);
+    return true;
+  });
 
 /** Returns a new user. Each of its payments changes the answers to all `reads`, which lack their block. */
 async function newPayer(c) {
@@ -56,11 +62,10 @@ async function agrees(c, wallet, reads, hash, tag = 'latest') {
   expect(`the ${tag} block`, await rpc(wallet.url, 'eth_getBlockByNumber', tag, true), block);
 }
 
-/** Has the parties extend the chain in place of the block that was signed last, and returns their new head. */
+/** Has both parties show the wallet two blocks that nobody has signed, and returns the second. */
 async function forgeChain(c, payer, lies) {
   const shown = [];
   lies.view = (view, party) => (shown[party] = windowOf(view).at(-1));
-  await c.chain.rewind((await c.chain.head()) - 1);
   await payer.pay();
   const hash = await payer.pay();
   await until('the forged block in both views', () => shown[0] === hash && shown[1] === hash);
@@ -87,6 +92,7 @@ async function catchesUp(c, config) {
   const { hash } = await newestOf(c);
   const asleep = await c.another({ ...NO_EVM, consensus: consensus.setting });
   await reaches(asleep, hash);
+  await polled(consensus, { from: 0 });
   await asleep.stop();
 
   const payer = await newPayer(c);
@@ -104,8 +110,8 @@ async function catchesUp(c, config) {
 /** Requires that a wallet gives no value, but this message, and that its repeated polls do not repeat the message. */
 async function complainsOnce(wallet, consensus, words) {
   await says(wallet, words);
-  expectError('a balance', await ask(wallet.url, 'eth_getBalance', PAYEE, 'latest'), words);
-  await polled(consensus, 'light_client');
+  await refuses(wallet, words);
+  await polled(consensus, { route: 'light_client' });
   const log = wallet.printed?.() ?? (await wallet.told());
   expect(`how often ${words} is in ${log}`, log.match(new RegExp(words, 'g'))?.length, 1);
 }
@@ -188,29 +194,28 @@ export const alone = {
     await sign(consensus);
     await agrees(c, wallet, payer.reads, paid);
 
-    const signed = await c.chain.mine(1, { transactions: [] });
-    await sign(consensus);
-    await reaches(wallet, signed);
     const forged = await forgeChain(c, payer, lies);
     await polled(consensus);
-    await withholds(c, wallet, payer.reads, forged);
+    await agrees(c, wallet, payer.reads, paid);
 
     const { chain, blocks } = consensus.follower;
-    const replay = chain.optimisticUpdate(blocks[0]);
     const forgeries = Object.entries(forgedUpdates(consensus.follower, forged))
       .filter(([name]) => !c.stack.isShort || SHORT_FORGERIES.includes(name))
       .map(([, update]) => update);
+    // The gateway's page shows a problem only while it lasts.
+    let repeated = forgeries.at(-1);
     consensus.fault = (path, reply) =>
-      path.endsWith('optimistic_update') ? (forgeries.shift() ?? replay) : otherEpochs(path, reply);
+      path.endsWith('optimistic_update') ? (forgeries.shift() ?? repeated) : otherEpochs(path, reply);
     await says(wallet, /(refused|has sent) a message/);
     await until('the last forgery', () => forgeries.length === 0);
+    // From here on, the server replays an old update.
+    repeated = chain.optimisticUpdate(blocks[0]);
     await polled(consensus);
     await withholds(c, wallet, payer.reads, forged);
 
     // The server stalls, and the parties go on.
     const last = await c.chain.mine(MAX_LAG);
-    await until('a refusal', async () => 'error' in (await ask(wallet.url, ...payer.reads[0], 'latest')));
-    await withholds(c, wallet, payer.reads, forged);
+    await refuses(wallet, /has fallen behind/);
 
     // The control: once the committee signs the same blocks, they count.
     consensus.fault = undefined;
@@ -218,15 +223,34 @@ export const alone = {
     await agrees(c, wallet, payer.reads, last);
   },
 
+  async 'consensus-refuses-a-rival-chain'(c) {
+    const consensus = await steppedConsensus(c);
+    const { options, lies } = await c.parties();
+    const wallet = await c.another({ ...options, ...NO_EVM, consensus: consensus.setting });
+    const payer = await newPayer(c);
+    const signed = await c.chain.mine(1, { transactions: [] });
+    await sign(consensus);
+    await agrees(c, wallet, payer.reads, signed);
+
+    await c.chain.rewind((await c.chain.head()) - 1);
+    const forged = await forgeChain(c, payer, lies);
+    await refuses(wallet, /Both parties have another block/);
+    await withholds(c, wallet, payer.reads, forged);
+
+    // Once it is signed, the same chain is a reorg.
+    await sign(consensus);
+    await agrees(c, wallet, payer.reads, forged.hash);
+  },
+
   async 'consensus-stalls'(c) {
     const consensus = await pastMainnet(c, SLEPT_DAYS);
     // geth's blocks are ten days old, and pass for fresh.
     const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting, maxAgeSeconds: 12 * DAY_SECONDS });
-    await says(wallet, /has (verified|sent) no block.* since/);
+    await says(wallet, STALLED);
     const payer = await newPayer(c);
     await payer.pay();
     const last = await c.chain.mine(MAX_LAG);
-    await until('a refusal', async () => 'error' in (await ask(wallet.url, ...payer.reads[0], 'latest')));
+    await refuses(wallet, STALLED);
     await withholds(c, wallet, payer.reads, await newestOf(c));
     consensus.isStepped = false;
     await agrees(c, wallet, payer.reads, last);

@@ -153,6 +153,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   };
   /** The receivers and sizes of all queries. */
   const sent = [];
+  // Without the setting `tor`, which would refuse plain text on loopback.
   const agent = options.proxy && new SocksProxyAgent(options.proxy);
   const proxied = agent && { fetch: (url, init) => nodeFetch(url, { ...init, agent }) };
   class Recorded extends WebSocket {
@@ -172,7 +173,6 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     notes: { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value) },
     headers: options.headers && { request },
     consensus: options.consensus && { ...options.consensus, ...proxied },
-    tor: options.proxy && true,
     fallback: options.wallet ?? (relay ? onlySending(relay) : undefined),
     upstream: upstream ?? undefined,
     maxAgeSeconds,

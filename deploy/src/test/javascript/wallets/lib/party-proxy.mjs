@@ -89,7 +89,7 @@ function treatment(wire, party, method, request, { asked, served, lies, redirect
   }
   const parts = [];
   const end = async () => {
-    const right = parts.length > 0 ? bytesToHex(gunzipSync(Buffer.concat(parts))) : undefined;
+    const right = parts.some((part) => part.length > 0) ? bytesToHex(gunzipSync(Buffer.concat(parts))) : undefined;
     const sent = await lies[method](right, call);
     const part = (data) => wire.toBinary(wire.BlockPartSchema, wire.create(wire.BlockPartSchema, { data }));
     return sent === undefined ? [] : [part(gzipSync(hexToBytes(sent)))];

@@ -54,9 +54,8 @@ export function reaches({ url }, hash, tag = 'latest') {
   return until(`${hash} as ${tag}`, async () => (await rpc(url, 'eth_getBlockByNumber', tag, false)).hash === hash);
 }
 
-/** Waits until the server's only client has dealt with a reply that is sent from now on, which its next request shows. */
-export async function polled(consensus, route = 'optimistic_update') {
-  const from = consensus.requests.length;
+/** Waits until the server's only client has dealt with a reply, by default a future one. Its next request shows that. */
+export async function polled(consensus, { route = 'optimistic_update', from = consensus.requests.length } = {}) {
   await until('a poll', () => consensus.requests.slice(from, -1).some(({ path }) => path.includes(route)));
 }
 

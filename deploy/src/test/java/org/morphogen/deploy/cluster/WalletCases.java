@@ -67,10 +67,8 @@ final class WalletCases implements AutoCloseable {
         scripts = wallets.orElse(OWN_CHECKOUT).resolve(SCRIPTS);
         // With mainnet's id, libraries and Helios behave as they do there. Cases about age have days to choose from.
         Instant start = Instant.now().minus(Duration.ofDays(10));
-        GethGenesis genesis = new GethGenesis(start)
-                .chainId(1)
-                .accounts((ObjectNode)
-                        JSON.readTree(node(folder, Stream.concat(Stream.of("genesis.mjs"), form.flags()))));
+        GethGenesis genesis = new GethGenesis(start).chainId(1).accounts((ObjectNode)
+                JSON.readTree(node(folder, Stream.concat(Stream.of("genesis.mjs"), form.flags()))));
         genesis.fork("amsterdam", fork.equals("osaka") ? AMSTERDAM_TIME - start.getEpochSecond() : 0);
         parties = new GethParties(
                 folder,
