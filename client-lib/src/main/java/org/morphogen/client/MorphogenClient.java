@@ -346,6 +346,11 @@ public final class MorphogenClient implements AutoCloseable {
         return view().chain();
     }
 
+    /** Returns whether both parties state that the chain has had a fork after Amsterdam, which headers may not show. */
+    public boolean isPastAmsterdam() {
+        return view().isPastAmsterdam();
+    }
+
     /**
      * Fetches blocks with their receipts, each as the RLP that docs/protocol.md describes, over connections of their own. Both
      * parties may see which blocks.

@@ -15,7 +15,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -174,13 +173,13 @@ final class StoryParties implements Parties {
         OptionalLong finalized = behaviour.has("finalized")
                 ? OptionalLong.of(behaviour.path("finalized").asLong())
                 : OptionalLong.empty();
-        IntFunction<StatedChain> statedBy = party -> new StatedChain(
-                finalized,
-                finalized,
-                Optional.empty(),
-                serve,
-                behaviour.path("pastAmsterdam").path(party).asBoolean());
-        return statedBy.apply(0).and(statedBy.apply(1));
+        return new StatedChain(finalized, finalized, Optional.empty(), serve);
+    }
+
+    @Override
+    public boolean isPastAmsterdam() {
+        JsonNode stated = behaviour.path("pastAmsterdam");
+        return stated.path(0).asBoolean() && stated.path(1).asBoolean();
     }
 
     @Override

@@ -9,23 +9,12 @@ import java.util.OptionalLong;
  * @param safeBlock the older of the two parties', as is the finalized block
  * @param blobs the current fork's, if both state the same
  * @param servesBlocks whether either party serves blocks and receipts
- * @param isPastAmsterdam whether both state that the chain has had a fork after Amsterdam, which headers may not show
  */
 public record StatedChain(
-        OptionalLong safeBlock,
-        OptionalLong finalizedBlock,
-        Optional<Blobs> blobs,
-        boolean servesBlocks,
-        boolean isPastAmsterdam) {
+        OptionalLong safeBlock, OptionalLong finalizedBlock, Optional<Blobs> blobs, boolean servesBlocks) {
     /** What parties before release 0.5.0 state. */
     public static final StatedChain NOTHING =
             new StatedChain(OptionalLong.empty(), OptionalLong.empty(), Optional.empty(), false);
-
-    /** Creates a statement that names no fork after Amsterdam. */
-    public StatedChain(
-            OptionalLong safeBlock, OptionalLong finalizedBlock, Optional<Blobs> blobs, boolean servesBlocks) {
-        this(safeBlock, finalizedBlock, blobs, servesBlocks, false);
-    }
 
     /**
      * A fork's blob schedule.
@@ -40,8 +29,7 @@ public record StatedChain(
                 older(safeBlock, other.safeBlock),
                 older(finalizedBlock, other.finalizedBlock),
                 blobs.filter(own -> other.blobs.equals(Optional.of(own))),
-                servesBlocks || other.servesBlocks,
-                isPastAmsterdam && other.isPastAmsterdam);
+                servesBlocks || other.servesBlocks);
     }
 
     private static OptionalLong older(OptionalLong one, OptionalLong other) {

@@ -85,7 +85,7 @@ class PartyCommandIT {
         agreeOnANewBlock(geth, a, b);
         try (MorphogenClient client = MorphogenClient.connect(
                 ClientSettings.named(a.listen().toString(), b.listen().toString()))) {
-            assertThat(client.chain().isPastAmsterdam())
+            assertThat(client.isPastAmsterdam())
                     .as("geth's own genesis has Bogota")
                     .isTrue();
         }

@@ -74,7 +74,7 @@ public final class ChainId {
         return contradiction()
                 .or(() -> Optional.of("Not both parties state a chain id, so 1 (mainnet) is assumed. Set --chain-id.")
                         .filter(_ -> isAssumed))
-                .or(() -> Optional.of(UNKNOWN_RULES).filter(_ -> parties.chain().isPastAmsterdam()));
+                .or(() -> Optional.of(UNKNOWN_RULES).filter(_ -> parties.isPastAmsterdam()));
     }
 
     /** Returns why nothing may be read: the id came from the parties, and both have moved to another chain. */

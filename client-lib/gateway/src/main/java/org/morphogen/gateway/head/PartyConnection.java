@@ -32,6 +32,8 @@ public final class PartyConnection implements Parties, AutoCloseable {
      */
     private volatile StatedChain chain = StatedChain.NOTHING;
 
+    private volatile boolean isPastAmsterdam;
+
     /** Why the last attempt to connect failed. If the parties' chain ids differ, these facts have them. */
     private volatile Map<String, String> refusal = Map.of();
 
@@ -57,6 +59,7 @@ public final class PartyConnection implements Parties, AutoCloseable {
             }
         }
         chain = client().chain();
+        isPastAmsterdam = client().isPastAmsterdam();
         return client().blocks();
     }
 
@@ -75,6 +78,11 @@ public final class PartyConnection implements Parties, AutoCloseable {
     @Override
     public StatedChain chain() {
         return chain;
+    }
+
+    @Override
+    public boolean isPastAmsterdam() {
+        return isPastAmsterdam;
     }
 
     @Override

@@ -60,6 +60,10 @@ public record CommonView(List<PartyView> parties, AgreedGenerations agreement, P
                 .toList();
     }
 
+    public boolean isPastAmsterdam() {
+        return parties.stream().allMatch(PartyView::isPastAmsterdam);
+    }
+
     /** Returns what counts of the two parties' statements about the chain. */
     public StatedChain chain() {
         return parties.getFirst().chain().and(parties.getLast().chain());

@@ -19,6 +19,7 @@ import org.morphogen.failure.FailureReason;
  * @param earlier generations that were served before and are still answered, newest first
  * @param maxCodeBytes length of the longest code on the chain, as the party states it; 0 if it does not
  * @param chainId empty if the party states none
+ * @param isPastAmsterdam whether the party states that the chain has had a fork after Amsterdam
  * @param chain what else the party states of the chain
  */
 public record PartyView(
@@ -30,6 +31,7 @@ public record PartyView(
         List<GenerationView> earlier,
         int maxCodeBytes,
         OptionalLong chainId,
+        boolean isPastAmsterdam,
         StatedChain chain) {
     /** Maximum number of earlier generations in a cluster view. */
     static final int MAX_EARLIER = 16;

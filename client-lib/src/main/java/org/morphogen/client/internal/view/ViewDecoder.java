@@ -63,6 +63,7 @@ final class ViewDecoder {
                             .toList(),
                     view.getMaxCodeBytes(),
                     chainId(view.getChainId()),
+                    view.getPastAmsterdam(),
                     chain(view));
         } catch (IllegalArgumentException | MorphogenException e) {
             throw misbehaves(party, "its cluster view is invalid: " + e.getMessage(), Map.of());
@@ -82,8 +83,7 @@ final class ViewDecoder {
                                 blobs.getSince(),
                                 new BlobSchedule(blobs.getTarget(), blobs.getMax(), blobs.getBaseFeeUpdateFraction())))
                         .filter(stated -> view.hasBlobSchedule()),
-                view.getServesBlocks(),
-                view.getPastAmsterdam());
+                view.getServesBlocks());
     }
 
     private static OptionalLong blockNumber(boolean isStated, long number) {
