@@ -50,7 +50,8 @@ public final class PollBench {
 
         @Override
         public Response send(Request request) {
-            String body = current().replies().getOrDefault(request.target().getPath().replaceFirst(".*/", ""), "");
+            String body =
+                    current().replies().getOrDefault(request.target().getPath().replaceFirst(".*/", ""), "");
             return new Response(
                     body.isEmpty() ? HttpURLConnection.HTTP_NOT_FOUND : HttpURLConnection.HTTP_OK,
                     _ -> Optional.empty(),
@@ -83,7 +84,8 @@ public final class PollBench {
                     long begin = PROCESS.getProcessCpuTime();
                     client.poll();
                     millis.put(poll.name() + ", " + life.signers() + " signers", millisSince(begin));
-                    if (client.problem().isPresent() || !client.heads().getFirst().equals(Bytes32.parse(poll.hash()))) {
+                    if (client.problem().isPresent()
+                            || !client.heads().getFirst().equals(Bytes32.parse(poll.hash()))) {
                         throw new IllegalStateException(poll.name() + " has not brought its head: " + client.problem());
                     }
                 }

@@ -30,7 +30,8 @@ final class LightClientCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         PollBench bench = new PollBench();
-        Map.Entry<String, Double> cold = Objects.requireNonNull(bench.pollMillis().firstEntry());
+        Map.Entry<String, Double> cold =
+                Objects.requireNonNull(bench.pollMillis().firstEntry());
         List<Map<String, Double>> polls = new ArrayList<>();
         List<Double> baselines = new ArrayList<>();
         for (int iteration = 0; iteration < report.rounds(); iteration++) {

@@ -58,7 +58,7 @@ record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
     private void reload() throws IOException, InterruptedException {
         long head;
         do {
-            head = stage.addBlock(List.of(), false);
+            head = stage.addBlock(List.of());
         } while (head < FIRST_RESTORABLE_BLOCK);
         Holdings holdings = Holdings.of(0, 0, MANY);
         String[] flags = build.remembersValues() ? new String[] {GatewayBuild.VALUES_FLAG} : new String[0];
