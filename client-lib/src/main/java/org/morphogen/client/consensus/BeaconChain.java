@@ -51,7 +51,10 @@ public final class BeaconChain {
 
     private BeaconChain(long chainId, BeaconConfig config) {
         this.config = config;
-        this.name = config.text("CONFIG_NAME").map(PrintableText::of).orElse("chain " + chainId);
+        this.name = config.text("CONFIG_NAME")
+                .map(text -> text.replaceAll("\\p{Cc}", " ").strip())
+                .filter(text -> !text.isEmpty())
+                .orElse("chain " + chainId);
         this.genesisRoot = Bytes32.of(required(GENESIS_ROOT, config.bytes(GENESIS_ROOT, Bytes32.LENGTH)));
         this.genesis = Instant.ofEpochSecond(required("GENESIS_TIME", config.number("GENESIS_TIME", 0, 1L << 34)));
         this.slotDuration = config.number("SLOT_DURATION_MS", 100, 1000 * MAX_SLOT_SECONDS)

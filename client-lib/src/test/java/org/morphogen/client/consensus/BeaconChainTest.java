@@ -30,6 +30,11 @@ class BeaconChainTest {
     }
 
     @Test
+    void aNameKeepsItsLetters() throws IOException {
+        assertThat(load("CONFIG_NAME: \"Görli\\n\"").name()).isEqualTo("Görli");
+    }
+
+    @Test
     void anotherChainNeedsAConfig() {
         assertThatThrownBy(() -> BeaconChain.of(5)).hasMessageContainingAll("chain 5", "--consensus-config");
     }
