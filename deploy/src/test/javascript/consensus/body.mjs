@@ -3,6 +3,8 @@ import { Tree } from '@chainsafe/persistent-merkle-tree';
 import { ssz } from '@lodestar/types';
 import { sha256, toBytes, toHex, ZERO } from './merkle.mjs';
 
+export const SSZ_BY_FORK = { ...ssz };
+
 /** @typedef {import('./config.mjs').Fork} Fork */
 /** @typedef {{ hash: string } & Record<string, any>} ExecutionBlock as JSON-RPC gives it; only the hash is needed */
 
@@ -30,7 +32,7 @@ const PAYLOAD_NUMBERS = {
 function blockHashIndex(fork) {
   const path =
     fork === 'gloas' ? ['signedExecutionPayloadBid', 'message', 'parentBlockHash'] : ['executionPayload', 'blockHash'];
-  return ssz[fork].BeaconBlockBody.getPathInfo(path).gindex;
+  return SSZ_BY_FORK[fork].BeaconBlockBody.getPathInfo(path).gindex;
 }
 
 export class Body {
@@ -43,7 +45,7 @@ export class Body {
    * @param {ExecutionBlock} execution the payload; from Gloas on, the block on which the bid builds
    */
   constructor(fork, execution) {
-    const type = ssz[fork].BeaconBlockBody;
+    const type = SSZ_BY_FORK[fork].BeaconBlockBody;
     const value = type.defaultValue();
     if (fork === 'gloas') {
       const bid = { parentBlockHash: toBytes(execution.hash), blockHash: sha256(`after ${execution.hash}`) };
@@ -58,7 +60,7 @@ export class Body {
   }
 
   toJson() {
-    return ssz[this.#fork].BeaconBlockBody.toJson(this.#value);
+    return SSZ_BY_FORK[this.#fork].BeaconBlockBody.toJson(this.#value);
   }
 
   /**
@@ -76,8 +78,8 @@ export class Body {
         execution_branch: [...padding, ...branch].map(toHex),
       };
     }
-    const { BeaconBlockBody, ExecutionPayload } = ssz[this.#fork];
-    const { ExecutionPayloadHeader } = ssz[shape];
+    const { BeaconBlockBody, ExecutionPayload } = SSZ_BY_FORK[this.#fork];
+    const { ExecutionPayloadHeader } = SSZ_BY_FORK[shape];
     const payload = this.#value.executionPayload;
     return {
       execution: ExecutionPayloadHeader.toJson({

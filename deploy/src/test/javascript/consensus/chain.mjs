@@ -1,7 +1,7 @@
 // A beacon chain that signs whatever execution blocks it is given, from Capella to Gloas. It has no clock and no I/O, and shares
 // no code with the wallets: signatures come from blst, and roots and generalized indices from Lodestar's SSZ types.
 import { ssz } from '@lodestar/types';
-import { Body } from './body.mjs';
+import { Body, SSZ_BY_FORK } from './body.mjs';
 import { Committee } from './committee.mjs';
 import { Schedule } from './config.mjs';
 import { sha256, sparseTree, toBytes, toHex, ZERO } from './merkle.mjs';
@@ -75,7 +75,7 @@ export class BeaconChain {
     const fork = this.schedule.forkAt(slot);
     const period = this.schedule.periodOf(slot);
     nextCommittee ??= this.committee(period + 1);
-    const indexOf = (path) => ssz[fork].BeaconState.getPathInfo(path).gindex;
+    const indexOf = (path) => SSZ_BY_FORK[fork].BeaconState.getPathInfo(path).gindex;
     const leaves = new Map([
       [indexOf(FINALIZED_ROOT), finalized ? toBytes(finalized.root) : ZERO],
       [indexOf(CURRENT_COMMITTEE), this.committee(period).root],
@@ -137,7 +137,7 @@ export class BeaconChain {
    * @returns {Reply}
    */
   finalityUpdate(block, signing) {
-    const { LightClientHeader } = ssz[block.fork === 'fulu' ? 'electra' : block.fork];
+    const { LightClientHeader } = SSZ_BY_FORK[block.fork === 'fulu' ? 'electra' : block.fork];
     const reply = this.optimisticUpdate(block, signing);
     reply.data.finalized_header = block.finalized
       ? headerOf(block.finalized, block.fork)

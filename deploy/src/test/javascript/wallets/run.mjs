@@ -31,7 +31,9 @@ const SHORT = {
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
     cover-ticks-on-the-system-clock two-names-tell-the-chain sending-at-random
     provider-sending-through-a-wallet provider-helios-recipe
-    consensus-refuses-forgeries consensus-catches-up consensus-tells-the-remedy consensus-crosses-the-fork`.split(/\s+/),
+    consensus-refuses-forgeries consensus-catches-up consensus-tells-the-remedy consensus-crosses-the-fork`.split(
+      /\s+/,
+    ),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;

@@ -1,6 +1,7 @@
 package org.morphogen.deploy.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +33,8 @@ import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.QueryObserver;
 import org.morphogen.client.proof.ExecutionClientHeaders;
+import org.morphogen.client.proof.HeadSource;
+import org.morphogen.client.proof.ProofRoot;
 import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
@@ -48,8 +52,10 @@ import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.tokens.BalanceSearch;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.settings.SettingsFile;
+import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
 
 /** Wallets and programs read a live chain through the gateway, without geth. {@link WalletsIT} compares with geth. */
@@ -124,6 +130,25 @@ class GatewayIT {
     @AfterAll
     void stop() {
         parts.close();
+    }
+
+    @Test
+    void aSourceOfHashesChoosesTheBlockAndVouchesForItsAncestorsAlone() {
+        ClientSettings settings = SettingsFile.load(cluster.clientSettings(), ClientSettings.class);
+        List<Bytes32> heads = new CopyOnWriteArrayList<>();
+        HeadSource source = () -> heads;
+        Address holder = Address.parse(rich);
+        try (MorphogenClient client = MorphogenClient.connect(settings, source)) {
+            await().until(() -> client.blocks().getLast().equals(chain.head()));
+            List<BlockInfo> blocks = client.blocks().reversed();
+            heads.add(blocks.get(1).hash());
+
+            assertThat(client.account(holder).asOf().block()).isEqualTo(blocks.get(1));
+            assertThat(client.atBlock(blocks.get(2).hash()).account(holder).root())
+                    .isEqualTo(ProofRoot.HEADER);
+            assertThatThrownBy(() -> client.atBlock(blocks.getFirst().hash()).account(holder))
+                    .hasMessageContaining("does not have block");
+        }
     }
 
     @Test

@@ -123,8 +123,7 @@ final class WalletCases implements AutoCloseable {
     }
 
     /**
-     * Runs cases, and fails with the lines of those that did. Progress and the report go to {@code target/node-reports}. The
-     * script of a release up to 0.5.0 does not use node:test: it prints the same lines, but writes no report.
+     * Runs cases, and fails with the lines of those that did. Progress and the report go to {@code target/node-reports}.
      *
      * @param label names this run's files
      * @param selection prefixes of the cases' names, or none for all; and {@code --only=gateway} or {@code --only=provider}

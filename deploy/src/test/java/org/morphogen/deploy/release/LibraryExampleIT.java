@@ -58,6 +58,9 @@ class LibraryExampleIT {
 
         assertThat(maven.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(maven.exitValue()).as(said).isZero();
+        assertThat(folder.resolve("example/target/dependency").toFile().list())
+                .as("only the light client needs BouncyCastle")
+                .noneMatch(jar -> jar.startsWith("bc"));
         assertThat(balanceByExample(folder.resolve("example/target"))).contains("10 wei at block");
     }
 
