@@ -156,8 +156,8 @@ function served(reply: unknown): unknown {
   if (reply === undefined) {
     throw new Problem(
       'NO_LIGHT_CLIENT_API',
-      "The consensus client does not serve the light-client API. Turn on its light-client server, or give 'consensus' " +
-        'the URL of one that has it.',
+      "The consensus client does not serve the light-client API. Check that the URL is a Beacon API's, and not an " +
+        "execution client's. Turn on its light-client server, or give 'consensus' another URL.",
     );
   }
   return reply;

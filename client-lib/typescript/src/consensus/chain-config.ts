@@ -160,6 +160,9 @@ function wholeNumber(keys: ConfigKeys, key: string, min: number): number {
 
 function hexOf(keys: ConfigKeys, key: string, bytes: number): Hex {
   const value = keys[key];
+  if (value === undefined) {
+    throw invalid(`${key} is missing; add it`);
+  }
   // A YAML parser reads an unquoted fork version as a number.
   const text = Number.isSafeInteger(value) ? `0x${(value as number).toString(16).padStart(8, '0')}` : String(value);
   if (!/^0x[0-9a-f]*$/i.test(text) || text.length !== 2 + 2 * bytes) {

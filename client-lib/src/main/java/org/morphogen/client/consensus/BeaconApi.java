@@ -128,7 +128,7 @@ record BeaconApi(EthereumNodeHttp http) {
     private static SyncException noApi() {
         return new SyncException(
                 Kind.NO_LIGHT_CLIENT_API,
-                SyncException.SERVER + " does not serve the light client API. Turn on its light client server and"
-                        + " let it sync, or name another consensus client.");
+                SyncException.SERVER + " does not serve the light client API. Check that the URL is a Beacon API's, and"
+                        + " not an execution client's. Turn on its light client server, or name another.");
     }
 }

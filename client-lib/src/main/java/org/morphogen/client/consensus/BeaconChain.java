@@ -50,6 +50,10 @@ public final class BeaconChain {
     private record Scheduled(Fork fork, long epoch, Bytes32 domain) {}
 
     private BeaconChain(long chainId, BeaconConfig config) {
+        if (config.text(GENESIS_ROOT).isEmpty() || config.text("GENESIS_TIME").isEmpty()) {
+            throw new IllegalArgumentException("a chain that is not built in needs both " + GENESIS_ROOT
+                    + " and GENESIS_TIME. Add them, as /eth/v1/beacon/genesis of a node that you trust gives them");
+        }
         this.config = config;
         this.name = config.text("CONFIG_NAME")
                 .map(text -> text.replaceAll("\\p{Cc}", " ").strip())

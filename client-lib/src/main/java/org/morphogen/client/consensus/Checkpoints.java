@@ -77,7 +77,7 @@ final class Checkpoints {
             throw stale("--checkpoint: it");
         }
         api.requireLightClientApi();
-        throw hasExpired ? stale("--checkpoint: it") : notServed();
+        throw hasExpired ? stale("--checkpoint: it") : notServed(root);
     }
 
     private LightClientStore fromStoredOrServer(Optional<StoredCheckpoint> stored)
@@ -104,7 +104,7 @@ final class Checkpoints {
         Optional<LightClientStore> found = open(checkpoint);
         if (found.isEmpty() && !isStale(checkpoint)) {
             api.requireLightClientApi();
-            throw notServed();
+            throw notServed(checkpoint.root());
         }
         return found;
     }
@@ -146,11 +146,12 @@ final class Checkpoints {
                 subject + " is more than two weeks old, too old to be safe." + SyncException.CHECKPOINT_ADVICE);
     }
 
-    private static SyncException notServed() {
+    private static SyncException notServed(Bytes32 root) {
         return new SyncException(
                 Kind.CHECKPOINT_NOT_SERVED,
-                SyncException.SERVER + " does not serve the checkpoint. Check that it is on the same chain. If so,"
-                        + " it needs another checkpoint." + SyncException.CHECKPOINT_ADVICE);
+                SyncException.SERVER + " does not serve the checkpoint " + root
+                        + ". Check that root, and that the client is on the parties' chain. If both are right, you need"
+                        + " a newer checkpoint." + SyncException.CHECKPOINT_ADVICE);
     }
 
     /** Stores a newly finalized block if it begins its epoch, since not all servers have bootstraps for others. */

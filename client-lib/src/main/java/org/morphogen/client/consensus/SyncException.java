@@ -10,8 +10,9 @@ final class SyncException extends Exception {
 
     static final String SERVER = "The consensus client (--consensus)";
     /** Consensus clients need not serve a bootstrap for a finalized block that is not a checkpoint. */
-    static final String CHECKPOINT_ADVICE = " Take a finalized checkpoint root of the last two weeks, as "
-            + BeaconApi.FINALITY_CHECKPOINTS + " gives it, from a source that you trust, and add --checkpoint 0xROOT.";
+    static final String CHECKPOINT_ADVICE =
+            " Take a finalized checkpoint root of the last two weeks, as " + BeaconApi.FINALITY_CHECKPOINTS
+                    + " gives it, from a source that you trust, and give it as --checkpoint 0xROOT.";
 
     private final Kind kind;
 

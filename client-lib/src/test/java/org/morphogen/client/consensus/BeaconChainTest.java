@@ -63,7 +63,7 @@ class BeaconChainTest {
                 "GLOAS_FORK_EPOCH: 5 | GLOAS_FORK_EPOCH needs all earlier forks",
                 "GLOAS_FORK_VERSION: 7 | GLOAS_FORK_VERSION must be 0x and 8 hex digits",
                 "GLOAS_FORK_EPOCH: 505601;GLOAS_FORK_EPOCH: 505602 | Duplicate field 'GLOAS_FORK_EPOCH'",
-                "GENESIS_VALIDATORS_ROOT: 0x1111111111111111111111111111111111111111111111111111111111111111 | GENESIS_TIME is missing"
+                "GENESIS_VALIDATORS_ROOT: 0x1111111111111111111111111111111111111111111111111111111111111111 | and GENESIS_TIME. Add them"
             })
     void aMistakeIsNamed(String lines, String message) {
         assertThatThrownBy(() -> load(lines.replace(';', '\n'))).hasMessageContainingAll("config.yaml", message);
