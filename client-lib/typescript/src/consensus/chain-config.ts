@@ -160,7 +160,7 @@ function wholeNumber(keys: ConfigKeys, key: string, min: number): number {
 
 function hexOf(keys: ConfigKeys, key: string, bytes: number): Hex {
   const value = keys[key];
-  if (value === undefined) {
+  if (!(key in keys)) {
     throw invalid(`${key} is missing; add it`);
   }
   // A YAML parser reads an unquoted fork version as a number.

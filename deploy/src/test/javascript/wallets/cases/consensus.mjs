@@ -309,7 +309,7 @@ export const alone = {
 
     const faults = [
       [namingFork('heze'), /the fork heze[^.]*\. Upgrade/],
-      [withoutLightClientApi, /does not serve the light.client API\. Turn on/],
+      [withoutLightClientApi, /does not serve the light.client API\. Check [^.]*\. Turn on/],
     ];
     const complaints = faults.map(async ([fault, words]) => {
       const consensus = Object.assign(await steppedConsensus(c), { fault });
