@@ -147,6 +147,9 @@ class GethRepairIT {
      * (Nethermind). It serves no access list, and later a wrong one.
      */
     private Optional<JsonNode> asOtherMake(Geth geth, String method, JsonNode params) {
+        if (method.equals("eth_getBlockAccessList")) {
+            return Optional.empty();
+        }
         if (method.startsWith("debug_db")) {
             return spoilsLists ? Optional.of(JSON.getNodeFactory().textNode("0xc0")) : Optional.empty();
         }
