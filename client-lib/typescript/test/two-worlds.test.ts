@@ -9,11 +9,15 @@ const SEED = Number(process.env.SEED ?? 1);
 const TIMES = Number(process.env.TIMES ?? 1);
 const { parts, templates } = vectors('wallet/two-worlds.json');
 
-async function observe(world: any): Promise<{ parties: string[]; transactions: string[] }> {
+async function observe(world: any): Promise<Record<'parties' | 'transactions' | 'caller', string[]>> {
   const story = new Story(world);
   await story.playAll([world.setup, world.steps].flat(Infinity));
   const isExcused = world.unlessWarned && story.suspects.length > 0;
-  return { parties: isExcused ? ['warned'] : story.parties.transcript, transactions: story.transactionFields };
+  return {
+    parties: isExcused ? ['warned'] : story.parties.transcript,
+    transactions: story.transactionFields,
+    caller: story.seenByOther,
+  };
 }
 
 for (const { name, pairs, compares, story } of templates) {

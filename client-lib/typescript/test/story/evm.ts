@@ -14,10 +14,13 @@ const implementationIn = (slot: any) => `0x${slot.slice(-2).repeat(20)}`;
 async function answer(
   clock: Clock,
   _method: string,
-  [{ to, data = '0x' }]: readonly any[],
+  [{ to, data = '0x', rounds }]: readonly any[],
   block: any,
   state: CallState,
 ) {
+  if (rounds !== undefined) {
+    return search(to, rounds, state);
+  }
   const found: any = { ...state.first };
   const read: string[] = [];
   const get = async (...leaves: string[]) => {
@@ -67,6 +70,26 @@ async function answer(
   }
   state.done(read);
   return result;
+}
+
+async function search(to: string, rounds: readonly any[], state: CallState) {
+  const given = Object.keys(state.first);
+  for (const {
+    needs = [],
+    needsAll,
+    guesses: { accounts = [], slots = [], codes = [], ownSlots = 0 } = {},
+  } of rounds) {
+    const lacks = [
+      ...needs,
+      ...accounts,
+      ...slots.map((one: string) => one + word(1n)),
+      ...codes.map((one: string) => CODE_OF + one),
+      ...Array.from({ length: ownSlots }, (_, i) => to + word(BigInt(i + 1))),
+    ];
+    given.push(...Object.keys(await state.read(lacks, needsAll ? lacks.length : needs.length)));
+  }
+  state.done(rounds.flatMap(({ needs = [] }) => needs));
+  return given.sort();
 }
 
 async function warmUp(contracts: readonly Hex[], _block: unknown, read: (lacks: readonly string[]) => Promise<Found>) {

@@ -29,6 +29,8 @@ export class Story {
   readonly suspects: string[] = [];
   /** The answers from which the wallet fills in its transactions. */
   readonly transactionFields: string[] = [];
+  /** What another caller has seen. */
+  readonly seenByOther: string[] = [];
   private upstreamAsked: string[] = [];
   private settings: any = {};
   private source = 'honest';
@@ -232,6 +234,9 @@ export class Story {
     const { waves, replicas: used, times, lists, fetched, clear, inFlight } = this.parties;
     const gaps = [...new Set(times.slice(1).map((time, i) => time - times[i]))];
     const replicas = [...new Set(used.slice(used.length - waves.length).map((replica) => replica - used[0]))];
+    if (step.other) {
+      this.seenByOther.push(`${waves.length} waves`);
+    }
     const seen = {
       bursts: this.bursts(),
       gaps,
@@ -312,6 +317,9 @@ export class Story {
       (error: any) => ({ code: error.code, message: error.message }),
     );
     const what = `${JSON.stringify(step)} gave ${JSON.stringify({ result, code, message })}`;
+    if (step.other) {
+      this.seenByOther.push(JSON.stringify({ result, code, message }));
+    }
     if (step.mayFail && code !== undefined) {
       return assert.doesNotMatch(`${code}`, /^-326/, what);
     }

@@ -78,8 +78,8 @@ export interface CallState {
    */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Fetches the accounts, slots and code in `missing`. Waits for the first `needed` of them (at least one), and also
-   * returns any others that have arrived by then.
+   * Fetches the accounts, slots and code in `missing`. Waits for the first `needed` of them (at least one), and may
+   * return others that have arrived by then.
    */
   read(missing: readonly Leaf[], needed: number): Promise<Found>;
   /**

@@ -2,6 +2,7 @@ import { bytesToHex, hexToBytes } from '@ethereumjs/util';
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
+import { type LeafKind, Misses } from './misses.js';
 
 export interface AccountLeaf {
   readonly nonce: Hex;
@@ -40,6 +41,7 @@ export interface CachedValue {
   readonly warmUp: WarmUp | undefined;
 }
 
+const ADDRESS_LENGTH = 42;
 const REMEMBERED_LEAVES = 32_768;
 const REMEMBERED_CODE_BYTES = 16 << 20;
 /** Holds the longest list of public contracts at 13 KB each. A token on mainnet has 8.2 KB on average. */
@@ -61,11 +63,13 @@ export class LeafCache {
 
 /**
  * One RPC request's view of the shared cache of accounts, slots and code. The view keeps every entry that it has seen
- * verified at the request's block, even after the shared cache evicts the entry. Must not be logged.
+ * verified at the request's block, even after the shared cache evicts the entry. Once the request has had its `Misses`,
+ * it sees only what the wallet gives it. Must not be logged.
  */
 export class Leaves {
   private readonly values = new Map<Leaf, CachedValue>();
   private readonly codes = new Map<Hex, Uint8Array>();
+  private readonly misses = new Misses();
 
   constructor(
     private readonly remembered: LeafCache,
@@ -80,6 +84,7 @@ export class Leaves {
       const known = { blockHash: this.blockHash, value: valueOf(found[leaf]), warmUp };
       this.values.set(leaf, known);
       this.remembered.values.set(leaf, known);
+      this.misses.forget(kindOf(leaf), leaf);
     }
     for (const leaf of names.filter((name) => name.startsWith(CODE_OF))) {
       this.addCode(leaf.slice(CODE_OF.length), found[leaf] as Hex);
@@ -89,11 +94,15 @@ export class Leaves {
   /** Returns a cached account or slot: its value at this block if known, or else the last one seen at another block. */
   find(leaf: Leaf): CachedValue | undefined {
     const own = this.values.get(leaf);
-    const known = own ?? this.remembered.values.get(leaf);
-    if (own === undefined && known?.blockHash === this.blockHash) {
-      this.values.set(leaf, known);
+    if (own !== undefined) {
+      return own;
     }
-    return known;
+    const isCurrent = ({ blockHash }: CachedValue): boolean => blockHash === this.blockHash;
+    const shared = this.misses.probe(kindOf(leaf), leaf, () => this.remembered.values.get(leaf), isCurrent);
+    if (shared !== undefined && isCurrent(shared)) {
+      this.values.set(leaf, shared);
+    }
+    return shared;
   }
 
   /**
@@ -103,24 +112,33 @@ export class Leaves {
    *     contracts and their dependencies, such as a proxy's implementation.
    */
   code(hash: Hex, isPublic = false): Uint8Array | undefined {
-    const code = this.codes.get(hash) ?? this.remembered.codes.get(hash);
-    if (code !== undefined) {
-      this.codes.set(hash, code);
+    const known = this.codes.get(hash) ?? (isPublic ? this.remembered.publicCodes.get(hash) : undefined);
+    if (known !== undefined) {
+      return known;
     }
-    return code ?? (isPublic ? this.remembered.publicCodes.get(hash) : undefined);
+    const shared = this.misses.probe('code', hash, () => this.remembered.codes.get(hash));
+    if (shared !== undefined) {
+      this.codes.set(hash, shared);
+    }
+    return shared;
   }
 
   /** Caches verified contract code by its hash. Computes the hash only if the account's `codeHash` is unknown. */
   private addCode(address: Leaf, text: Hex): void {
     const stated = (this.values.get(address)?.value as AccountLeaf | null | undefined)?.codeHash;
-    if (text === '0x' || (stated !== undefined && this.code(stated) !== undefined)) {
+    if (text === '0x') {
       return;
     }
-    const code = hexToBytes(text);
+    const code = (stated && (this.codes.get(stated) ?? this.remembered.codes.get(stated))) ?? hexToBytes(text);
     const hash = stated ?? bytesToHex(keccak_256(code));
     this.codes.set(hash, code);
     this.remembered.codes.set(hash, code);
+    this.misses.forget('code', hash);
   }
+}
+
+export function kindOf(leaf: Leaf): LeafKind {
+  return leaf.startsWith(CODE_OF) ? 'code' : leaf.length === ADDRESS_LENGTH ? 'account' : 'slot';
 }
 
 export function isValue(name: string): boolean {

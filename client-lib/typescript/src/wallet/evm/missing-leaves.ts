@@ -1,8 +1,5 @@
-import { CODE_OF, type Leaf } from './leaves.js';
-
-/** The capacity of one large batch of PIR lookups, in contract bytecodes and storage slots. */
-const WAVE = { codes: 8, slots: 32 };
-const ADDRESS_LENGTH = 42;
+import { kindOf, type Leaf } from './leaves.js';
+import { WAVE } from './misses.js';
 
 /**
  * Fetch priorities for the state that a speculative execution found missing. Higher ranks are fetched first.
@@ -52,14 +49,10 @@ export class MissingLeaves {
     const ranked = (rank: Rank): Leaf[] => [...this.ranks.keys()].filter((leaf) => this.ranks.get(leaf) === rank);
     const sure = [...ranked(RANK.sure), ...ranked(RANK.implementation)];
     const codes = sure.filter((leaf) => kindOf(leaf) === 'code').length;
-    const waves = codes > WAVE.codes ? Math.ceil(codes / 2 / WAVE.codes) : Infinity;
-    const places = { code: waves * WAVE.codes, account: waves * WAVE.codes, slot: waves * WAVE.slots };
+    const waves = codes > WAVE.code ? Math.ceil(codes / 2 / WAVE.code) : Infinity;
+    const places = { code: waves * WAVE.code, account: waves * WAVE.code, slot: waves * WAVE.slot };
     const needed = new Set(sure.filter((leaf) => places[kindOf(leaf)]-- > 0));
     const later = sure.filter((leaf) => !needed.has(leaf));
     return { missing: [...needed, ...later, ...ranked(RANK.guess), ...ranked(RANK.spare)], needed: needed.size };
   }
-}
-
-function kindOf(leaf: Leaf): 'account' | 'slot' | 'code' {
-  return leaf.startsWith(CODE_OF) ? 'code' : leaf.length === ADDRESS_LENGTH ? 'account' : 'slot';
 }

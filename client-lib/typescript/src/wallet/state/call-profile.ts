@@ -70,13 +70,17 @@ export function profileOfCalls(method: string, parameters: readonly unknown[], l
   const called = [...new Set(targets.map(({ contract }) => contract))];
   const listedInData = calls.flatMap(({ outer }) => [...addressesIn(outer.data, isListed)]).filter(isListed);
   const hasCode = (address: string): boolean => isListed(address) || withOwnCode.has(address);
+  // A request gets the leaves that are remembered under its key, so other code must not share that key.
+  const overrides = blocks
+    .filter(({ stateOverrides }) => Object.keys(fieldsOf(stateOverrides)).length > 0)
+    .map(({ stateOverrides }) => JSON.stringify(stateOverrides, (_, one) => (typeof one === 'bigint' ? '' : one)));
   const named = [
     ...calls.map(({ from }) => `0x${from || '0'.repeat(ADDRESS)}`),
     ...called.flatMap((one) => [`0x${one}`, `${CODE_OF}0x${one}`]),
     ...listedInData.map((one) => `0x${one}`),
   ];
   return {
-    key: keyOf(calls.map(({ from, outer }) => `${from} ${outer.contract} ${outer.data}`).join('\n')),
+    key: keyOf([...calls.map(({ from, outer }) => `${from} ${outer.contract} ${outer.data}`), ...overrides].join('\n')),
     targets: [...new Set(targets.map(({ contract, data }) => contract + selectorOf(data)))],
     called: called.map((one): Hex => `0x${one}`).filter(isLeaf),
     named: [...new Set(named)].filter(isLeaf),

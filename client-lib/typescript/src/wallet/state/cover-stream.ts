@@ -5,12 +5,12 @@ import type { Clock } from '../clock.js';
 import type { ChainHead } from '../head/chain-head.js';
 import type { CoverHead } from '../head/cover-head.js';
 import { type Head, isSame } from '../head/head.js';
-import type { LagWatch } from '../head/lag-watch.js';
 import { failed, Overdue } from '../rpc/rpc-error.js';
 import { outcomeOf } from './burst.js';
 import type { CoverBlocks } from './cover-blocks.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
+import type { ScheduledCall } from './scheduled-call.js';
 import type { StateCache } from './state-cache.js';
 import { MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, WaveStream } from './wave-stream.js';
 import type { FilledWave, Waves } from './waves.js';
@@ -54,7 +54,6 @@ export class CoverStream extends WaveStream {
     private readonly waves: Waves,
     private readonly head: ChainHead,
     private readonly blocks: CoverBlocks,
-    private readonly lag: LagWatch,
     private readonly contracts: PublicContracts,
     cache: StateCache,
     private readonly tick: number,
@@ -73,7 +72,6 @@ export class CoverStream extends WaveStream {
    * download thus cannot delay the lookups, which must leave at a constant rate.
    */
   async follow(newest: Head | undefined): Promise<void> {
-    this.lag.check(this.clock.now());
     if (newest === undefined || this.isFollowing) {
       return;
     }
@@ -115,6 +113,13 @@ export class CoverStream extends WaveStream {
    */
   async prepare(): Promise<void> {}
 
+  /** Refuses a block that waves have passed even if the cache has the answer, which would tell the caller so. */
+  protected override onAdded({ block, followsLatest }: ScheduledCall): void {
+    if (!followsLatest && block.number < this.current!.waveBlock.number) {
+      throw this.outOfReach(block);
+    }
+  }
+
   protected failureOf(read: PendingRead, now: number): Error | undefined {
     if (now > Math.max(read.openedAt, this.answeredAt) + Math.max(MAX_SILENCE, MAX_SILENT_TICKS * this.tick)) {
       return new Overdue(`${TIMEOUT_MESSAGE} ${this.fault}`.trim());
@@ -152,10 +157,15 @@ export class CoverStream extends WaveStream {
     }
     return call.followsLatest
       ? new MorphogenError('EPOCH_REPLACED', 'The latest block has moved.')
-      : failed(
-          `With coverSeconds, state is looked up only at blocks ${waveBlock.number} to ${latest.number}, and proofs only ` +
-            `at block ${waveBlock.number}. What this call needs of block ${block.number} is not cached: ask for "latest".`,
-        );
+      : this.outOfReach(block);
+  }
+
+  private outOfReach(block: Block): Error {
+    const { waveBlock, latest } = this.current!;
+    return failed(
+      `With coverSeconds, state is looked up only at blocks ${waveBlock.number} to ${latest.number}, and proofs only ` +
+        `at block ${waveBlock.number}. This call names block ${block.number}: ask for "latest".`,
+    );
   }
 
   private supplies(waveBlock: Block, { block, withProofs }: PendingRead): boolean {

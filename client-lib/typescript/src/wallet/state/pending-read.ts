@@ -1,9 +1,16 @@
 import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
+import { WAVE } from '../evm/misses.js';
 import { accountOf, isCode } from './leaf.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import type { Proof, StateCache } from './state-cache.js';
 import type { Value } from './value.js';
+
+/**
+ * How many of a request's missing leaves may bear on when and how it is served. If all did, a request for thousands
+ * would tell its caller after one wave whether any of them is cached.
+ */
+export const MAX_COUNTED_MISSES = WAVE.slot;
 
 /**
  * The scope of a failure. The scope is not inferred from the error code, because an untrusted server can choose that
@@ -58,8 +65,8 @@ export class PendingRead {
   }
 
   /**
-   * Moves the accounts, slots and code that are now cached from `needs` to `found`. Any progress resets the RPC
-   * request's timeout.
+   * Moves the accounts, slots and code that are now cached from `needs` to `found`. Progress among the first of
+   * them resets the RPC request's timeout.
    */
   resolveFrom(cache: StateCache, now: number): void {
     const missing: Leaf[] = [];
@@ -67,12 +74,12 @@ export class PendingRead {
       const value = this.withProofs ? cache.proof(this.block, leaf) : cache.find(this.block, leaf);
       if (value !== undefined) {
         this.found.set(leaf, value);
+        this.waitingSince = missing.length < MAX_COUNTED_MISSES ? now : this.waitingSince;
       } else {
         missing.push(leaf);
         this.fail('leaf', cache.failure(this.block, leaf));
       }
     }
-    this.waitingSince = missing.length < this.needs.length ? now : this.waitingSince;
     this.needs = missing;
   }
 
@@ -81,6 +88,7 @@ export class PendingRead {
    * kind of PIR batch that includes bytecode lookups.
    */
   needsCode(cache: StateCache): boolean {
-    return this.needs.some((leaf) => isCode(leaf) && cache.find(this.block, accountOf(leaf)) !== undefined);
+    const counted = this.needs.filter(isCode).slice(0, MAX_COUNTED_MISSES);
+    return counted.some((leaf) => cache.find(this.block, accountOf(leaf)) !== undefined);
   }
 }

@@ -60,6 +60,7 @@ export class PrivateState {
   private readonly remembered: ReadHistory;
   private readonly storedValues: StoredValues | undefined;
   private readonly sources: Sources;
+  private readonly lag: LagWatch;
   private readonly backOffStore: PersistedJson<Pick<BackOff, 'millis' | 'until'>>;
 
   /** @param wrongAnswer receives warnings for the user about invalid or missing answers from a PIR server */
@@ -115,13 +116,13 @@ export class PrivateState {
             waves,
             head,
             new CoverBlocks(chain, stateDiffs, cache, coverSeconds),
-            new LagWatch(parties, wrongAnswer),
             contracts,
             cache,
             1000 * coverSeconds,
             clock,
             wrongAnswer,
           );
+    this.lag = new LagWatch(parties, wrongAnswer);
     this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
     // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
     // probe what the wallet reads, and so must survive a page reload.
@@ -152,6 +153,7 @@ export class PrivateState {
   /** Brings the cached state, including preloaded contracts, up to the newest block, unless the user is inactive. */
   async follow(): Promise<void> {
     const { stream, head } = this;
+    this.lag.check(this.clock.now());
     await (stream instanceof CoverStream
       ? Promise.all([stream.follow(head.found), stream.readPublicContracts()])
       : stream.prepare(head.last));

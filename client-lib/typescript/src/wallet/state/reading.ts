@@ -101,8 +101,7 @@ export class Reading {
   /**
    * Waits for the accounts, slots and code in `needs`, and returns their values.
    *
-   * @param guesses state to prefetch if PIR batches have spare room; the items that are cached when the wait ends are
-   *   returned too
+   * @param guesses state to prefetch if PIR batches have spare room; some of it may be returned too
    */
   read(needs: readonly Leaf[], guesses: readonly Leaf[] = []): Promise<Map<Leaf, Value>> {
     return this.await(needs, guesses, false) as Promise<Map<Leaf, Value>>;

@@ -4,6 +4,7 @@ import type { Wave, WaveShape } from '../../read/wave.js';
 import type { Leaf } from '../evm/leaves.js';
 import { UNKNOWN_ROOT } from './block-writes.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
+import { MAX_COUNTED_MISSES } from './pending-read.js';
 import type { StateCache } from './state-cache.js';
 
 /**
@@ -28,9 +29,14 @@ export class WaveFiller {
     return this.slots.size - this.known.size < this.shape.accounts;
   }
 
-  /** Adds a PIR lookup for each uncached account, slot or bytecode in `leaves`, while the batch has room. */
+  /**
+   * Adds a PIR lookup for each uncached account, slot or bytecode in `leaves`, while the batch has room. A slot or code
+   * that finds a place although the accounts' places are taken shows that its account is cached. So after some
+   * refusals, only public contracts are tried.
+   */
   offer(leaves: readonly Leaf[], withProofs = false): void {
     const { shape, block, cache } = this;
+    let refusals = 0;
     for (const wanted of leaves) {
       // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the code is
       // cached.
@@ -39,11 +45,16 @@ export class WaveFiller {
       const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasRoomForAccount);
       const isMissing = () =>
         !(withProofs ? cache.proof(block, leaf) : cache.find(block, leaf)) && !cache.failure(block, leaf);
-      const slots =
-        fits && !this.excluded.has(leaf) && isMissing() ? this.tryReserveAccount(account, leaf === account) : undefined;
-      if (slots && isCode(leaf)) {
+      const mayTry = () => refusals < MAX_COUNTED_MISSES || cache.listedAccount(block, account) !== undefined;
+      if (!fits || !mayTry() || this.excluded.has(leaf) || !isMissing()) {
+        continue;
+      }
+      const slots = this.tryReserveAccount(account, leaf === account);
+      if (slots === undefined) {
+        refusals++;
+      } else if (isCode(leaf)) {
         this.codes.add(account);
-      } else if (slots && slot && !slots.has(slot)) {
+      } else if (slot && !slots.has(slot)) {
         slots.add(slot);
         this.slotCount++;
       }

@@ -1,7 +1,8 @@
 import { asFailure, MorphogenError } from '../../failure.js';
 import type { Block } from '../../read/account.js';
 import type { Clock } from '../clock.js';
-import type { Leaf } from '../evm/leaves.js';
+import { kindOf, type Leaf } from '../evm/leaves.js';
+import { Misses } from '../evm/misses.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { CallSize } from './call-size.js';
 import { type Failure, PendingRead } from './pending-read.js';
@@ -116,7 +117,8 @@ export abstract class WaveStream {
   /**
    * Waits until `read.found` holds all accounts, slots and code in `needs`. Returns the failure, if any.
    *
-   * @param guesses state to prefetch; the items that are cached when the wait ends also go into `read.found`
+   * @param guesses state to prefetch. Those that are public contracts' accounts also go into `read.found`. So do others
+   *   that are cached, but only after a wave, and only up to a wave's worth of `Misses`
    */
   async await(
     read: PendingRead,
@@ -124,10 +126,12 @@ export abstract class WaveStream {
     guesses: readonly Leaf[],
     withProofs: boolean,
   ): Promise<Failure | undefined> {
+    let hasWaited = false;
     if (!read.isAbandoned) {
       await new Promise<void>((wake) => {
         Object.assign(read, { needs, guesses, withProofs, found: new Map(), waitingSince: this.clock.now(), wake });
         this.serve(read);
+        hasWaited = read.isWaiting;
         this.onChanged();
       });
     }
@@ -138,8 +142,11 @@ export abstract class WaveStream {
       read.needs = [];
       return read.failure;
     }
+    const misses = new Misses();
     for (const leaf of guesses) {
-      const value = this.cache.find(read.block, leaf);
+      const value =
+        this.cache.listedAccount(read.block, leaf) ??
+        (hasWaited ? misses.probe(kindOf(leaf), leaf, () => this.cache.find(read.block, leaf)) : undefined);
       if (value !== undefined) {
         read.found.set(leaf, value);
       }

@@ -7,7 +7,7 @@ import { isSame } from '../head/head.js';
 import type { Parties } from '../head/parties.js';
 import type { StateDiffFollower } from './state-diff-follower.js';
 import { OutageWatch } from './outage-watch.js';
-import type { PendingRead } from './pending-read.js';
+import { MAX_COUNTED_MISSES, type PendingRead } from './pending-read.js';
 import type { ReadHistory } from './read-history.js';
 import { SpotChecks } from './spot-checks.js';
 import type { StateCache } from './state-cache.js';
@@ -51,7 +51,8 @@ export class Waves {
    * @param prefetches whether to include the recently read state
    */
   fill(filler: WaveFiller, reads: readonly PendingRead[], prefetches: boolean, replica: number): FilledWave {
-    const served = reads.filter(({ failure }) => !failure).sort((one, other) => one.needs.length - other.needs.length);
+    const lacking = ({ needs }: PendingRead): number => Math.min(needs.length, MAX_COUNTED_MISSES);
+    const served = reads.filter(({ failure }) => !failure).sort((one, other) => lacking(one) - lacking(other));
     served.forEach(({ needs, withProofs }) => filler.offer(needs, withProofs));
     served.forEach(({ guesses }) => filler.offer(guesses));
     const recent = this.remembered.newest(MAX_PREFETCHED);

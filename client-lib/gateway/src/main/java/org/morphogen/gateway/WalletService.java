@@ -42,6 +42,7 @@ final class WalletService implements AutoCloseable {
     private static final Duration HEAD_POLL = Duration.ofMillis(50);
     private static final Duration SOURCE_POLL = Duration.ofSeconds(4);
     private static final Duration FINALITY_POLL = Duration.ofMillis(250);
+    private static final Duration LAG_POLL = Duration.ofMillis(250);
     private static final Duration HEALTH_POLL = Duration.ofSeconds(1);
 
     private final ClosingStack parts =
@@ -118,6 +119,7 @@ final class WalletService implements AutoCloseable {
         repeat("chain-head", HEAD_POLL, node.head()::poll);
         repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
         node.lightClient().ifPresent(source -> repeat("finality", FINALITY_POLL, source::followFinality));
+        repeat("lag-watch", LAG_POLL, node.state()::watchLag);
         repeat("private-state", HEALTH_POLL, node.state()::tick);
         // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
         // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.

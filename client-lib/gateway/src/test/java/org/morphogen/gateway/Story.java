@@ -69,6 +69,9 @@ final class Story implements AutoCloseable {
     /** The answers from which the wallet fills in its transactions. */
     final List<String> transactionFields = new CopyOnWriteArrayList<>();
 
+    /** What another caller has seen. */
+    final List<String> seenByOther = new CopyOnWriteArrayList<>();
+
     private final Path folder;
     private final StoryChain chain;
     private final StoryParties parties;
@@ -318,6 +321,7 @@ final class Story implements AutoCloseable {
             if (unheld.isPresent()) {
                 wallet.followBlocks(unheld.get());
             }
+            wallet.state().watchLag();
             wallet.state().tick();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -345,6 +349,9 @@ final class Story implements AutoCloseable {
         calls.join();
         followParties();
         awaitUpstream(upstream -> upstream.requests().hasBackgroundWork());
+        if (step.has("other")) {
+            seenByOther.add(parties.waves.size() + " waves");
+        }
         List<Integer> replicas = parties.sent.stream()
                 .skip(parties.sent.size() - parties.waves.size())
                 .map(wave -> wave.replica() - parties.sent.getFirst().replica())
@@ -525,6 +532,9 @@ final class Story implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         String what = step + " gave " + reply;
+        if (step.has("other")) {
+            seenByOther.add(reply.toString());
+        }
         if (step.has("mayFail") && reply.has("error")) {
             assertThat(reply.at("/error/code").asText()).as(what).doesNotStartWith("-326");
             return;

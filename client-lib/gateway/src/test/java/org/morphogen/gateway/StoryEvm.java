@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.morphogen.client.lookup.Address;
@@ -31,6 +32,9 @@ final class StoryEvm implements Evm {
         if (method.equals("warmUp")) {
             return warmUp(parameters.valueStream().map(JsonNode::asText).toList(), state);
         }
+        if (parameters.path(0).has("rounds")) {
+            return search(parameters.at("/0/to").asText(), parameters.at("/0/rounds"), state);
+        }
         Run run = new Run(state, state.first(), JSON.arrayNode(), publicCodes, compute);
         JsonNode result = run.call(
                 parameters.at("/0/to").asText(),
@@ -38,6 +42,28 @@ final class StoryEvm implements Evm {
                 headers.getFirst().block().number());
         state.done(run.read());
         return result;
+    }
+
+    private static JsonNode search(String to, JsonNode rounds, State state) throws InterruptedException {
+        List<String> given = new ArrayList<>();
+        ArrayNode read = JSON.arrayNode();
+        state.first().fieldNames().forEachRemaining(given::add);
+        for (JsonNode round : rounds) {
+            ArrayNode lacks = JSON.arrayNode();
+            round.path("needs").forEach(lacks::add);
+            read.addAll(lacks);
+            round.at("/guesses/accounts").forEach(lacks::add);
+            round.at("/guesses/slots").forEach(one -> lacks.add(one.asText() + Story.word(1)));
+            round.at("/guesses/codes").forEach(one -> lacks.add("code " + one.asText()));
+            IntStream.rangeClosed(1, round.at("/guesses/ownSlots").asInt())
+                    .forEach(slot -> lacks.add(to + Story.word(slot)));
+            int needed =
+                    round.has("needsAll") ? lacks.size() : round.path("needs").size();
+            state.read(lacks, needed).fieldNames().forEachRemaining(given::add);
+        }
+        state.done(read);
+        return JSON.arrayNode()
+                .addAll(given.stream().sorted().map(JSON::textNode).toList());
     }
 
     private record Run(State state, ObjectNode found, ArrayNode read, ObjectNode publicCodes, Runnable compute) {

@@ -55,7 +55,13 @@ class TwoWorldsTest {
                     && !story.wallet().state().suspectContracts().isEmpty();
             // Requests of the same millisecond come from several threads, in any order.
             List<String> received = story.parties().transcript.stream().sorted().toList();
-            return Map.of("parties", isExcused ? List.of("warned") : received, "transactions", story.transactionFields);
+            return Map.of(
+                    "parties",
+                    isExcused ? List.of("warned") : received,
+                    "transactions",
+                    story.transactionFields,
+                    "caller",
+                    story.seenByOther);
         }
     }
 

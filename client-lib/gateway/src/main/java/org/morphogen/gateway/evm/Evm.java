@@ -15,8 +15,8 @@ public interface Evm {
      */
     interface State {
         /**
-         * Fetches the accounts, slots and code in {@code missing}. Waits for the first {@code needed} of them, and also
-         * returns any others that have arrived by then.
+         * Fetches the accounts, slots and code in {@code missing}. Waits for the first {@code needed} of them, and may
+         * return others that have arrived by then.
          */
         ObjectNode read(JsonNode missing, int needed) throws InterruptedException;
 

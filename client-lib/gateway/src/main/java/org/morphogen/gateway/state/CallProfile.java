@@ -87,6 +87,10 @@ record CallProfile(
         }
 
         void override(JsonNode accounts) {
+            // A request gets the leaves that are remembered under its key, so other code must not share that key.
+            if (!accounts.isEmpty()) {
+                texts.add(accounts.toString());
+            }
             accounts.propertyStream()
                     .filter(account -> account.getValue().hasNonNull("code"))
                     .forEach(account -> withOwnCode.add(digits(account.getKey())));

@@ -20,7 +20,6 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.CoverHead;
 import org.morphogen.gateway.head.Head;
-import org.morphogen.gateway.head.LagWatch;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
@@ -51,7 +50,6 @@ public final class CoverStream extends WaveStream {
     private final Waves waves;
     private final ChainHead head;
     private final CoverBlocks blocks;
-    private final LagWatch lag;
     private final PublicContracts contracts;
     private final long tick;
     private final Semaphore flights = new Semaphore(MAX_IN_FLIGHT);
@@ -79,7 +77,6 @@ public final class CoverStream extends WaveStream {
             Waves waves,
             ChainHead head,
             CoverBlocks blocks,
-            LagWatch lag,
             PublicContracts contracts,
             StateCache cache,
             Duration tick,
@@ -88,7 +85,6 @@ public final class CoverStream extends WaveStream {
         this.waves = waves;
         this.head = head;
         this.blocks = blocks;
-        this.lag = lag;
         this.contracts = contracts;
         this.tick = tick.toMillis();
     }
@@ -98,14 +94,9 @@ public final class CoverStream extends WaveStream {
      * download thus cannot delay the lookups, which must leave at a constant rate. Called by one thread only.
      */
     public void follow(Head newest) throws InterruptedException {
-        lag.check(clock.getAsLong());
         CoverHead chosen = blocks.follow(newest, clock.getAsLong());
         current = Optional.of(chosen);
         head.holdForCover(chosen);
-    }
-
-    Optional<String> lagWarning() {
-        return lag.warning(clock.getAsLong());
     }
 
     /**
@@ -244,6 +235,15 @@ public final class CoverStream extends WaveStream {
         return Integer.MAX_VALUE;
     }
 
+    /** Refuses a block that waves have passed even if the cache has the answer, which would tell the caller so. */
+    @Override
+    void onAdded(ScheduledCall call) {
+        CoverHead now = current.orElseThrow();
+        if (!call.followsLatest && call.block.number() < now.waveBlock().number()) {
+            throw outOfReach(call.block, now);
+        }
+    }
+
     @Override
     Optional<RuntimeException> failureOf(PendingRead read, long now) {
         if (now > Math.max(read.openedAt, answeredAt) + Math.max(MAX_SILENCE, MAX_SILENT_TICKS * tick)) {
@@ -286,9 +286,14 @@ public final class CoverStream extends WaveStream {
         if (read.call.followsLatest) {
             return Optional.of(FailureReason.EPOCH_REPLACED.because("The latest block has moved."));
         }
-        return Optional.of(RpcError.failed("With --cover, state is looked up only at blocks " + waveBlock.number()
-                + " to " + now.latest().number() + ", and proofs only at block " + waveBlock.number()
-                + ". What this call needs of block " + read.block.number() + " is not cached: ask for \"latest\"."));
+        return Optional.of(outOfReach(read.block, now));
+    }
+
+    private static RpcError outOfReach(BlockInfo block, CoverHead now) {
+        long first = now.waveBlock().number();
+        return RpcError.failed("With --cover, state is looked up only at blocks " + first + " to "
+                + now.latest().number() + ", and proofs only at block " + first + ". This call names block "
+                + block.number() + ": ask for \"latest\".");
     }
 
     private boolean supplies(BlockInfo waveBlock, PendingRead read) {

@@ -65,8 +65,8 @@ final class PendingRead {
     }
 
     /**
-     * Moves the accounts, slots and code that are now cached from {@code needs} to {@code found}. Any progress resets
-     * the RPC request's timeout.
+     * Moves the accounts, slots and code that are now cached from {@code needs} to {@code found}. Progress among the
+     * first of them resets the RPC request's timeout.
      */
     void resolveFrom(StateCache cache, long now) {
         List<Leaf> missing = new ArrayList<>();
@@ -74,12 +74,12 @@ final class PendingRead {
             Optional<Value> value = withProofs ? cache.proof(block, leaf) : cache.find(block, leaf);
             if (value.isPresent()) {
                 found.put(leaf, value.get());
+                waitingSince = missing.size() < Misses.MAX_COUNTED ? now : waitingSince;
             } else {
                 missing.add(leaf);
                 cache.failure(block, leaf).ifPresent(why -> fail(Origin.LEAF, why));
             }
         }
-        waitingSince = missing.size() < needs.size() ? now : waitingSince;
         needs = missing;
     }
 
@@ -93,7 +93,9 @@ final class PendingRead {
      */
     boolean needsCode(StateCache cache) {
         return needs.stream()
-                .anyMatch(leaf -> leaf.kind() == Leaf.Kind.CODE
-                        && cache.find(block, Leaf.account(leaf.account())).isPresent());
+                .filter(leaf -> leaf.kind() == Leaf.Kind.CODE)
+                .limit(Misses.MAX_COUNTED)
+                .anyMatch(
+                        leaf -> cache.find(block, Leaf.account(leaf.account())).isPresent());
     }
 }

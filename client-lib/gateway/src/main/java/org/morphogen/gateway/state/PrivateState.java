@@ -34,6 +34,7 @@ public final class PrivateState implements AutoCloseable {
     private final PublicContracts contracts;
     private final WaveStream stream;
     private final Reading.Sources sources;
+    private final LagWatch lag;
     private final PersistedJson backOffStore;
     private final LongSupplier clock;
     private final InstantSource wallClock;
@@ -85,12 +86,12 @@ public final class PrivateState implements AutoCloseable {
                         waves,
                         head,
                         new CoverBlocks(chain, stateDiffs, cache, cover.get()),
-                        new LagWatch(parties),
                         contracts,
                         cache,
                         cover.get(),
                         clock)
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
+        this.lag = new LagWatch(parties);
         this.sources = new Reading.Sources(stream, contracts, cache, remembered, new SuspectContracts());
         // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
         // probe what the wallet reads, and so must survive a restart.
@@ -215,9 +216,14 @@ public final class PrivateState implements AutoCloseable {
         return stateDiffs.problem().or(stream::problem);
     }
 
-    /** Returns a warning for the user if, under cover traffic, a PIR server has recently shown new blocks late. */
+    /** Compares the parties' heads. Call it periodically; after a renewal it may wait for the parties. */
+    public void watchLag() {
+        lag.check(clock.getAsLong());
+    }
+
+    /** Returns a warning for the user if a PIR server has recently shown new blocks late. */
     public Optional<String> lagWarning() {
-        return cover().flatMap(CoverStream::lagWarning);
+        return lag.warning(clock.getAsLong());
     }
 
     /**

@@ -115,8 +115,7 @@ public final class Reading implements AutoCloseable {
     /**
      * Waits for the accounts, slots and code in {@code needs}, and returns their values.
      *
-     * @param guesses state to prefetch if PIR batches have spare room; the items that are cached when the wait ends are
-     *     returned too
+     * @param guesses state to prefetch if PIR batches have spare room; some of it may be returned too
      */
     public Map<Leaf, Value> read(List<Leaf> needs, List<Leaf> guesses) throws InterruptedException {
         return await(needs, guesses, false);

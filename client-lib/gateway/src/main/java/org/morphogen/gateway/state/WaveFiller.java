@@ -46,8 +46,13 @@ final class WaveFiller {
         return block;
     }
 
-    /** Adds a PIR lookup for each uncached account, slot or bytecode in {@code leaves}, while the batch has room. */
+    /**
+     * Adds a PIR lookup for each uncached account, slot or bytecode in {@code leaves}, while the batch has room. A slot
+     * or code that finds a place although the accounts' places are taken shows that its account is cached. So after
+     * some refusals, only public contracts are tried.
+     */
     void offer(List<Leaf> leaves, boolean withProofs) {
+        int refusals = 0;
         for (Leaf wanted : leaves) {
             // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the
             // code is cached.
@@ -57,10 +62,20 @@ final class WaveFiller {
                 case SLOT -> slotCount < shape.slots();
                 case CODE -> true;
             };
-            if (fits && !excluded.test(leaf) && isMissing(leaf, withProofs) && tryReserveAccount(leaf)) {
+            boolean mayTry = fits && (refusals < Misses.MAX_COUNTED || isOfPublicContract(leaf));
+            if (!mayTry || excluded.test(leaf) || !isMissing(leaf, withProofs)) {
+                continue;
+            }
+            if (tryReserveAccount(leaf)) {
                 add(leaf);
+            } else {
+                refusals++;
             }
         }
+    }
+
+    private boolean isOfPublicContract(Leaf leaf) {
+        return cache.listedAccount(block, Leaf.account(leaf.account())).isPresent();
     }
 
     private boolean isMissing(Leaf leaf, boolean withProof) {

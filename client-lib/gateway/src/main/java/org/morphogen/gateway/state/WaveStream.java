@@ -141,7 +141,8 @@ abstract class WaveStream implements AutoCloseable {
     /**
      * Waits until {@code read.found} holds all accounts, slots and code in {@code needs}. Returns the failure, if any.
      *
-     * @param guesses state to prefetch; the items that are cached when the wait ends also go into {@code read.found}
+     * @param guesses state to prefetch. Those that are public contracts' accounts also go into {@code read.found}. So
+     *     do others that are cached, but only after a wave, and only up to a wave's worth of {@link Misses}
      */
     Optional<PendingRead.Failure> await(PendingRead read, List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
@@ -155,6 +156,7 @@ abstract class WaveStream implements AutoCloseable {
             if (!read.isAbandoned) {
                 change(() -> serve(read));
             }
+            boolean hasWaited = read.call.isWaiting;
             while (read.call.isWaiting) {
                 read.served.await();
             }
@@ -164,12 +166,21 @@ abstract class WaveStream implements AutoCloseable {
             if (!read.needs.isEmpty()) {
                 return read.failure;
             }
-            guesses.forEach(leaf -> cache.find(read.block, leaf).ifPresent(value -> read.found.put(leaf, value)));
+            addGuesses(read, hasWaited);
             return Optional.empty();
         } finally {
             read.needs = List.of();
             read.call.setWaiting(false, false, 0, clock.getAsLong());
             lock.unlock();
+        }
+    }
+
+    private void addGuesses(PendingRead read, boolean hasWaited) {
+        Misses misses = new Misses();
+        for (Leaf leaf : read.guesses) {
+            cache.listedAccount(read.block, leaf)
+                    .or(() -> hasWaited ? misses.probe(leaf, one -> cache.find(read.block, one)) : Optional.empty())
+                    .ifPresent(value -> read.found.put(leaf, value));
         }
     }
 

@@ -68,7 +68,7 @@ final class Waves {
      */
     FilledWave fill(WaveFiller filler, Stream<PendingRead> reads, boolean prefetches, int replica) {
         List<PendingRead> served = reads.filter(read -> read.failure.isEmpty())
-                .sorted(Comparator.comparingInt(read -> read.needs.size()))
+                .sorted(Comparator.comparingInt(read -> Math.min(read.needs.size(), Misses.MAX_COUNTED)))
                 .toList();
         served.forEach(read -> filler.offer(read.needs, read.withProofs));
         served.forEach(read -> filler.offer(read.guesses, false));

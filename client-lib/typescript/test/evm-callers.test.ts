@@ -1,0 +1,80 @@
+// All callers share the EVM's cache. A call that searches it must run alike, whichever candidate the user has read.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Hex } from '../src/hex.js';
+import { Evm, type EvmMethod } from '../src/wallet/evm/evm.js';
+import { word } from '../src/wallet/rpc/parameters.js';
+import { addressOf, blockOf, RETURN_WORD, TOKEN, TokenChain, Wallet, wordOf } from './token-chain.js';
+
+const CANDIDATES = Array.from({ length: 64 }, (_, i) => addressOf(`candidate ${i}`));
+const [SCANNER, COIN, CALLER] = ['scanner', 'coin', 'caller'].map(addressOf);
+const ONE_AT_A_TIME = { accounts: 1, slots: 1, codes: 1 };
+
+const push = (address: Hex) => `73${address.slice(2)}`;
+const PROBES = {
+  balances: (one: Hex) => `${push(one)}3150`,
+  slots: (one: Hex) => `${push(one)}600452` + `6020604060245f${push(COIN)}5afa50` + '6040513150',
+  'code sizes': (one: Hex) => `${push(one)}3b50`,
+};
+
+/** Probes the candidates only while its slot 0 is a placeholder, so that it never has to wait for them. */
+const scannerOf = (probe: (one: Hex) => string) => `5f5415600757005b${CANDIDATES.map(probe).join('')}`;
+
+const FORMS: Record<string, (code: Hex) => [EvmMethod, unknown[]]> = {
+  'its own code': (code) => ['eth_call', [{ to: SCANNER }, 'latest', { [SCANNER]: { code } }]],
+  'a deployed contract': () => ['eth_call', [{ to: SCANNER }]],
+  'an inner call': () => ['eth_call', [{ to: CALLER }]],
+  'an estimate': () => ['eth_estimateGas', [{ to: SCANNER, data: '0x00' }]],
+  'a simulation': () => ['eth_simulateV1', [{ blockStateCalls: [{ calls: [{ to: SCANNER }] }] }]],
+};
+
+/** Returns all that the scan asks for, after the user's calls have read that candidate. */
+async function scan(kind: keyof typeof PROBES, form: string, user: Hex, blockOfScan: number) {
+  const chain = new TokenChain();
+  const code = scannerOf(PROBES[kind]);
+  chain.put(SCANNER, code, { [word(0n)]: word(1n) });
+  // The scan reads the account that a balance names.
+  chain.put(COIN, TOKEN, Object.fromEntries(CANDIDATES.map((one) => [wordOf(one), wordOf(addressOf(one))])));
+  chain.put(CALLER, `5f5f5f5f${push(SCANNER)}5afa`);
+  CANDIDATES.forEach((one, i) => chain.put(one, `61${i.toString(16).padStart(4, '0')}${RETURN_WORD}`));
+  const evm = new Evm({ chainId: 1, fork: 'osaka' });
+  const ask = async (method: EvmMethod, parameters: unknown[], block = 1) => {
+    const wallet = new Wallet(chain, ONE_AT_A_TIME);
+    await evm.answer(method, parameters, blockOf(block), wallet);
+    return wallet.asked;
+  };
+  if (kind === 'code sizes') {
+    await ask('eth_call', [{ data: `0x${CANDIDATES.map(PROBES.balances).join('')}` }]);
+  }
+  await ask('eth_call', [{ to: user }]);
+  await ask('eth_call', [{ to: COIN, data: `0x70a08231${wordOf(user).slice(2)}` }]);
+  return ask(...FORMS[form](`0x${code}`), blockOfScan);
+}
+
+for (const kind of ['balances', 'slots', 'code sizes'] as const) {
+  for (const form of Object.keys(FORMS)) {
+    test(`a scan of ${kind} by ${form} does not depend on what the user has read`, async () => {
+      const [one, other] = [await scan(kind, form, CANDIDATES[40], 1), await scan(kind, form, CANDIDATES[63], 1)];
+
+      assert.ok(one.some(({ lacks }) => lacks.length >= CANDIDATES.length));
+      assert.deepEqual(one, other);
+    });
+  }
+}
+
+test('values of an earlier block cannot be searched either', async () => {
+  const form = 'its own code';
+  assert.deepEqual(await scan('slots', form, CANDIDATES[40], 2), await scan('slots', form, CANDIDATES[63], 2));
+});
+
+test('a call that finds all its leaves in the cache asks for none, however many they are', async () => {
+  const chain = new TokenChain();
+  const evm = new Evm({ chainId: 1, fork: 'osaka' });
+  const code = chain.tokens(100).map(PROBES['code sizes']).join('');
+  const [first, second] = [new Wallet(chain, ONE_AT_A_TIME), new Wallet(chain, ONE_AT_A_TIME)];
+  await evm.answer('eth_call', [{ data: `0x${code}` }], blockOf(1), first);
+  await evm.answer('eth_call', [{ data: `0x${code}00` }], blockOf(1), second);
+
+  assert.ok(first.waves >= 100);
+  assert.deepEqual(second.asked, []);
+});
