@@ -35,6 +35,7 @@ import org.morphogen.gateway.http.AccessPolicy;
 import org.morphogen.gateway.http.BrowserPages;
 import org.morphogen.gateway.http.HttpHandler;
 import org.morphogen.gateway.http.RequestMemory;
+import org.morphogen.gateway.http.SlowHeaders;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.http.WebSocketHandler;
 import org.morphogen.gateway.methods.Subscriptions;
@@ -72,7 +73,8 @@ public final class Gateway implements AutoCloseable {
         new ProcessorMetrics().bindTo(registry);
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
-        connector = new ServerConnector(server, new HttpConnectionFactory(http));
+        HttpConnectionFactory connections = new HttpConnectionFactory(http);
+        connector = new ServerConnector(server, connections);
         connector.setHost(access.host());
         connector.setPort(port);
         connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
@@ -90,8 +92,11 @@ public final class Gateway implements AutoCloseable {
             return services.feeds().open(parameters);
         };
         RequestMemory memory = new RequestMemory();
-        server.setHandler(
+        SlowHeaders handler = new SlowHeaders(
+                server.getScheduler(),
                 new HttpHandler(rpc, pages, access, memory, WebSocketHandler.handler(server, rpc, memory, feeds)));
+        connections.addEventListener(handler);
+        server.setHandler(handler);
     }
 
     /**

@@ -1,14 +1,12 @@
 package org.morphogen.gateway.http;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -18,25 +16,12 @@ import org.morphogen.gateway.http.AccessPolicy.Caller;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.server.metrics.MonitoringPage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers the HTTP requests that an {@link AccessPolicy} admits. RPC calls must have a JSON content type, so a browser
  * must send a CORS preflight before a cross-origin call.
  */
 public final class HttpHandler extends Handler.Wrapper {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
-    /** Maximum number of bytes drained from a rejected request's body. */
-    private static final int MAX_DRAINED_BYTES = 32 << 20;
-
-    private static final int PIECE_BYTES = 8 << 10;
-    /**
-     * Maximum time to receive a request's body. It is checked only when bytes arrive; the server's idle timeout covers
-     * a client that sends nothing.
-     */
-    private static final Duration MAX_TIME = Duration.ofSeconds(10);
-
     private static final Duration PREFLIGHT_AGE = Duration.ofMinutes(10);
     private static final String JSON = "application/json";
 
@@ -173,14 +158,15 @@ public final class HttpHandler extends Handler.Wrapper {
             throws IOException, InterruptedException {
         RequestMemory.Reservation reservation = memory.open(request.getLength());
         Request.addCompletionListener(request, _ -> reservation.close());
+        RequestBody arriving = new RequestBody(request);
         try {
-            byte[] body = read(request, reservation);
+            byte[] body = arriving.read(reservation);
             // Ignore the idle timeout: a call may wait long for PIR lookups, and has its own timeout.
             request.addIdleTimeoutListener(_ -> false);
             send(response, callback, whileConnected(responder, body, reservation, response));
         } catch (RefusedException e) {
             reservation.close();
-            drainBody(request);
+            arriving.drain();
             send(response, callback, new Reply(e.httpStatus(), JSON, ByteBuffer.wrap(e.answer())));
         }
     }
@@ -204,53 +190,10 @@ public final class HttpHandler extends Handler.Wrapper {
         return new Reply(HttpStatus.OK_200, JSON, ByteBuffer.wrap(answer.orElse(new byte[0])));
     }
 
-    private static byte[] read(Request request, RequestMemory.Reservation reservation)
-            throws IOException, RefusedException, InterruptedException {
-        if (request.getLength() > JsonRpc.MAX_REQUEST_BYTES) {
-            throw RefusedException.tooLarge();
-        }
-        InputStream in = Content.Source.asInputStream(request);
-        byte[] piece = new byte[PIECE_BYTES];
-        long deadline = request.getBeginNanoTime() + MAX_TIME.toNanos();
-        for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-            long arrived = System.nanoTime();
-            if (arrived - deadline > 0) {
-                throw RefusedException.tooSlow(MAX_TIME);
-            }
-            reservation.add(piece, count);
-            // Extend the upload deadline by the time spent waiting for buffer memory, which is not the client's fault.
-            deadline += System.nanoTime() - arrived;
-        }
-        return reservation.request();
-    }
-
-    private static void refuse(Request request, Response response, Callback callback, int status, String reason) {
-        drainBody(request);
+    private static void refuse(Request request, Response response, Callback callback, int status, String reason)
+            throws InterruptedException {
+        new RequestBody(request).drain();
         send(response, callback, new Reply(status, "text/plain", StandardCharsets.UTF_8.encode(reason)));
-    }
-
-    /**
-     * Drains a rejected request's body, up to a size and time limit. Closing the socket during an upload would reset
-     * the connection, and the client would lose the response. Does nothing for "Expect: 100-continue", where the client
-     * has not started sending.
-     */
-    private static void drainBody(Request request) {
-        if (request.getHeaders().contains(HttpHeader.EXPECT)) {
-            return;
-        }
-        InputStream in = Content.Source.asInputStream(request);
-        byte[] piece = new byte[PIECE_BYTES];
-        long deadline = System.nanoTime() + MAX_TIME.toNanos();
-        try {
-            int dropped = 0;
-            int count = in.read(piece);
-            while (count >= 0 && dropped <= MAX_DRAINED_BYTES && System.nanoTime() - deadline < 0) {
-                dropped += count;
-                count = in.read(piece);
-            }
-        } catch (IOException e) {
-            LOG.debug("The rest of a refused request did not come.", e);
-        }
     }
 
     /** Sends a response. Any status but 200 closes the connection, since part of the request may still be unread. */

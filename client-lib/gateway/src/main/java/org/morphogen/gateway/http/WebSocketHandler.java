@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
@@ -28,17 +30,25 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
 
     private final JsonRpc rpc;
     private final RequestMemory memory;
+    private final Scheduler scheduler;
     private final Subscriptions subscriptions;
     private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
-    /** The buffer of the partially received WebSocket message, if any. */
-    private final AtomicReference<Optional<RequestMemory.Reservation>> arriving =
-            new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<Arriving>> arriving = new AtomicReference<>(Optional.empty());
 
     private volatile Optional<Session> session = Optional.empty();
     private volatile boolean hasEnded;
 
-    private WebSocketHandler(JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
+    /**
+     * A message of which a part has come.
+     *
+     * @param deadline when the rest must have come, by {@link System#nanoTime}
+     * @param timer ends the connection then
+     */
+    private record Arriving(RequestMemory.Reservation reservation, long deadline, Scheduler.Task timer) {}
+
+    private WebSocketHandler(JsonRpc rpc, RequestMemory memory, Scheduler scheduler, Subscriptions.Source feeds) {
+        this.scheduler = scheduler;
         this.rpc = rpc;
         this.memory = memory;
         this.subscriptions =
@@ -50,7 +60,9 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
             Server server, JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
         return WebSocketUpgradeHandler.from(server, container -> {
             container.setIdleTimeout(IDLE_TIMEOUT);
-            container.addMapping("/*", (request, response, callback) -> new WebSocketHandler(rpc, memory, feeds));
+            container.addMapping(
+                    "/*",
+                    (request, response, callback) -> new WebSocketHandler(rpc, memory, server.getScheduler(), feeds));
         });
     }
 
@@ -78,7 +90,13 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     }
 
     private void dropArriving() {
-        arriving.getAndSet(Optional.empty()).ifPresent(RequestMemory.Reservation::close);
+        takeArriving().ifPresent(message -> message.reservation().close());
+    }
+
+    private Optional<Arriving> takeArriving() {
+        Optional<Arriving> message = arriving.getAndSet(Optional.empty());
+        message.ifPresent(one -> one.timer().cancel());
+        return message;
     }
 
     @Override
@@ -102,15 +120,21 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         if (hasEnded) {
             return;
         }
-        RequestMemory.Reservation reservation =
-                arriving.getAndSet(Optional.empty()).orElseGet(() -> memory.open(-1));
+        Optional<Arriving> begun = takeArriving();
+        RequestMemory.Reservation reservation = begun.map(Arriving::reservation).orElseGet(() -> memory.open(-1));
+        // The timer stands still while the message waits for memory, which is not the client's fault.
+        long left = begun.map(one -> one.deadline() - System.nanoTime()).orElse(RequestBody.MAX_TIME.toNanos());
         try {
             reservation.add(piece, piece.length);
             if (isLast) {
                 begin(reservation.request(), reservation);
                 return;
             }
-            arriving.set(Optional.of(reservation));
+            // Refusing blocks while it sends, which the scheduler's thread must not.
+            Runnable expire =
+                    () -> Thread.startVirtualThread(() -> refuse(RefusedException.tooSlow(RequestBody.MAX_TIME)));
+            Scheduler.Task timer = scheduler.schedule(expire, left, TimeUnit.NANOSECONDS);
+            arriving.set(Optional.of(new Arriving(reservation, System.nanoTime() + left, timer)));
             if (hasEnded) {
                 dropArriving();
             }
