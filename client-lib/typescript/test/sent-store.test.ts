@@ -51,3 +51,38 @@ test('a huge receipt evicts settled transactions, but neither itself nor a pendi
     [true, false, true, true],
   );
 });
+
+const PAYMENT = { hash: word(1n), isAccepted: true, pending: { from: '0x01', nonce: '0x0' } };
+
+for (const [what, count, chars, isAccepted] of [
+  ['large ones that are not accepted', 12, 260_000, false],
+  ['many that are not accepted', 300, 0, false],
+  ["another sender's large ones", 12, 260_000, true],
+  ["another sender's many", 300, 0, true],
+] as const) {
+  test(`a pending transaction outlasts ${what}`, () => {
+    let text = '';
+    const notes = { getItem: () => text, setItem: (_: string, value: string) => (text = value) };
+    const store = new SentStore(notes, 'sent');
+    store.add(PAYMENT);
+    for (let i = 2; i < count + 2; i++) {
+      const from = isAccepted ? '0x02' : '0x01';
+      store.add({ hash: word(BigInt(i)), isAccepted, pending: { from, input: '0'.repeat(chars) } });
+    }
+
+    const again = new SentStore(notes, 'sent');
+    assert.ok(again.find(PAYMENT.hash));
+    assert.ok(again.all().length < count);
+  });
+}
+
+test('what is not accepted does not take the last room in the storage', () => {
+  let text = '';
+  const setItem = (_: string, value: string) => (value.length > 10_000 ? assert.fail('full') : (text = value));
+  const notes = { getItem: () => text, setItem };
+  const store = new SentStore(notes, 'sent');
+  store.add({ hash: word(2n), isAccepted: false, pending: { input: '0'.repeat(20_000) } });
+  store.add(PAYMENT);
+
+  assert.ok(new SentStore(notes, 'sent').find(PAYMENT.hash));
+});

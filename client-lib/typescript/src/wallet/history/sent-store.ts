@@ -3,14 +3,9 @@ import type { Notes } from '../../read/corruption.js';
 import type { Hex } from '../../hex.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import type { ChainId } from '../head/chain-id.js';
+import { withinLimits } from './eviction.js';
 import { ageOf, isDeep, isLive, MAX_PENDING_BLOCKS, type SentTransaction, UNDATED } from './sent-transaction.js';
 
-/**
- * Maximum number of stored transactions. It is low because a browser's localStorage holds about 5 million characters.
- */
-const MAX_TRANSACTIONS = 256;
-/** Bounds their JSON too, since one transaction may have much data or many logs. The newest is always kept. */
-const MAX_CHARS = 2 << 20;
 /**
  * Each of the user's mined transactions is stored with its block. Together, the stored blocks may list this many
  * transaction hashes (about 20 mainnet blocks' worth). Beyond that limit, the oldest blocks are dropped.
@@ -67,7 +62,7 @@ export class SentStore {
         const others = this.parsed.filter(
           (one) => !this.remembers && one.isAccepted && !stored.some(({ hash }) => hash === one.hash),
         );
-        this.parsed = [...others, ...stored].slice(-MAX_TRANSACTIONS);
+        this.parsed = withinLimits([...others, ...stored]);
       }
     } catch {
       // The storage is unreadable or corrupt, so use the copy in memory.
@@ -87,7 +82,7 @@ export class SentStore {
       return !this.find(hash) && (named ? Number(named) === chainId : own.length === 0);
     });
     if (missing.length > 0) {
-      this.save([...missing, ...own].slice(-MAX_TRANSACTIONS));
+      this.save([...missing, ...own]);
     }
   }
 
@@ -132,10 +127,10 @@ export class SentStore {
     return this.all().find(({ isSettled, outcome }) => isSettled && outcome?.block?.hash === hash)?.outcome?.block;
   }
 
-  /** Stores a transaction as the newest, replacing any record with the same hash. Evicts the oldest when full. */
+  /** Stores a transaction as the newest, replacing any record with the same hash. */
   add(sent: Omit<SentTransaction, 'sequence'>): void {
     const sequence = Math.max(0, ...this.all().map((one) => one.sequence)) + 1;
-    this.save([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }].slice(-MAX_TRANSACTIONS));
+    this.save([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }]);
   }
 
   /** Saves the progress of the search for a transaction, unless the transaction was resent or removed meanwhile. */
@@ -182,29 +177,24 @@ export class SentStore {
   }
 
   private save(all: readonly SentTransaction[]): void {
-    this.parsed = withinMaxChars(all);
-    try {
-      const text = JSON.stringify(this.parsed.filter((one) => this.isStored(one)));
-      this.notes.setItem(this.key, text);
-      this.text = text;
-    } catch {
-      // The storage is full, so the transactions stay only in memory, and are lost when the page closes.
+    this.parsed = withinLimits(all);
+    const stored = this.parsed.filter((one) => this.isStored(one));
+    // What a full storage does not take stays only in memory, and is lost when the page closes.
+    if (!this.tryWrite(stored)) {
+      this.tryWrite(stored.filter(({ isAccepted }) => isAccepted));
     }
   }
-}
 
-/**
- * Evicts the oldest transactions, settled ones first. A needed one counts for at most half of the limit. Otherwise a
- * contract could evict it with its logs, and the parties would see the search for its hash.
- */
-function withinMaxChars(all: readonly SentTransaction[]): SentTransaction[] {
-  const isNeeded = (one: SentTransaction): boolean => !one.isSettled || one === all.at(-1);
-  let chars = 0;
-  const kept = [...all.filter((one) => !isNeeded(one)), ...all.filter(isNeeded)].reverse().filter((one) => {
-    chars += Math.min(JSON.stringify(one).length, isNeeded(one) ? MAX_CHARS / 2 : Infinity);
-    return chars <= MAX_CHARS;
-  });
-  return all.filter((one) => kept.includes(one));
+  private tryWrite(records: readonly SentTransaction[]): boolean {
+    try {
+      const text = JSON.stringify(records);
+      this.notes.setItem(this.key, text);
+      this.text = text;
+      return true;
+    } catch {
+      return false;
+    }
+  }
 }
 
 function withoutOldBlocks(all: readonly SentTransaction[]): SentTransaction[] {

@@ -5,7 +5,6 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +25,6 @@ import org.morphogen.snapshot.BlockInfo;
  * user. Thread-safe.
  */
 public final class SentStore {
-    private static final int MAX_TRANSACTIONS = 4096;
-    /** Bounds the transactions with their receipts, as JSON. One of them may have megabytes of data or logs. */
     private static final long MAX_BYTES = 32 << 20;
 
     /**
@@ -42,7 +39,7 @@ public final class SentStore {
     private final List<SentFolder> adopted = new ArrayList<>();
     private final Map<Bytes32, SentTransaction> all = new HashMap<>();
     private final Map<Bytes32, Long> sizes = new HashMap<>();
-    private final long maxBytes;
+    private final Eviction eviction;
     private final boolean remembers;
     private Optional<BlockInfo> latest = Optional.empty();
 
@@ -52,7 +49,8 @@ public final class SentStore {
 
     SentStore(Path folder, long maxBytes, boolean remembers) {
         this.folder = new SentFolder(folder);
-        this.maxBytes = maxBytes;
+        this.eviction = new Eviction(
+                maxBytes, one -> sizes.getOrDefault(one.transaction().hash(), 0L));
         this.remembers = remembers;
         this.folder.load((one, bytes) -> {
             all.put(one.transaction().hash(), one);
@@ -185,7 +183,7 @@ public final class SentStore {
                 .findFirst();
     }
 
-    /** Records a transaction that is about to be sent; false if it is already stored. Evicts the oldest when full. */
+    /** Records a transaction that is about to be sent; false if it is already stored. */
     synchronized boolean add(Transaction transaction, OptionalLong now) {
         if (all.containsKey(transaction.hash())) {
             return false;
@@ -210,31 +208,8 @@ public final class SentStore {
         }
     }
 
-    /** Forgets the oldest transactions beyond the limits, but never the newest. For bytes, settled ones go first. */
     private void trim() {
-        Comparator<SentTransaction> oldestFirst = Comparator.comparingLong(SentTransaction::sequence);
-        while (all.size() > MAX_TRANSACTIONS) {
-            remove(Collections.min(all.values(), oldestFirst).transaction().hash());
-        }
-        long newest = nextSequence() - 1;
-        Predicate<SentTransaction> isNeeded = one -> !one.isSettled() || one.sequence() == newest;
-        Comparator<SentTransaction> order = Comparator.comparing(isNeeded::test).thenComparing(oldestFirst);
-        while (countedBytes(isNeeded) > maxBytes) {
-            remove(Collections.min(all.values(), order).transaction().hash());
-        }
-    }
-
-    /**
-     * A needed transaction counts for at most half of the limit. Otherwise a contract could evict it with its logs, and
-     * the parties would see the search for its hash.
-     */
-    private long countedBytes(Predicate<SentTransaction> isNeeded) {
-        long bytes = 0;
-        for (Map.Entry<Bytes32, SentTransaction> one : all.entrySet()) {
-            long size = sizes.getOrDefault(one.getKey(), 0L);
-            bytes += isNeeded.test(one.getValue()) ? Math.min(size, maxBytes / 2) : size;
-        }
-        return bytes;
+        eviction.among(all.values()).forEach(one -> remove(one.transaction().hash()));
     }
 
     /** Records that a node accepted the transaction, which now replaces earlier ones with the same nonce. */
@@ -243,6 +218,7 @@ public final class SentStore {
         SentTransaction known = find(transaction.hash()).orElseThrow();
         long height = now.orElse(Submission.UNDATED);
         put(known.with(new Submission(nextSequence(), true, height, relay, false)), true);
+        trim();
     }
 
     /** Marks a transaction as dropped; false if it was resent, removed or marked meanwhile. */

@@ -226,6 +226,39 @@ class RelayTest {
         assertThat(hashes).map(hash -> store.find(hash).isPresent()).containsExactly(true, false, true, true);
     }
 
+    @Test
+    void aPendingTransactionOutlastsManyThatAreNotAccepted() {
+        SentStore store = new SentStore(folder, 2_000, true);
+        store.accept(Transaction.parse(RAW).orElseThrow(), OptionalLong.of(100), "");
+        for (byte nonce = 10; nonce < 30; nonce++) {
+            byte[] raw = RAW.clone();
+            raw[2] = nonce;
+            store.add(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100));
+        }
+
+        SentStore again = new SentStore(folder);
+        assertThat(again.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
+        assertThat(again.all()).hasSizeBetween(2, 3);
+    }
+
+    @Test
+    void aPendingTransactionOutlastsAnotherSendersLargeOnes() {
+        SentStore store = new SentStore(folder, 2_000, true);
+        store.accept(Transaction.parse(RAW).orElseThrow(), OptionalLong.of(100), "");
+        for (int nonce = 1; nonce < 10; nonce++) {
+            String raw = "f8d0%02x0182520894%s80b870%s%s"
+                    .formatted(
+                            nonce,
+                            "35".repeat(20),
+                            "00".repeat(112),
+                            HexFormat.of().formatHex(RAW, 43, 110));
+            store.accept(Transaction.parse(HexFormat.of().parseHex(raw)).orElseThrow(), OptionalLong.of(100), "");
+        }
+
+        assertThat(store.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
+        assertThat(store.all()).hasSizeBetween(2, 4);
+    }
+
     private static SentTransaction mined(SentTransaction sent, int receiptBytes) {
         ObjectNode empty = new ObjectMapper().createObjectNode();
         JsonNode receipt = empty.textNode("0".repeat(receiptBytes));

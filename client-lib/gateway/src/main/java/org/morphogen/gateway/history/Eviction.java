@@ -1,0 +1,65 @@
+package org.morphogen.gateway.history;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the records of transactions that exceed the limits. Any caller can make records that no relay accepts, so
+ * those have limits of their own.
+ *
+ * @param maxBytes bounds the accepted records as JSON. One of them may have megabytes of logs
+ */
+record Eviction(long maxBytes, ToLongFunction<SentTransaction> bytesOf) {
+    private static final int MAX_TRANSACTIONS = 4096;
+
+    List<SentTransaction> among(Collection<SentTransaction> all) {
+        return Stream.concat(
+                        beyond(all.stream().filter(SentTransaction::accepted), maxBytes),
+                        beyond(all.stream().filter(one -> !one.accepted()), maxBytes / 4))
+                .toList();
+    }
+
+    /**
+     * Never evicts the newest record. For size, settled ones go first. A needed one counts for at most half of the
+     * limit. Otherwise a contract could evict it with its logs, and the parties would see the search for its hash.
+     */
+    private Stream<SentTransaction> beyond(Stream<SentTransaction> records, long limit) {
+        List<SentTransaction> kept = records.sorted(Comparator.comparingLong(SentTransaction::sequence))
+                .collect(Collectors.toCollection(ArrayList::new));
+        ToLongFunction<SentTransaction> counted =
+                one -> one.isSettled() && one.sequence() < kept.getLast().sequence()
+                        ? bytesOf.applyAsLong(one)
+                        : Math.min(bytesOf.applyAsLong(one), limit / 2);
+        List<SentTransaction> evicted = new ArrayList<>();
+        while (kept.size() > MAX_TRANSACTIONS
+                || kept.stream().mapToLong(counted).sum() > limit) {
+            SentTransaction next = kept.stream()
+                    .limit(kept.size() - 1)
+                    .filter(one -> one.isSettled() && kept.size() <= MAX_TRANSACTIONS)
+                    .findFirst()
+                    .orElseGet(() -> oldestOfLargestSender(kept, counted));
+            kept.remove(next);
+            evicted.add(next);
+        }
+        return evicted.stream();
+    }
+
+    /** A caller who fills the store with transactions of its own thus evicts those. */
+    private static SentTransaction oldestOfLargestSender(
+            List<SentTransaction> kept, ToLongFunction<SentTransaction> counted) {
+        Map<String, Long> bySender = kept.stream()
+                .collect(Collectors.groupingBy(one -> one.transaction().sender(), Collectors.summingLong(counted)));
+        ToLongFunction<SentTransaction> sizeOf =
+                one -> bySender.getOrDefault(one.transaction().sender(), 0L);
+        return kept.stream()
+                .limit(kept.size() - 1)
+                .reduce((found, one) -> sizeOf.applyAsLong(one) > sizeOf.applyAsLong(found) ? one : found)
+                .orElseThrow();
+    }
+}
