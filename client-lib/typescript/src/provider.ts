@@ -97,9 +97,9 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     }),
     eth_chainId: async () => {
       warnOnce(chainId.warning());
-      return quantity(chainId.value);
+      return quantity(chainId.stated());
     },
-    net_version: async () => `${chainId.value}`,
+    net_version: async () => `${chainId.stated()}`,
     eth_blockNumber: async () => {
       chainId.requireSameChain();
       return quantity((await head.latest()).number);

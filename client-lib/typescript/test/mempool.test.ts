@@ -27,7 +27,13 @@ async function sentThroughWallet() {
   const head = { last: blockAt(0), isFresh: true };
   const chainId = new ChainId(1, { chainIds: () => [1, 1] } as any);
   const relay = new Relay({ request: async ({ method }) => answers[method] }, '', chainId, sent, head, Error);
-  const mempool = new Mempool(sent, new PendingTransactions(sent, () => head.last), relay, () => head.last);
+  const mempool = new Mempool(
+    sent,
+    new PendingTransactions(sent, () => head.last),
+    relay,
+    () => head.last,
+    () => undefined,
+  );
   await relay.send('eth_sendTransaction', []);
   await settled();
   return { answers, relay, sent, nonceAt: (number: number) => mempool.nextNonce(SENDER, 9, blockAt(number)) };

@@ -26,11 +26,13 @@ import { boundToChain } from './methods/chain-guard.js';
 import { chainMethods } from './methods/chain-methods.js';
 import { deadlineMethods } from './methods/deadline-methods.js';
 import { EvmCalls } from './methods/evm-calls.js';
+import { fillMethod } from './methods/fill-method.js';
 import { FilterMethods } from './methods/filter-methods.js';
 import { isWalletMethod } from './methods/forwarding.js';
 import { nodeMethods } from './methods/node-methods.js';
 import { stateMethods } from './methods/state-methods.js';
 import { type Notification, Subscriptions } from './methods/subscriptions.js';
+import { syncSendMethod } from './methods/sync-send-method.js';
 import { bytesOf, listOf, type Method } from './rpc/parameters.js';
 import { asProviderError, refused } from './rpc/rpc-error.js';
 import type { WalletSettings } from './settings.js';
@@ -102,7 +104,13 @@ export class WalletNode {
     const unanswered = (message: string): Error => unansweredByRelay(message, parties);
     this.relay = fallback && new Relay(fallback, relayUrl, peers.chainId, sent, head, unanswered);
     this.pending = new PendingTransactions(sent, () => head.last, peers.dropped);
-    const mempool = new Mempool(sent, this.pending, this.relay, () => head.last);
+    const mempool = new Mempool(
+      sent,
+      this.pending,
+      this.relay,
+      () => head.last,
+      (account, block) => this.state.cachedNonce(account, block),
+    );
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);
     // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. If only the
@@ -135,11 +143,16 @@ export class WalletNode {
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
     this.ownMethods = nodeMethods(peers.chainId, head, () => this.fromParties(() => head.latest()));
-    this.methods = {
+    const methods = {
       ...this.ownMethods,
       ...stateMethods(names, this.state, calls, mempool),
       ...deadlineMethods({ ...chainMethods(this.history, mempool), ...filters.methods() }, upstream),
       ...this.subscriptions.methods(),
+    };
+    this.methods = {
+      ...methods,
+      eth_fillTransaction: fillMethod(methods),
+      eth_sendRawTransactionSync: syncSendMethod((method, params) => this.request(method, params), this.history, clock),
     };
   }
 

@@ -352,6 +352,9 @@ export class Story {
         ? value.after + all.map((one) => word(BigInt(one)).slice(2)).join('')
         : [...all, ...this.expanded(value.and)];
     }
+    if (value.zeros) {
+      return value.between.join('00'.repeat(value.zeros));
+    }
     if (value.range) {
       return Array.from({ length: value.range }, (_, i) => quantity(i));
     }

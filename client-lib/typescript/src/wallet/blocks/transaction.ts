@@ -1,5 +1,5 @@
 import { type NestedUint8Array, RLP } from '@ethereumjs/rlp';
-import { bigIntToUnpaddedBytes, bytesToBigInt, concatBytes, hexToBytes } from '@ethereumjs/util';
+import { bigIntToUnpaddedBytes, bytesToBigInt, bytesToHex, concatBytes, hexToBytes } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
 import { type Fields, quantity } from '../rpc/parameters.js';
 import { rlpItems } from './rlp-items.js';
@@ -151,6 +151,14 @@ export class Transaction {
       blockTimestamp: null,
       transactionIndex: null,
     };
+  }
+
+  /** Returns the answer of eth_fillTransaction for these fields: a transaction whose signature is zero. */
+  static unsigned(fields: Fields): { raw: Hex; tx: Json } {
+    const transaction = Transaction.of({ ...fields, v: '0x0', yParity: '0x0', r: '0x0', s: '0x0' });
+    const { type, hash, raw } = transaction;
+    const absent = { gasPrice: null, maxPriorityFeePerGas: null, maxFeePerGas: null };
+    return { raw: bytesToHex(raw), tx: { ...absent, v: '0x0', ...transaction.signed(), type: quantity(type), hash } };
   }
 
   /** Returns the decoded RLP fields, plus the chainId that a legacy transaction encodes in `v` (EIP-155). */

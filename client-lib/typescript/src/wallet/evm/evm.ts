@@ -1,13 +1,17 @@
 import type { Hex } from '../../hex.js';
+import { isPending } from '../rpc/block-name.js';
+import type { Fields } from '../rpc/parameters.js';
 import { failed, invalid, ProviderError } from '../rpc/rpc-error.js';
 import { createAccessList } from './access-list.js';
 import { call } from './call.js';
+import { precedingOf, stateAfter } from './earlier.js';
 import { Engine } from './engine.js';
 import { type CallBlock, Environment } from './environment.js';
 import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
 import { type Found, type Leaf, Leaves, LeafCache } from './leaves.js';
 import { type Attempt, Machine } from './machine.js';
+import { MemoryBudget, MemoryShare } from './memory.js';
 import { MAX_PRECOMPILE_GAS, Meter } from './meter.js';
 import { PrecompileTooLong } from './precompile-bound.js';
 import { Reads } from './reads.js';
@@ -15,6 +19,7 @@ import { RequestText } from './request-text.js';
 import { type Message, NO_BLOCK_OVERRIDES, readRequest } from './request.js';
 import { Simulation } from './simulate.js';
 import { readSimulation } from './simulation-request.js';
+import type { RunState } from './state.js';
 import { TimeSlices, Turns } from './time-slices.js';
 import { WarmUps } from './warm-up.js';
 
@@ -25,14 +30,30 @@ import { WarmUps } from './warm-up.js';
 type Method = (
   parameters: readonly unknown[],
   chainId: number,
+  earlier: readonly Fields[],
 ) => (attempt: Attempt, fork: Fork, block: CallBlock) => Promise<unknown>;
 
+/**
+ * A request for `pending` runs after its sender's earlier transactions. Any other that is given some runs both ways,
+ * so that what it reads does not depend on a revert, and takes the second result only if the first fails.
+ */
 function ofOneMessage(answer: (machine: Machine, message: Message, chainId: number) => Promise<unknown>): Method {
-  return (parameters, chainId) => {
+  return (parameters, chainId, earlier) => {
     const request = readRequest(parameters, BigInt(chainId));
-    return (attempt, fork, block) => {
+    const preceding = precedingOf(request.message, earlier, BigInt(chainId));
+    return async (attempt, fork, block) => {
       const machine = new Machine(attempt, new Environment(fork, block, request.block), request.accounts);
-      return answer(machine, request.message, chainId);
+      const run = (state?: RunState): Promise<unknown> =>
+        answer(state ? machine.after(state) : machine, request.message, chainId);
+      const runEarlier = (): Promise<RunState | undefined> => stateAfter(preceding, attempt, fork, block);
+      if (preceding.length === 0 || isPending(parameters[1])) {
+        return run(await runEarlier());
+      }
+      const alone = run();
+      await Promise.allSettled([alone]);
+      const after = runEarlier().then((state) => (state ? run(state) : alone));
+      await Promise.allSettled([after]);
+      return alone.catch(() => after);
     };
   };
 }
@@ -73,6 +94,8 @@ export interface EvmSettings {
 export interface CallState {
   /** The prefetched accounts and slots with which execution starts. */
   readonly first: Found;
+  /** The sender's own transactions that the block may lack, in JSON-RPC form and in the order of their nonces. */
+  readonly earlier?: readonly Fields[] | undefined;
   /**
    * Aborts the call when the EVM next yields to the event loop. An aborted call never invokes {@link CallState.done}.
    */
@@ -96,6 +119,7 @@ export interface CallState {
  */
 export class Evm {
   private readonly remembered = new LeafCache();
+  private readonly budget = new MemoryBudget();
   private readonly slices = new TimeSlices();
   private readonly engines = new Map<Fork, Promise<Engine>>();
 
@@ -112,10 +136,27 @@ export class Evm {
     block: CallBlock,
     state: CallState,
   ): Promise<unknown> {
-    const attemptAt = METHODS[method](parameters, this.settings.chainId);
+    const memory = new MemoryShare(this.budget);
+    try {
+      return await this.runUntilProven(method, parameters, block, state, memory);
+    } finally {
+      memory.close();
+    }
+  }
+
+  private async runUntilProven(
+    method: EvmMethod,
+    parameters: readonly unknown[],
+    block: CallBlock,
+    state: CallState,
+    memory: MemoryShare,
+  ): Promise<unknown> {
+    const { earlier = [] } = state;
+    const text = new RequestText([...parameters, ...earlier]);
+    memory.countRequest(text.length);
+    const attemptAt = METHODS[method](parameters, this.settings.chainId, earlier);
     const fork = forkOf(block.header, this.settings.chainId, this.settings.fork);
     const engine = await this.engineOf(fork);
-    const text = new RequestText(parameters);
     const leaves = new Leaves(this.remembered, block.header.hash);
     const turns = this.newTurns(state.signal);
     const { sendsCover = false } = this.settings;
@@ -125,12 +166,15 @@ export class Evm {
       const meter = new Meter(
         (instructions) => {
           reads.requireProgress(instructions);
+          memory.countLeaves(leaves.size + reads.missing.size);
           return turns.pace();
         },
         sendsCover ? MAX_PRECOMPILE_GAS_UNDER_COVER : MAX_PRECOMPILE_GAS,
+        memory,
       );
       const [outcome] = await Promise.allSettled([turns.spend(() => attemptAt({ engine, reads, meter }, fork, block))]);
       turns.throwIfAborted();
+      memory.throwIfRefused();
       if (reads.isProven) {
         state.done([...reads.all]);
         if (outcome.status === 'rejected') {
@@ -138,6 +182,7 @@ export class Evm {
         }
         return outcome.value;
       }
+      memory.countLeaves(leaves.size + reads.missing.size);
       const { missing, needed } = reads.missing.wanted();
       leaves.add(await state.read(missing, needed));
     }

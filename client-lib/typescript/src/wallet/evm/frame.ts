@@ -30,6 +30,7 @@ const JUMP = 0x56;
 const JUMPI = 0x57;
 const GAS = 0x5a;
 const JUMPDEST = 0x5b;
+const TSTORE = 0x5d;
 const PUSH1 = 0x60;
 const PUSH32 = 0x7f;
 const CREATE = 0xf0;
@@ -43,7 +44,17 @@ const WORK = { ofStep: 20, ofFrame: 2000, ofHashGas: 4, ofDecodedByte: 4 };
 
 const { INVALID_JUMP, OUT_OF_GAS } = EVMError.errorMessages;
 
-export async function runFrame(frame: Frame, common: Common, { opcodes, meter, watch }: FrameContext): Promise<void> {
+export async function runFrame(frame: Frame, common: Common, context: FrameContext): Promise<void> {
+  const { memory } = context.meter;
+  try {
+    memory?.enter(frame);
+    await runInstructions(frame, common, context);
+  } finally {
+    memory?.leave();
+  }
+}
+
+async function runInstructions(frame: Frame, common: Common, { opcodes, meter, watch }: FrameContext): Promise<void> {
   // If the code starts with a jump, ethereumjs has already scanned the code for JUMPDESTs. Count that scan's CPU cost.
   meter.instructions += frame.shouldDoJumpAnalysis ? 0 : WORK.ofDecodedByte * frame.code.length;
   frame.programCounter = 0;
@@ -54,9 +65,9 @@ export async function runFrame(frame: Frame, common: Common, { opcodes, meter, w
       meter.instructions += beginsFrame ? WORK.ofFrame : WORK.ofStep;
       watch?.(frame);
       await frame.interpreter.runStep(opcodes[opCode]);
-      if (!beginsFrame && frame.gasLeft < gasLeft) {
-        meter.instructions += Number(gasLeft - frame.gasLeft) * (opCode === KECCAK256 ? WORK.ofHashGas : 1);
-      }
+      const gas = !beginsFrame && frame.gasLeft < gasLeft ? Number(gasLeft - frame.gasLeft) : 0;
+      meter.instructions += gas * (opCode === KECCAK256 ? WORK.ofHashGas : 1);
+      meter.memory?.countStep(opCode, gas);
     }
     const turn = meter.pace();
     if (turn !== undefined) {
@@ -88,6 +99,7 @@ function runFastPath(frame: Frame, common: Common, opcodes: readonly Opcode[], m
         opcodeInfo.isAsync ||
         opcodeInfo.isInvalid ||
         opCode === GAS ||
+        opCode === TSTORE ||
         opCode === STOP
       ) {
         return true;

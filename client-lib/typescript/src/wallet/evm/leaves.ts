@@ -76,6 +76,10 @@ export class Leaves {
     readonly blockHash: Hex,
   ) {}
 
+  get size(): number {
+    return this.values.size + this.codes.size;
+  }
+
   add(found: Found): void {
     const names = Object.keys(found);
     for (const leaf of names.filter(isValue)) {

@@ -60,6 +60,7 @@ export interface Attempt {
 export class Machine {
   readonly reads: Reads;
   private readonly precompiles: PrecompileAddresses;
+  private base: RunState | undefined;
 
   /** Throws if the overrides move a precompile wrongly. */
   constructor(
@@ -72,12 +73,19 @@ export class Machine {
     this.precompiles = movePrecompiles(attempt.engine.precompiles, overrides);
   }
 
+  /** Returns a machine whose messages each run on a fresh copy of that state. */
+  after(base: RunState): Machine {
+    const machine = new Machine(this.attempt, this.environment, this.overrides);
+    machine.base = base;
+    return machine;
+  }
+
   /** Returns the state on which the next message executes, with state overrides applied. */
   state(): RunState {
     if (this.shared !== undefined) {
       return this.shared;
     }
-    const state = new RunState(this.reads);
+    const state = this.base?.copy() ?? new RunState(this.reads);
     state.override(this.overrides);
     return state;
   }

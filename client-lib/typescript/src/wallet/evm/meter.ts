@@ -1,4 +1,5 @@
 import { failed } from '../rpc/rpc-error.js';
+import type { MemoryShare } from './memory.js';
 
 /**
  * CPU budget of one attempt to answer an RPC request, in simple EVM instructions. The gas limit is not enough, since
@@ -22,9 +23,11 @@ export class Meter {
   instructions = 0;
   private checkedAt = 0;
 
+  /** @param memory absent for a warm-up, whose reads the parties see, and which no call may therefore disturb */
   constructor(
     private readonly check: (instructions: number) => Promise<void> | undefined,
     readonly maxPrecompileGas = MAX_PRECOMPILE_GAS,
+    readonly memory?: MemoryShare,
   ) {}
 
   /** Yields to other requests if the time slice is used up. Throws if the request is aborted or over its CPU budget. */

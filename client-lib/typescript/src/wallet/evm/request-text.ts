@@ -13,6 +13,10 @@ export class RequestText {
     this.text = JSON.stringify(parameters).toLowerCase();
   }
 
+  get length(): number {
+    return this.text.length;
+  }
+
   /** Whether the request contains the address. Leading zeros are ignored, since compilers drop them in bytecode. */
   names(address: Hex): boolean {
     let isNamed = this.answers.get(address);

@@ -73,6 +73,15 @@ export class RunState implements StateManagerInterface {
 
   constructor(private readonly chain: ChainState) {}
 
+  /** Returns an independent state with the same writes. Call only between transactions, and without overrides. */
+  copy(): RunState {
+    const copy = new RunState(this.chain);
+    this.accounts.forEach((account, address) => copy.accounts.set(address, account));
+    this.slotsBefore.forEach((value, slot) => copy.slotsBefore.set(slot, value));
+    copy.incarnations = this.incarnations;
+    return copy;
+  }
+
   /** Adds state overrides. Call only between transactions. */
   override(overrides: ReadonlyMap<Hex, AccountOverride>): void {
     overrides.forEach((one, address) => this.overrides.set(address, [...(this.overrides.get(address) ?? []), one]));

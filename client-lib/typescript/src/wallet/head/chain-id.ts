@@ -1,3 +1,4 @@
+import type { Hex } from '../../hex.js';
 import type { Requests } from '../../view/headers.js';
 import { CODE, failed } from '../rpc/rpc-error.js';
 import type { Parties } from './parties.js';
@@ -40,6 +41,29 @@ export class ChainId {
       (isKnown ? undefined : "Not both parties state a chain id, so 1 (mainnet) is assumed. Set 'chainId'.") ??
       (this.parties.chain().isPastAmsterdam ? UNKNOWN_RULES : undefined)
     );
+  }
+
+  /** Returns the id for a wallet to sign with. Fails while a party contradicts an id that is only assumed. */
+  stated(): number {
+    const [other] = this.unconfirmed();
+    if (other !== undefined) {
+      throw failed(
+        `A party states chain id ${other}, but ${this.value} is only assumed. Set 'chainId', or connect again once both state it.`,
+      );
+    }
+    return this.value;
+  }
+
+  /** Rejects a transaction that is signed for another chain, unless nobody has named this one. */
+  requireSignedFor(signed: Hex | undefined): void {
+    const isNamed =
+      this.given !== undefined || this.taken !== undefined || this.parties.chainIds().includes(this.value);
+    if (isNamed && signed !== undefined && BigInt(signed) !== BigInt(this.value)) {
+      throw failed(
+        `invalid chain id: the transaction is signed for chain ${BigInt(signed)}, but ${this.value} is in use, so it is ` +
+          "not sent. Check the wallet's network.",
+      );
+    }
   }
 
   /** Whether the id came from the parties, and both have moved to another chain. */

@@ -83,9 +83,8 @@ export class BlockQueries {
     }
     if (sizeOf(range) > limits.searchBlocks) {
       throw invalid(
-        `block range is too large: logs are searched in at most ${limits.searchBlocks} blocks at a time ` +
-          '(searchBlocks). Ask for several ranges. For all logs of a contract that many use, such as a shielded pool, ' +
-          'see publicLogs.',
+        `block range is too large: ${askForAtMost(limits.searchBlocks)} (searchBlocks). For all logs of a contract ` +
+          'that many use, such as a shielded pool, see publicLogs.',
       );
     }
     await this.requireReach(latest, range.first);
@@ -97,7 +96,7 @@ export class BlockQueries {
       }
     }
     if (logs.length > MAX_LOGS) {
-      throw failed(`query returned more than ${MAX_LOGS} results. Ask for fewer blocks.`);
+      throw failed(`query returned more than ${MAX_LOGS} results: ${askForAtMost(Math.ceil(sizeOf(range) / 2))}.`);
     }
     return logs;
   }
@@ -198,4 +197,9 @@ export class BlockQueries {
     }
     return older;
   }
+}
+
+/** Keep the wording: indexers such as Ponder match it, and then ask for ranges of that size. */
+function askForAtMost(blocks: number): string {
+  return `please limit the query to at most ${blocks} blocks`;
 }

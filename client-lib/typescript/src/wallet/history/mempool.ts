@@ -13,6 +13,9 @@ const GRACE_BLOCKS = 25;
 /** Long enough for two new circuits of Tor. A later answer counts for the next request. */
 const MAX_WAIT_MILLIS = 20_000;
 const MAX_ANSWERS = 256;
+/** Bounds on the transactions that run before a call. Their data may be that of one transaction of the largest size. */
+const MAX_EARLIER = 16;
+const MAX_EARLIER_CHARS = 300_000;
 
 /**
  * Keeps the user's pending transactions in step with the relay's mempool. A question shows the relay that the sender is
@@ -22,21 +25,42 @@ export class Mempool {
   /** By transaction and block, so that polling repeats no question. */
   private readonly answers = new Recent<string, Promise<boolean>>(MAX_ANSWERS);
 
+  /** @param cachedNonce returns an account's nonce if it is known without a lookup */
   constructor(
     private readonly sent: SentStore,
     private readonly pending: PendingTransactions,
     private readonly relay: Relay | undefined,
     private readonly latest: () => Block | undefined,
+    private readonly cachedNonce: (account: Hex, block: Block) => bigint | undefined,
   ) {}
 
   /** Returns the pending nonce of a sender who has `nonce` at this block. */
   async nextNonce(sender: Hex, nonce: number, block: Block): Promise<number> {
-    await this.complete(this.sent.all());
+    await this.completeAll();
     await awaitRelay(this.checkFrom(sender, nonce, block));
     const next = this.sent.nextNonce(sender, nonce, block);
     // The questions end at the first that fails, so they may not have reached the transaction with this nonce.
     this.dropIfExpired(this.sent.withNonce(sender, next), block);
     return next;
+  }
+
+  /** Returns a sender's first transactions that have not been found in this block or before it. Asks nobody. */
+  missingFrom(block: Block, sender: Hex): Json[] {
+    let chars = 0;
+    return this.sent
+      .all()
+      .filter(
+        ({ pending, outcome, searched }) => pending?.from === sender && !(outcome && searched!.number <= block.number),
+      )
+      .filter((one) => this.sent.isPending(one, block))
+      .map(({ pending }) => pending!)
+      .sort((one, other) => Number(one.nonce) - Number(other.nonce))
+      .slice(0, MAX_EARLIER)
+      .filter((one) => (chars += JSON.stringify(one).length) <= MAX_EARLIER_CHARS);
+  }
+
+  completeAll(): Promise<void> {
+    return this.complete(this.sent.all());
   }
 
   /** Answers eth_getTransactionByHash with what `find` returns, unless that is a transaction which was dropped. */
@@ -47,8 +71,21 @@ export class Mempool {
     if (found?.blockHash !== null || one === undefined || block === undefined) {
       return found;
     }
+    if (this.hasLostNonce(one, block)) {
+      this.sent.amend(one, { isDropped: true });
+      return null;
+    }
     await awaitRelay(this.check(one, block));
     return this.sent.isPending(one, block) ? found : null;
+  }
+
+  /**
+   * Returns whether the sender's nonce has moved on without a transaction, as by an authorization that somebody else has
+   * sent (EIP-7702). A lookup for this would show the parties that the wallet waits for a transaction.
+   */
+  private hasLostNonce({ pending, searched, outcome }: SentTransaction, block: Block): boolean {
+    const isSearched = pending !== undefined && outcome === undefined && searched?.hash === block.hash;
+    return isSearched && (this.cachedNonce(pending.from, block) ?? 0n) > BigInt(pending.nonce);
   }
 
   /** Asks the signing wallet again for those of these transactions of which it has told only the hash. */

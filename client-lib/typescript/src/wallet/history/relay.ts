@@ -6,6 +6,7 @@ import type { Hex } from '../../hex.js';
 import type { ChainHead } from '../head/chain-head.js';
 import type { ChainId } from '../head/chain-id.js';
 import { type Fields, isAbsent, quantity } from '../rpc/parameters.js';
+import { failed } from '../rpc/rpc-error.js';
 import type { SentStore } from './sent-store.js';
 import { type SentTransaction, UNDATED } from './sent-transaction.js';
 
@@ -13,6 +14,9 @@ import { type SentTransaction, UNDATED } from './sent-transaction.js';
 const IN_POOL = /already ?known|\bknown transaction/i;
 /** The errors of an interrupted fetch(). They have numeric codes, but are no refusals by the relay. */
 const INTERRUPTED = /^(Timeout|Abort)Error$/;
+
+/** The largest transaction that geth takes, blobs aside. */
+const MAX_BYTES = 128 << 10;
 
 /** Submits the user's transactions, and records them to answer later requests for receipts and pending nonces. */
 export class Relay {
@@ -43,9 +47,15 @@ export class Relay {
       return request();
     }
     const { hash } = transaction;
+    const size = transaction.raw.length;
+    if (size > MAX_BYTES) {
+      throw failed(`oversized data: transaction size ${size}, limit ${MAX_BYTES}`);
+    }
+    const pending = transaction.json();
+    this.chainId.requireSignedFor(pending.chainId);
     const before = this.sent.find(hash);
     const now = this.head.last?.number;
-    const record = { hash, pending: transaction.json(), sentAt: now };
+    const record = { hash, pending, sentAt: now };
     if (before === undefined) {
       // Record the transaction before sending it: it may be mined even if no response arrives.
       this.sent.add({ ...record, isAccepted: false });

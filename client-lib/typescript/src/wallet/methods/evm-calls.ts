@@ -4,6 +4,7 @@ import { EMPTY_ROOT, NO_CODE } from '../../trie/account.js';
 import type { CallState, Evm, EvmMethod } from '../evm/evm.js';
 import { type AccountLeaf, type Found, type Leaf, WARM_UP_OF } from '../evm/leaves.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
+import type { Fields } from '../rpc/parameters.js';
 import { isCode } from '../state/leaf.js';
 import type { Reading } from '../state/reading.js';
 import type { Value } from '../state/value.js';
@@ -19,10 +20,17 @@ export class EvmCalls implements WarmUpRunner {
     private readonly names: NamedBlocks,
   ) {}
 
-  async answer(method: EvmMethod, parameters: readonly unknown[], block: Block, reading: Reading): Promise<unknown> {
+  /** @param earlier the sender's own transactions that the block may lack */
+  async answer(
+    method: EvmMethod,
+    parameters: readonly unknown[],
+    block: Block,
+    reading: Reading,
+    earlier: readonly Fields[],
+  ): Promise<unknown> {
     const header = await this.names.header(block);
     const ancestors = this.names.chain.cachedAncestry(header.hash, MAX_ANCESTORS).map(({ parentHash }) => parentHash);
-    return this.evm.answer(method, parameters, { header, ancestors }, await callState(reading));
+    return this.evm.answer(method, parameters, { header, ancestors }, { ...(await callState(reading)), earlier });
   }
 
   /**

@@ -9,8 +9,8 @@ import { asProviderError } from '../rpc/rpc-error.js';
 /** Returns the JSON-RPC methods about the endpoint itself, such as eth_chainId. */
 export function nodeMethods(chainId: ChainId, head: ChainHead, latest: () => Promise<Block>): Record<string, Method> {
   return {
-    eth_chainId: async () => quantity(chainId.value),
-    net_version: async () => `${chainId.value}`,
+    eth_chainId: async () => quantity(chainId.stated()),
+    net_version: async () => `${chainId.stated()}`,
     net_listening: async () => true,
     net_peerCount: async () => quantity(2),
     web3_clientVersion: async () => 'Morphogen',

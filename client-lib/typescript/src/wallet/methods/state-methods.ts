@@ -5,8 +5,8 @@ import { type AccountLeaf, CODE_OF, type Leaf } from '../evm/leaves.js';
 import { requireFresh } from '../head/chosen-block.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import type { Mempool } from '../history/mempool.js';
-import { blockNameOf } from '../rpc/block-name.js';
-import { addressOf, type Method, quantity, requireAtMost } from '../rpc/parameters.js';
+import { blockNameOf, isPending } from '../rpc/block-name.js';
+import { addressOf, type Fields, type Method, optional, quantity, requireAtMost } from '../rpc/parameters.js';
 import { ProviderError } from '../rpc/rpc-error.js';
 import type { PrivateState } from '../state/private-state.js';
 import type { Reading } from '../state/reading.js';
@@ -20,6 +20,13 @@ function slotLeaves(wanted: readonly Slots[]): Leaf[] {
   const leaves = wanted.flatMap(({ address, slots }) => slots.map((slot) => address + slot));
   requireAtMost('slots', leaves.length, MAX_SLOTS);
   return leaves;
+}
+
+/** Returns whether a request is to see those of its sender's own transactions that `latest` lacks. */
+function followsOwnTransactions(method: EvmMethod, block: unknown): boolean {
+  return method === 'eth_estimateGas'
+    ? blockNameOf(block) === 'latest'
+    : method !== 'eth_simulateV1' && isPending(block);
 }
 
 /** Returns the JSON-RPC methods that read state, which comes only from the PIR servers. */
@@ -60,9 +67,18 @@ export function stateMethods(
 
   const run =
     (method: EvmMethod): Method =>
-    (params, signal) => {
+    async (params, signal) => {
+      const sender = followsOwnTransactions(method, params[1])
+        ? optional('from', (params[0] as Fields | undefined)?.from, addressOf)
+        : undefined;
+      // The signing wallet is asked before the read begins: a burst waits for open reads.
+      if (sender !== undefined) {
+        await mempool.completeAll();
+      }
       const reading = state.openCalls(method, params, signal);
-      return at(params[1], reading, (block) => calls.answer(method, params, block, reading));
+      return at(params[1], reading, (block) =>
+        calls.answer(method, params, block, reading, sender ? mempool.missingFrom(block, sender) : []),
+      );
     };
 
   const read = <T>(

@@ -25,6 +25,10 @@ export function blockNameOf(block: unknown): BlockName {
   return name.length === 66 ? (name.toLowerCase() as Hex) : Number(name);
 }
 
+export function isPending(block: unknown): boolean {
+  return ((block as { blockNumber?: unknown } | null | undefined)?.blockNumber ?? block) === 'pending';
+}
+
 export function isHash(name: BlockName): name is Hex {
   return typeof name === 'string' && name.startsWith('0x');
 }

@@ -1,8 +1,10 @@
 import type { MorphogenError } from '../../failure.js';
+import type { Hex } from '../../hex.js';
+import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
-import type { Leaf } from '../evm/leaves.js';
+import type { AccountLeaf, Leaf } from '../evm/leaves.js';
 import type { ChainHead } from '../head/chain-head.js';
 import { LagWatch } from '../head/lag-watch.js';
 import type { PartiesWithPlainReads } from '../head/parties.js';
@@ -148,6 +150,12 @@ export class PrivateState {
   /** Opens a state reader for an RPC request that executes in the EVM, such as eth_call. */
   openCalls(method: string, parameters: readonly unknown[], signal: AbortSignal | undefined): Reading {
     return new Reading(this.sources, profileOfCalls(method, parameters, this.sources.contracts), signal);
+  }
+
+  /** Returns an account's nonce if it is cached. Causes no traffic. */
+  cachedNonce(account: Hex, block: Block): bigint | undefined {
+    const cached = this.sources.cache.find(block, account) as AccountLeaf | undefined;
+    return cached && BigInt(cached.nonce);
   }
 
   /** Brings the cached state, including preloaded contracts, up to the newest block, unless the user is inactive. */

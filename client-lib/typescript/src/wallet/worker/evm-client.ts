@@ -64,7 +64,15 @@ export class EvmClient {
     const id = this.nextId++;
     const abort = (): void => this.abort(id, givenUp());
     try {
-      this.send({ id, method, params, header: header.rlp, ancestors, found: state.first } satisfies EvmRequest);
+      this.send({
+        id,
+        method,
+        params,
+        header: header.rlp,
+        ancestors,
+        found: state.first,
+        earlier: state.earlier,
+      } satisfies EvmRequest);
     } catch {
       throw invalid('params: must be JSON. Write quantities as hex strings.');
     }

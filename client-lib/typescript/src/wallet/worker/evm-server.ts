@@ -1,6 +1,7 @@
 // The EVM in the gateway's child process, or in the provider's Worker. Each message is the text of a JSON object:
 //   in    {"chainId", "fork"}                                  first; answered by {"ready": true}
-//   in    {"id", "method", "params", "header", "ancestors", "found"}    a request; "warmUp" has addresses as params
+//   in    {"id", "method", "params", "header", "ancestors", "found", "earlier"}
+//                                                              a request; "warmUp" has addresses as params
 //   out   {"id", "lacks", "needed"}                            asks for missing state; answered by {"id", "found"}
 //   in    {"id"}                                               aborts a request, at any time; it ends with an error
 //   out   {"id"}                                               heartbeat of a running or queued request
@@ -18,6 +19,7 @@ export interface EvmRequest {
   readonly header: Hex;
   readonly ancestors: readonly Hex[];
   readonly found: Found;
+  readonly earlier?: CallState['earlier'];
 }
 
 export interface EvmReply {
@@ -89,11 +91,12 @@ export class EvmServer {
     return found;
   }
 
-  private async answer(evm: Evm, { id, method, params, header, ancestors, found }: EvmRequest): Promise<void> {
+  private async answer(evm: Evm, { id, method, params, header, ancestors, found, earlier }: EvmRequest): Promise<void> {
     let read: readonly Leaf[] | undefined;
     const controller = new AbortController();
     const state: CallState = {
       first: found,
+      earlier,
       signal: controller.signal,
       read: (lacks, needed) => this.ask(id, lacks, needed),
       done: (all) => (read = all),

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.ChainHead;
@@ -33,10 +34,12 @@ import org.morphogen.gateway.history.SentStore;
 import org.morphogen.gateway.methods.ChainMethods;
 import org.morphogen.gateway.methods.DeadlineMethods;
 import org.morphogen.gateway.methods.EvmCalls;
+import org.morphogen.gateway.methods.FillMethod;
 import org.morphogen.gateway.methods.FilterMethods;
 import org.morphogen.gateway.methods.NodeMethods;
 import org.morphogen.gateway.methods.StateMethods;
 import org.morphogen.gateway.methods.Subscriptions;
+import org.morphogen.gateway.methods.SyncSendMethod;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
@@ -105,7 +108,6 @@ final class WalletNode implements AutoCloseable {
                 .map(node -> new Relay(
                         node, sent, head::last, head::isFresh, why -> FirstCause.unansweredByRelay(why, parties)));
         this.pending = new PendingTransactions(sent, head::last);
-        Mempool mempool = new Mempool(sent, pending, relay, chainId);
         this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
         StateFiles files = new StateFiles(
@@ -129,6 +131,7 @@ final class WalletNode implements AutoCloseable {
                 trustsChangeLists,
                 clock,
                 wallClock);
+        Mempool mempool = new Mempool(sent, pending, relay, chainId, state::cachedNonce);
         this.filters = new FilterMethods(names, history, clock);
         RpcMethods ofChain = new StateMethods(
                 names,
@@ -136,15 +139,22 @@ final class WalletNode implements AutoCloseable {
                 calls,
                 mempool,
                 DeadlineMethods.around(new ChainMethods(names, history, relay, mempool, filters), upstream));
-        this.methods = new NodeMethods(chainId::value, this::latest, head::last, (method, parameters) -> {
+        RpcMethods basic = new NodeMethods(chainId::stated, this::latest, head::last, (method, parameters) -> {
             usage.note();
             requireSameChain();
             if (method.equals("eth_sendRawTransaction")) {
-                peers.relay().ifPresent(node -> chainId.requireMaySend(() -> node.reply("eth_chainId")));
+                peers.relay()
+                        .ifPresent(node -> requireMaySend(node, Parameters.bytes("transaction", parameters.at(0))));
                 return ofChain.answer(method, parameters);
             }
             return fromParties(() -> ofChain.answer(method, parameters));
         });
+        this.methods = new FillMethod(new SyncSendMethod(basic, history, clock));
+    }
+
+    private void requireMaySend(Relay.Node relay, byte[] raw) {
+        chainId.requireMaySend(() -> relay.reply("eth_chainId"));
+        Transaction.parse(raw).flatMap(Transaction::chainId).ifPresent(chainId::requireSignedFor);
     }
 
     private BlockInfo latest() throws InterruptedException {

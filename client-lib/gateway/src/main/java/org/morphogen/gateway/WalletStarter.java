@@ -126,7 +126,7 @@ final class WalletStarter implements AutoCloseable {
 
     RpcMethods methods() {
         RpcMethods waiting = new NodeMethods(
-                () -> awaitNode().chainId().value(),
+                () -> awaitNode().chainId().stated(),
                 () -> awaitNode().head().latest(),
                 Optional::empty,
                 (method, parameters) -> awaitNode().methods().answer(method, parameters));

@@ -584,6 +584,11 @@ final class Story implements AutoCloseable {
                             + all.stream().map(one -> "0".repeat(24) + one).collect(Collectors.joining()))
                     : list;
         }
+        if (value.has("zeros")) {
+            return TextNode.valueOf(value.at("/between/0").asText()
+                    + "00".repeat(value.path("zeros").asInt())
+                    + value.at("/between/1").asText());
+        }
         if (value.has("range")) {
             return JSON.valueToTree(IntStream.range(0, value.path("range").asInt())
                     .mapToObj(Hex::of)

@@ -35,6 +35,13 @@ final class StoryEvm implements Evm {
         if (parameters.path(0).has("rounds")) {
             return search(parameters.at("/0/to").asText(), parameters.at("/0/rounds"), state);
         }
+        if (parameters.at("/0/to").asText().equals("0x" + "5d".repeat(20))) {
+            state.done(JSON.arrayNode());
+            return JSON.arrayNode()
+                    .addAll(state.earlier().stream()
+                            .map(one -> one.path("nonce"))
+                            .toList());
+        }
         Run run = new Run(state, state.first(), JSON.arrayNode(), publicCodes, compute);
         JsonNode result = run.call(
                 parameters.at("/0/to").asText(),

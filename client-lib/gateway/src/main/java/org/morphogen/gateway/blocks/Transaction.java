@@ -175,6 +175,30 @@ public final class Transaction {
         return json;
     }
 
+    /** Returns the chain that the transaction is signed for; empty for one without replay protection. */
+    public Optional<BigInteger> chainId() {
+        return signed().optional("chainId").map(Hex::number);
+    }
+
+    /**
+     * Returns the answer of eth_fillTransaction for these fields: a transaction whose signature is zero. Throws
+     * IllegalArgumentException if a field is malformed.
+     */
+    public static ObjectNode unsigned(ObjectNode fields) {
+        Transaction transaction =
+                of(fields.deepCopy().put("v", "0x0").put("r", "0x0").put("s", "0x0"));
+        ObjectNode filled = JsonNodeFactory.instance.objectNode().put("raw", Hex.of(transaction.raw()));
+        filled.putObject("tx")
+                .putNull("gasPrice")
+                .putNull("maxPriorityFeePerGas")
+                .putNull("maxFeePerGas")
+                .put("v", "0x0")
+                .put("type", Hex.of(transaction.type))
+                .put("hash", transaction.hash.toString())
+                .setAll(transaction.signed());
+        return filled;
+    }
+
     /** Returns the decoded RLP fields, plus the chainId that a legacy transaction encodes in {@code v} (EIP-155). */
     private ObjectNode signed() {
         ObjectNode fields = shapeOf(type).decode(new RlpReader(rlp));

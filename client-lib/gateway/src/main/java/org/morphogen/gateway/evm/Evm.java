@@ -25,6 +25,11 @@ public interface Evm {
             return JsonNodeFactory.instance.objectNode();
         }
 
+        /** Returns the sender's own transactions that the block may lack, in the order of their nonces. */
+        default List<JsonNode> earlier() {
+            return List.of();
+        }
+
         /** Called when execution has finished, with the accounts, slots and code that it read. */
         default void done(JsonNode read) {}
 

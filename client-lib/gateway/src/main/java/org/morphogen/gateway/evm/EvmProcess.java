@@ -58,6 +58,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
                 .put("header", Hex.of(headers.getFirst().rlp()));
         request.set("params", parameters);
         request.set("found", state.first());
+        request.putArray("earlier").addAll(state.earlier());
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));
         try (NodeScript.Exchange exchange = script.ask(request)) {

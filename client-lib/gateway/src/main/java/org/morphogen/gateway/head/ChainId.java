@@ -42,6 +42,26 @@ public final class ChainId {
         return taken.orElse(configured());
     }
 
+    /** Returns the id for a wallet to sign with. Throws while a party contradicts an id that is only assumed. */
+    public long stated() {
+        List<Long> others = unconfirmed();
+        if (!others.isEmpty()) {
+            throw RpcError.failed("A party states chain id " + others.getFirst() + ", but " + value()
+                    + " is only assumed. Set --chain-id, or restart once both state it.");
+        }
+        return value();
+    }
+
+    /** Throws if a transaction is signed for another chain, unless nobody has named this one. */
+    public void requireSignedFor(BigInteger signed) {
+        boolean isNamed =
+                given.isPresent() || taken.isPresent() || parties.chainIds().contains(OptionalLong.of(value()));
+        if (isNamed && !signed.equals(BigInteger.valueOf(value()))) {
+            throw RpcError.failed("invalid chain id: the transaction is signed for chain " + signed + ", but " + value()
+                    + " is in use, so it is not sent. Check the wallet's network.");
+        }
+    }
+
     /** Returns the chain's name, if it is a well-known one. */
     public Optional<String> name() {
         return Optional.ofNullable(NAMES.get(value()));

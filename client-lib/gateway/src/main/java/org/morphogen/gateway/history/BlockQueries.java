@@ -187,9 +187,9 @@ public record BlockQueries(
             return publicLogs.get().logs(filter, range, latest, () -> store.cachedIn(latest, range));
         }
         if (range.size() > limits.searchBlocks()) {
-            throw RpcError.parameters("block range is too large: logs are searched in at most " + limits.searchBlocks()
-                    + " blocks at a time (--search-blocks). Ask for several ranges. For all logs of a contract that"
-                    + " many use, such as a shielded pool, see --public-logs.");
+            throw RpcError.parameters("block range is too large: " + askForAtMost(limits.searchBlocks())
+                    + " (--search-blocks). For all logs of a contract that many use, such as a shielded pool, see"
+                    + " --public-logs.");
         }
         requireReach(latest, range.first());
         List<JsonNode> logs = new ArrayList<>();
@@ -200,8 +200,14 @@ public record BlockQueries(
             }
         }
         if (logs.size() > MAX_LOGS) {
-            throw RpcError.failed("query returned more than " + MAX_LOGS + " results. Ask for fewer blocks.");
+            throw RpcError.failed("query returned more than " + MAX_LOGS + " results: "
+                    + askForAtMost(Math.ceilDiv(range.size(), 2)) + ".");
         }
         return logs;
+    }
+
+    /** Keep the wording: indexers such as Ponder match it, and then ask for ranges of that size. */
+    private static String askForAtMost(long blocks) {
+        return "please limit the query to at most " + blocks + " blocks";
     }
 }

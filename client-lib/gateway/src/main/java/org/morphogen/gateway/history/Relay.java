@@ -33,6 +33,9 @@ public record Relay(
     /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
     private static final Pattern IN_POOL = Pattern.compile("(?i)already ?known|\\bknown transaction");
 
+    /** The largest transaction that geth takes, blobs aside. */
+    private static final int MAX_BYTES = 128 << 10;
+
     /**
      * Calls a JSON-RPC endpoint and returns the whole response, whether result or error. Throws MorphogenException if
      * no response arrives.
@@ -64,6 +67,10 @@ public record Relay(
     /** Answers eth_sendRawTransaction. A rejection keeps the execution client's own error code and message. */
     public JsonNode send(byte[] raw) {
         Optional<Transaction> transaction = Transaction.parse(raw);
+        int size = transaction.map(one -> one.raw().length).orElse(0);
+        if (size > MAX_BYTES) {
+            throw RpcError.failed("oversized data: transaction size " + size + ", limit " + MAX_BYTES);
+        }
         boolean isDated = isFresh.getAsBoolean();
         OptionalLong now = latest.get().stream().mapToLong(BlockInfo::number).findFirst();
         // Record the transaction before sending it: it may be mined even if no response arrives.

@@ -138,6 +138,11 @@ record SentTransaction(
         return !isSettled && !submission.isDropped() && age <= MAX_PENDING_BLOCKS && age >= -BlockRange.ALIGNED;
     }
 
+    /** Returns whether this transaction or its replacement was found in this block or before it. */
+    boolean isFoundBy(BlockInfo block) {
+        return outcome.isPresent() && searched.orElseThrow().number() <= block.number();
+    }
+
     /** Returns whether the block in which this transaction or its replacement was found is too deep for a reorg. */
     boolean isDeep(BlockInfo latest) {
         return outcome.isPresent() && latest.number() - searched.orElseThrow().number() >= SETTLED_DEPTH;

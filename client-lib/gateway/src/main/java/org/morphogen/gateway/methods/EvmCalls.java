@@ -35,8 +35,13 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
     private static final int MAX_ANCESTORS = 256;
 
-    /** Answers eth_call, eth_estimateGas, eth_createAccessList or eth_simulateV1. */
-    public JsonNode answer(String method, Parameters parameters, BlockInfo block, Reading reading)
+    /**
+     * Answers eth_call, eth_estimateGas, eth_createAccessList or eth_simulateV1.
+     *
+     * @param earlier the sender's own transactions that the block may lack
+     */
+    public JsonNode answer(
+            String method, Parameters parameters, BlockInfo block, Reading reading, List<JsonNode> earlier)
             throws InterruptedException {
         List<BlockHeader> headers = new ArrayList<>(List.of(names.header(block)));
         names.chain()
@@ -44,7 +49,7 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
                 .limit(MAX_ANCESTORS - 1)
                 .forEach(headers::add);
         JsonNode values = parameters.values().isArray() ? parameters.values() : JSON.arrayNode();
-        return evm.answer(method, values, headers, new CallState(reading));
+        return evm.answer(method, values, headers, new CallState(reading, earlier));
     }
 
     /**
@@ -67,11 +72,18 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
 
     private static final class CallState implements Evm.State {
         private final Reading reading;
+        private final List<JsonNode> earlier;
         /** Accounts and slots that the call will probably read, and that have not been passed to the EVM yet. */
         private final Set<Leaf> likely = new LinkedHashSet<>();
 
-        CallState(Reading reading) {
+        CallState(Reading reading, List<JsonNode> earlier) {
             this.reading = reading;
+            this.earlier = earlier;
+        }
+
+        @Override
+        public List<JsonNode> earlier() {
+            return earlier;
         }
 
         /**

@@ -90,10 +90,23 @@ public final class StateMethods implements RpcMethods {
                 yield at(
                         parameters.block(1),
                         state.openCalls(method, parameters),
-                        (block, reading) -> evm.answer(method, parameters, block, reading));
+                        (block, reading) ->
+                                evm.answer(method, parameters, block, reading, earlier(method, parameters, block)));
             }
             default -> others.answer(method, parameters);
         };
+    }
+
+    /** Returns those of its sender's own transactions that a request is to see, although its block may lack them. */
+    private List<JsonNode> earlier(String method, Parameters parameters, BlockInfo block) {
+        JsonNode name = parameters.at(1).has("blockNumber") ? parameters.at(1).path("blockNumber") : parameters.at(1);
+        boolean followsOwn = method.equals("eth_estimateGas")
+                ? parameters.block(1) == BlockName.Tag.LATEST
+                : !method.equals("eth_simulateV1") && name.asText().equals("pending");
+        return followsOwn && parameters.at(0).hasNonNull("from")
+                ? mempool.missingFrom(
+                        block, Hex.of(Parameters.address(parameters.at(0).path("from"))))
+                : List.of();
     }
 
     /**

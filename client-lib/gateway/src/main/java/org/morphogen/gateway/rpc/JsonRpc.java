@@ -49,7 +49,8 @@ public final class JsonRpc {
             "eth_call",
             "eth_estimateGas",
             "eth_createAccessList",
-            "eth_simulateV1");
+            "eth_simulateV1",
+            "eth_fillTransaction");
 
     private final RpcMethods methods;
     private final Cancellation cancellation;
@@ -157,7 +158,7 @@ public final class JsonRpc {
     }
 
     private static boolean isSending(JsonNode call) {
-        return call.path("method").asText().equals("eth_sendRawTransaction");
+        return call.path("method").asText().startsWith("eth_sendRawTransaction");
     }
 
     private static Optional<byte[]> await(FutureTask<Optional<byte[]>> read) throws InterruptedException {

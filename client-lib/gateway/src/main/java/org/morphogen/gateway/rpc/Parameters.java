@@ -74,15 +74,20 @@ public record Parameters(JsonNode values, Cancellation cancellation, boolean isO
         return HexFormat.of().parseHex(text, Math.min(2, text.length()), text.length());
     }
 
-    /** Parses a count or index, in hex or decimal, and clamps it to {@code limit}. */
-    public static int count(String what, JsonNode value, int limit) {
-        String text = value.isTextual() || value.isIntegralNumber() ? value.asText() : "";
-        BigInteger count = text.matches("[0-9]{1,15}")
-                ? new BigInteger(text)
+    /** Parses a quantity, in hex or as a JSON number. */
+    public static BigInteger number(String what, JsonNode value) {
+        return value.isIntegralNumber() && value.canConvertToLong() && value.asLong() >= 0
+                ? value.bigIntegerValue()
                 : new BigInteger(
                         text(value, NUMBER, what + ": must be a hex number with 0x, of at most 32 bytes.")
                                 .substring(2),
                         16);
+    }
+
+    /** Parses a count or index, in hex or decimal, and clamps it to {@code limit}. */
+    public static int count(String what, JsonNode value, int limit) {
+        String text = value.isTextual() || value.isIntegralNumber() ? value.asText() : "";
+        BigInteger count = text.matches("[0-9]{1,15}") ? new BigInteger(text) : number(what, value);
         return count.min(BigInteger.valueOf(limit)).intValue();
     }
 

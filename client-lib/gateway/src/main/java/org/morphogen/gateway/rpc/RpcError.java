@@ -17,6 +17,7 @@ public final class RpcError extends RuntimeException {
     private static final int METHOD = -32601;
     private static final int PARAMETERS = -32602;
     private static final int SERVER = -32000;
+    private static final int NOT_MINED = 4;
 
     private final int code;
     private final String text;
@@ -73,6 +74,11 @@ public final class RpcError extends RuntimeException {
     /** Returns the server error (-32000) of a request that lacks a new block or an answer of the parties. */
     public static RpcError overdue(String why) {
         return new RpcError(SERVER, why, Optional.empty(), true);
+    }
+
+    /** Returns the error (4) of EIP-7966 for a transaction that was sent, but not mined in time. */
+    public static RpcError notMined(String why, JsonNode hash) {
+        return new RpcError(NOT_MINED, why, Optional.of(hash));
     }
 
     /** Returns whether a lost connection to a party would explain this error. */

@@ -2,6 +2,8 @@ package org.morphogen.gateway.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.common.primitives.UnsignedLong;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
@@ -19,6 +22,7 @@ import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Entry point for reading Ethereum state privately. The PIR servers see padded batches of lookups and downloads of
@@ -148,6 +152,13 @@ public final class PrivateState implements AutoCloseable {
         }
         ReadHistory empty = new ReadHistory(new PersistedJson(Optional.empty()));
         return new Reading.Sources(stream, contracts, sources.cache(), empty, sources.suspects());
+    }
+
+    /** Returns an account's nonce if it is cached. Causes no traffic. */
+    public Optional<BigInteger> cachedNonce(Address account, BlockInfo block) {
+        return sources.cache()
+                .find(block, Leaf.account(account))
+                .map(value -> UnsignedLong.fromLongBits(value.account().nonce()).bigIntegerValue());
     }
 
     public PublicContracts contracts() {
