@@ -83,12 +83,27 @@ class GethChainIT {
         try (GethParties parties = new GethParties(folder, LargeTraceBlock.prepare(genesis)).follow()) {
             followLargeTrace(parties);
             followHardTransactions(parties, amsterdam);
-            followOverloadedTracers(parties, HardTransactions.OVERLOADS_ALL_TRACERS);
             parties.requireGethsProofs(prague.mine(parties.geth()));
             followPrograms(parties, parties.geth().head() + LONG_RUN);
             if (!amsterdam) {
                 GethChanges.requireListsAndBlocks(parties);
             }
+        }
+    }
+
+    /**
+     * Before Amsterdam, this needs a machine on which geth copies 15 GiB for each of four tracers within its limit of 30 s.
+     * Two cores of 2 GHz are too slow for that.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void theSlowestTransactionToTraceIsFollowed(boolean amsterdam) throws Exception {
+        if (amsterdam) {
+            genesis.fork("amsterdam", 0);
+        }
+        try (GethParties parties = new GethParties(folder, genesis).follow()) {
+            followOverloadedTracers(parties, HardTransactions.OVERLOADS_ALL_TRACERS);
         }
     }
 
