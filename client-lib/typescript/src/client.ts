@@ -41,7 +41,7 @@ export interface Settings<Parties extends PartyNames = PartyUrls, Storage extend
    * limits fit a slow line.
    */
   readonly tor?: boolean | undefined;
-  /** Where to note corrupted answers; `localStorage` unless you say otherwise. Extensions bring `AsyncNotes`. */
+  /** Where to note corrupted answers; `localStorage` unless you say otherwise, and IndexedDB in a worker. */
   readonly notes?: Storage | undefined;
   /** Length of the longest code that the chain allows; 24576 unless you, or both parties, state a higher one. */
   readonly maxCodeBytes?: number | undefined;

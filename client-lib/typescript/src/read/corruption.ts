@@ -46,16 +46,18 @@ export class CorruptionLimit {
   }
 }
 
+/** Returns the page's `localStorage`, if there is one. */
+export function pageNotes(): Notes | undefined {
+  try {
+    return globalThis.localStorage ?? undefined;
+  } catch {
+    // Reading the field throws in pages that may not store anything.
+    return undefined;
+  }
+}
+
 /** Returns the page's own notes, or, where there are none, some that last as long as the client. */
 export function usualNotes(): Notes {
-  try {
-    // Reading the field throws in pages that may not store anything.
-    if (globalThis.localStorage) {
-      return globalThis.localStorage;
-    }
-  } catch {
-    // The notes below do.
-  }
   const notes = new Map<string, string>();
-  return { getItem: (key) => notes.get(key) ?? null, setItem: (key, value) => notes.set(key, value) };
+  return pageNotes() ?? { getItem: (key) => notes.get(key) ?? null, setItem: (key, value) => notes.set(key, value) };
 }

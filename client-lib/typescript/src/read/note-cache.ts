@@ -1,6 +1,7 @@
 import { MorphogenError } from '../failure.js';
 import { within } from '../wallet/clock.js';
-import { CORRUPTION_KEY, type Notes, usualNotes } from './corruption.js';
+import { CORRUPTION_KEY, type Notes, pageNotes, usualNotes } from './corruption.js';
+import { indexedNotes } from './indexed-notes.js';
 
 const TIMEOUT_MILLIS = 10_000;
 
@@ -17,7 +18,8 @@ export interface AsyncNotes {
 export type AnyNotes = Notes | AsyncNotes;
 
 /** Returns synchronous notes as they are, and a cache for asynchronous ones. */
-export async function openNotes(notes: AnyNotes = usualNotes()): Promise<Notes> {
+export async function openNotes(given?: AnyNotes): Promise<Notes> {
+  const notes = given ?? pageNotes() ?? (await indexedNotes()) ?? usualNotes();
   if (!isAsync(notes)) {
     return notes;
   }

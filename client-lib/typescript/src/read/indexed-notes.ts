@@ -1,0 +1,34 @@
+import type { AsyncNotes } from './note-cache.js';
+
+const DATABASE = 'morphogen';
+const STORE = 'notes';
+
+/** Returns notes in IndexedDB, which workers have instead of `localStorage`; undefined if there is none, or it is barred. */
+export async function indexedNotes(): Promise<AsyncNotes | undefined> {
+  try {
+    await transact('readonly', (store) => store.count());
+  } catch {
+    return undefined;
+  }
+  return {
+    getItem: (key) => transact<string | undefined>('readonly', (store) => store.get(key)),
+    setItem: (key, value) => transact('readwrite', (store) => store.put(value, key)),
+  };
+}
+
+/** Resolves once the transaction is on disk. Each has a connection of its own, so none is left to close. */
+function transact<T>(mode: IDBTransactionMode, ask: (store: IDBObjectStore) => IDBRequest<T>): Promise<T> {
+  return new Promise<IDBDatabase>((resolve, reject) => {
+    const opening = indexedDB.open(DATABASE, 1);
+    opening.addEventListener('upgradeneeded', () => opening.result.createObjectStore(STORE));
+    opening.addEventListener('success', () => resolve(opening.result));
+    opening.addEventListener('error', () => reject(new Error('IndexedDB cannot be opened.')));
+  }).then((database) =>
+    new Promise<T>((resolve, reject) => {
+      const transaction = database.transaction(STORE, mode, { durability: 'strict' });
+      const request = ask(transaction.objectStore(STORE));
+      transaction.addEventListener('complete', () => resolve(request.result));
+      transaction.addEventListener('abort', () => reject(new Error('IndexedDB has aborted a transaction.')));
+    }).finally(() => database.close()),
+  );
+}
