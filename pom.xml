@@ -61,6 +61,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.1.140.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <ens-normalize.version>0.3.1</ens-normalize.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
@@ -348,6 +349,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.adraffy</groupId>
+        <artifactId>ens-normalize</artifactId>
+        <version>${ens-normalize.version}</version>
       </dependency>
       <dependency>
         <groupId>me.tongfei</groupId>

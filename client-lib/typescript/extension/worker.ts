@@ -1,35 +1,33 @@
 // The extension's one provider. The browser may stop this worker at any time, and starts it for the next message.
-import {
-  type AsyncNotes,
-  connectProvider,
-  type ProviderError,
-  type WalletProvider,
-  type WalletSettings,
-} from '@morphogen/client/evm';
+import { connectProvider, type ProviderError, type WalletProvider, type WalletSettings } from '@morphogen/client/evm';
 
 export type Settings = WalletSettings<string[]>;
 /** New settings, or an EIP-1193 request. */
 export type Message = { settings: Settings } | { method: string; params: unknown[] };
 export type Reply = { result?: unknown; error?: { code: number | undefined; message: string } };
 
-const notes: AsyncNotes = {
-  getItem: async (key) => (await chrome.storage.local.get<string>(key))[key],
-  setItem: (key, value) => chrome.storage.local.set({ [key]: value }),
-};
-
 let provider: Promise<WalletProvider> | undefined;
+let openRequests = 0;
 
 async function start(): Promise<WalletProvider> {
   const { settings } = await chrome.storage.local.get<Settings>('settings');
   if (settings === undefined) {
     throw new Error('Save the settings first.');
   }
-  const ethereum = await connectProvider({ ...settings, notes, startOffline: true });
+  const ethereum = await connectProvider({ ...settings, startOffline: true });
   ethereum.on('connect', () => void chrome.storage.session.set({ connection: 'Connected to both parties.' }));
   ethereum.on('disconnect', ({ message }: Error) => void chrome.storage.session.set({ connection: message }));
   for (const event of ['problem', 'suspectContract', 'droppedTransaction']) {
     ethereum.on(event, ({ message }: { message: string }) => void chrome.storage.session.set({ warning: message }));
   }
+  // Its pings would keep this worker alive, and show both parties that the browser is open.
+  ethereum.on('idle', () => {
+    if (openRequests === 0) {
+      ethereum.close();
+      provider = undefined;
+      void chrome.storage.session.set({ connection: 'Not connected until the next request.' });
+    }
+  });
   return ethereum;
 }
 
@@ -43,7 +41,12 @@ function running(): Promise<WalletProvider> {
 
 async function answer(message: Message): Promise<unknown> {
   if ('method' in message) {
-    return (await running()).request(message);
+    openRequests++;
+    try {
+      return await (await running()).request(message);
+    } finally {
+      openRequests--;
+    }
   }
   await chrome.storage.local.set({ settings: message.settings });
   (await provider?.catch(() => undefined))?.close();

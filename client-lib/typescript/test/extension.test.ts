@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { chromium, type Page } from 'playwright-core';
 import { consensusOn, skip as lacksConsensus } from './party/consensus.js';
 import { TwoParties } from './party/parties.js';
@@ -73,6 +74,24 @@ async function stopWorker(page: Page): Promise<void> {
   await devTools.send('ServiceWorker.stopAllWorkers');
 }
 
+/** Waits for a note in the worker's IndexedDB whose key begins so, and which meets the condition. */
+async function noteOnceThat(page: Page, prefix: string, holds: (note: any) => boolean): Promise<any> {
+  for (; ; await sleep(50)) {
+    const text = await page.evaluate(async (begin) => {
+      const result = (request: IDBRequest) =>
+        new Promise<any>((done) => request.addEventListener('success', () => done(request.result)));
+      if ((await indexedDB.databases()).length === 0) {
+        return undefined;
+      }
+      const notes = (await result(indexedDB.open('morphogen'))).transaction('notes').objectStore('notes');
+      return result(notes.get(IDBKeyRange.bound(begin, `${begin}~`)));
+    }, prefix);
+    if (text && holds(JSON.parse(text))) {
+      return JSON.parse(text);
+    }
+  }
+}
+
 const totalBytes = (): number => parties[0].bytes + parties[1].bytes;
 
 /** A read at an older block waits for the end of the running burst, and then takes exactly one wave. */
@@ -107,11 +126,7 @@ test('an extension loses nothing when its worker is stopped', { skip }, async (t
   await fence(page, '02');
   const fenceBytes = totalBytes() - beforeFence;
   const first = withFence - fenceBytes;
-  await page.evaluate(async () => {
-    while (!(await chrome.storage.local.get())['morphogen-reads-1']) {
-      await new Promise((go) => setTimeout(go, 50));
-    }
-  });
+  await noteOnceThat(page, 'morphogen-reads-1', Boolean);
   const [filter] = await ask(page, { method: 'eth_newBlockFilter' });
   assert.deepEqual(await ask(page, PAYMENT.send), [PAYMENT.hash]);
 
@@ -126,6 +141,25 @@ test('an extension loses nothing when its worker is stopped', { skip }, async (t
   assert.equal(await submit(page, '#address', `0x${holder}`, 'Read'), `${STATE.accounts.get(holder)!.balance} wei`);
 });
 
+test('an idle extension closes its connections, so that its worker can sleep', { skip }, async (t) => {
+  const page = await openPopup(t);
+  const settings = { parties: parties.map(({ url }) => url), chainId: 1, maxAgeSeconds: 0, publicContracts: 'none' };
+  assert.equal(await submit(page, '#settings', JSON.stringify(settings), 'Save'), 'Saved.');
+  await page.getByText('Connected to both parties').waitFor();
+
+  await page
+    .context()
+    .serviceWorkers()[0]
+    .evaluate(() => {
+      const now = performance.now.bind(performance);
+      performance.now = () => now() + 601_000;
+    });
+
+  await page.getByText('Not connected until the next request').waitFor();
+  assert.deepEqual(await ask(page, { method: 'eth_getBalance', params: [`0x${'01'.repeat(20)}`] }), ['0x0']);
+  await page.getByText('Connected to both parties').waitFor();
+});
+
 // A service worker cannot import() a module, so this needs a bundle in one piece.
 test('the light client runs in the worker, and keeps its checkpoint', { skip: skip || lacksConsensus }, async (t) => {
   const block = await (await both.connect()).newest();
@@ -135,17 +169,8 @@ test('the light client runs in the worker, and keeps its checkpoint', { skip: sk
   const settings = { parties: parties.map((party) => party.url), chainId: 1, maxAgeSeconds: 0, consensus };
   assert.equal(await submit(page, '#settings', JSON.stringify(settings), 'Save'), 'Saved.');
 
-  const kept = await page.evaluate(async () => {
-    for (;;) {
-      const stored = Object.entries<string>(await chrome.storage.local.get());
-      const [, record] = stored.find(([key]) => key.startsWith('morphogen-checkpoint-')) ?? [];
-      // Only a verified signature moves it on from the user's.
-      if (record && JSON.parse(record).root !== JSON.parse(record).origin) {
-        return JSON.parse(record);
-      }
-      await new Promise((go) => setTimeout(go, 50));
-    }
-  });
+  // Only a verified signature moves it on from the user's.
+  const kept = await noteOnceThat(page, 'morphogen-checkpoint-', ({ root, origin }) => root !== origin);
 
   assert.equal(kept.origin, checkpoint);
   await page.getByText('Connected to both parties').waitFor();

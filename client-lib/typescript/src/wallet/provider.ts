@@ -22,13 +22,14 @@ import { ProviderEvm } from './worker/provider-evm.js';
 
 /**
  * An EIP-1193 provider that answers as an execution client would. It emits `connect` when both PIR servers answer,
- * `disconnect` when one cannot be reached, and four non-standard events:
+ * `disconnect` when one cannot be reached, and five non-standard events:
  *
  * - `problem` (a MorphogenError): a PIR server sent a wrong answer, `notes` failed, or the light client has a problem or
  *   a warning, whose code is in `facts.consensus`. Fires even if no request failed.
  * - `suspectContract` (a SuspectContract): a contract may be signalling data to the PIR servers by triggering lookups.
  * - `droppedTransaction` (a DroppedTransaction): a transaction's nonce is free again, which cancels nothing.
  * - `publicContracts` (a ListProgress): the progress of prefetching well-known contracts without PIR.
+ * - `idle`: a period of use has ended. With `tor`, the connections are closed now, and the next request opens new ones.
  *
  * Show `problem`, `suspectContract` and `droppedTransaction` to the user.
  */
@@ -37,7 +38,8 @@ export interface WalletProvider extends Requests, Events {
   request(call: Parameters<Requests['request']>[0], options?: { signal?: AbortSignal | undefined }): Promise<any>;
   /**
    * The underlying PIR client. Its reads bypass the provider's traffic shaping (dummy lookups and cover traffic). With
-   * `startOffline`, it may be replaced before the first `connect` event.
+   * `startOffline`, it may be replaced before the first `connect` event. With `tor`, a provider whose client has been
+   * taken keeps its connections when it is idle.
    */
   readonly client: Client;
   /**
@@ -63,6 +65,8 @@ const TICK_MILLIS = 500;
 const TIMEOUT_MILLIS = 12_000;
 /** EIP-1193 gives `disconnect` the close codes of WebSockets. */
 const TRY_AGAIN_LATER = 1013;
+/** The methods that need no party, and so begin no period. */
+const LOCAL_METHODS = /^(eth_(chainId|accounts|requestAccounts)$|net_|web3_)/;
 /** The wallet in `fallback` has a connection too, such as a session with a phone, so listeners hear of both. */
 const SHARED_EVENTS = ['connect', 'disconnect'];
 
@@ -83,7 +87,8 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
     [IF_CURRENT]: (number: number, hash: Hex) => consensus?.currentStateRootOf(number, hash),
   });
   const headers = settings.consensus === undefined ? settings.headers : verified;
-  const link = new PartyLink(new Connector({ ...settings, notes, headers }));
+  const connect = (): PartyLink => new PartyLink(new Connector({ ...settings, notes, headers }));
+  const link = connect();
   try {
     if (!settings.startOffline) {
       await link.requireConnection();
@@ -96,7 +101,7 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
     const kept = new WalletNotes(notes, chainId);
     await kept.load(consensus ? [consensus.noteKey] : []);
     await consensus?.start(Boolean(settings.startOffline));
-    return new Provider(link, chainId, kept, consensus, settings);
+    return new Provider(link, connect, chainId, kept, consensus, settings);
   } catch (error) {
     link.close();
     throw error;
@@ -105,7 +110,8 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
 
 class Provider implements WalletProvider {
   private readonly walletEvents: Events;
-  private readonly node: WalletNode;
+  private readonly peers: Omit<Peers, 'parties'>;
+  private node: WalletNode;
   private readonly evm: ProviderEvm;
   /**
    * Listeners for the events that this provider emits. Listeners for other events, such as accountsChanged, go to the
@@ -115,6 +121,7 @@ class Provider implements WalletProvider {
     ['connect', new Set()],
     ['disconnect', new Set()],
     ['droppedTransaction', new Set()],
+    ['idle', new Set()],
     ['message', new Set()],
     ['problem', new Set()],
     ['publicContracts', new Set()],
@@ -122,20 +129,26 @@ class Provider implements WalletProvider {
   ]);
   private readonly timer: ReturnType<typeof setInterval>;
   private announced: 'connect' | 'disconnect' | undefined;
+  /** Whether the connections are closed whenever the wallet is idle. */
+  private endsWhenIdle: boolean;
+  private isResting = false;
+  private wasIdle = false;
+  private openRequests = 0;
 
   constructor(
-    private readonly link: PartyLink,
+    private link: PartyLink,
+    private readonly connect: () => PartyLink,
     private readonly chainId: ChainId,
     private readonly kept: WalletNotes,
     consensus: Consensus | undefined,
-    settings: WalletSettings<PartyNames, AnyNotes>,
+    private readonly settings: WalletSettings<PartyNames, AnyNotes>,
   ) {
+    this.endsWhenIdle = Boolean(settings.tor);
     const fallback: (Requests & Partial<Events>) | undefined = requestsOf(settings.fallback);
-    this.walletEvents = eventsOnChain(chainId, fallback, () => link.isConnected);
+    this.walletEvents = eventsOnChain(chainId, fallback, () => this.link.isConnected);
     const rules = { chainId: chainId.value, fork: settings.fork, sendsCover: settings.coverSeconds !== undefined };
     this.evm = new ProviderEvm(rules, settings.evmWorker, SYSTEM_CLOCK);
-    const peers: Peers = {
-      parties: link.parties,
+    this.peers = {
       chainId,
       headers: settings.headers,
       consensus,
@@ -154,29 +167,26 @@ class Provider implements WalletProvider {
         this.emit('problem', problem);
       },
     };
-    kept.reportTo(peers.report);
-    this.node = new WalletNode(
-      peers,
-      { ...settings, timeoutMillis: stretched(TIMEOUT_MILLIS, settings) },
-      SYSTEM_CLOCK,
-    );
+    kept.reportTo(this.peers.report);
+    this.node = this.newNode();
     this.evm.start();
-    const tick = (): void => {
-      warnOnce(chainId.warning());
-      void this.node.tick();
-    };
     // The first announcement waits for the timer, since nobody can listen yet.
     this.timer = setInterval(() => {
-      this.announce();
-      consensus?.takeNews().forEach(peers.report);
-      tick();
+      this.noticeIdleness();
+      if (!this.isResting) {
+        this.announce();
+        consensus?.takeNews().forEach(this.peers.report);
+        this.tick();
+      }
     }, TICK_MILLIS);
     // In Node.js, the timer must not keep the process alive.
     (this.timer as unknown as { unref?: () => void }).unref?.();
-    tick();
+    this.tick();
   }
 
   get client(): Client {
+    this.wake();
+    this.endsWhenIdle = false;
     return this.link.client;
   }
 
@@ -185,9 +195,21 @@ class Provider implements WalletProvider {
     { method, params }: { method: string; params?: unknown },
     options?: { signal?: AbortSignal | undefined },
   ): Promise<any> => {
+    const needsParties = !LOCAL_METHODS.test(method);
+    if (needsParties && this.endsWhenIdle) {
+      // Timers may have been suspended.
+      this.noticeIdleness();
+    }
+    this.openRequests++;
     try {
+      if (needsParties && this.isResting) {
+        // The listeners of `idle` go first, since they choose the next circuits.
+        await Promise.resolve();
+        this.wake();
+      }
       return await this.node.request(method, params, options?.signal);
     } finally {
+      this.openRequests--;
       this.announce();
       if (/_send/.test(method)) {
         // The transaction is out, so a failure of the storage is only reported.
@@ -214,7 +236,7 @@ class Provider implements WalletProvider {
 
   resume(): void {
     this.node.resume();
-    this.client.resume();
+    this.link.client.resume();
   }
 
   pendingTransactions(): PendingTransaction[] {
@@ -227,9 +249,50 @@ class Provider implements WalletProvider {
 
   close(): void {
     clearInterval(this.timer);
+    this.endsWhenIdle = false;
     this.node.close();
+    this.peers.consensus?.close();
     this.evm.close();
     this.link.close();
+  }
+
+  private newNode(): WalletNode {
+    const { settings, peers, link } = this;
+    const timeoutMillis = stretched(TIMEOUT_MILLIS, settings);
+    return new WalletNode({ ...peers, parties: link.parties }, { ...settings, timeoutMillis }, SYSTEM_CLOCK);
+  }
+
+  private tick(): void {
+    warnOnce(this.chainId.warning());
+    void this.node.tick();
+  }
+
+  /**
+   * Emits `idle` when a period of use has ended. With `tor`, it also closes the wallet, so that the next period has an
+   * identity of its own. New connections alone would not do: by the headers and state diffs that it lacks, the old wallet
+   * would tell when it stopped.
+   */
+  private noticeIdleness(): void {
+    const isIdle = this.isResting || (this.openRequests === 0 && this.node.isIdle);
+    if (isIdle && !this.wasIdle) {
+      if (this.endsWhenIdle) {
+        this.isResting = true;
+        this.node.close();
+        this.link.close();
+      }
+      this.emit('idle', {});
+    }
+    this.wasIdle = isIdle || (this.wasIdle && this.node.isIdle);
+  }
+
+  private wake(): void {
+    if (this.isResting && this.endsWhenIdle) {
+      this.isResting = this.wasIdle = false;
+      this.link = this.connect();
+      this.chainId.follow(this.link.parties);
+      this.node = this.newNode();
+      this.tick();
+    }
   }
 
   private isOfWallet(event: string): boolean {
@@ -238,6 +301,9 @@ class Provider implements WalletProvider {
 
   /** Emits `connect` or `disconnect` if the connection to the parties has changed. */
   private announce(): void {
+    if (this.isResting) {
+      return;
+    }
     const { outage, isConnected } = this.link;
     if (outage !== undefined && this.announced !== 'disconnect') {
       this.emit((this.announced = 'disconnect'), new ProviderError(TRY_AGAIN_LATER, outage));

@@ -21,6 +21,7 @@ import { Mempool } from './history/mempool.js';
 import { type DroppedTransaction, PendingTransactions } from './history/pending-transactions.js';
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
+import { holdingsMethod } from './holdings/holdings-method.js';
 import type { Consensus } from './light-client/consensus.js';
 import { boundToChain } from './methods/chain-guard.js';
 import { chainMethods } from './methods/chain-methods.js';
@@ -94,7 +95,7 @@ export class WalletNode {
     const upstream = (this.upstream =
       peers.upstream && new Upstream(peers.upstream, chainId, clock, settings.timeoutMillis));
     const chain = new HeaderChain(upstream, { hashOf: (number) => trust.hashOf(number) }, parties, isCovered);
-    const trust: HeaderTrust = new HeaderTrust(peers.headers, peers.consensus?.attach(chain));
+    const trust: HeaderTrust = new HeaderTrust(peers.headers, peers.consensus?.attach(chain, parties));
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
     this.wakeUp = new WakeUp(2 * settings.timeoutMillis, clock);
     const names = new NamedBlocks(head, trust, chain, parties, upstream);
@@ -142,7 +143,10 @@ export class WalletNode {
     );
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
-    this.ownMethods = nodeMethods(peers.chainId, head, () => this.fromParties(() => head.latest()));
+    this.ownMethods = nodeMethods(peers.chainId, head, () => {
+      usage.noteContact();
+      return this.fromParties(() => head.latest());
+    });
     const methods = {
       ...this.ownMethods,
       ...stateMethods(names, this.state, calls, mempool),
@@ -152,8 +156,19 @@ export class WalletNode {
     this.methods = {
       ...methods,
       eth_fillTransaction: fillMethod(methods),
+      morphogen_getHoldings: holdingsMethod(
+        stateMethods(names, this.state.oneOff(), calls, mempool),
+        list.contracts,
+        () => !isCovered && this.state.isAsking,
+        clock,
+      ),
       eth_sendRawTransactionSync: syncSendMethod((method, params) => this.request(method, params), this.history, clock),
     };
+  }
+
+  /** Whether nothing is lost if the wallet is closed now; never under cover traffic. */
+  get isIdle(): boolean {
+    return this.usage.isIdle && !this.subscriptions.areOpen;
   }
 
   /** Answers a JSON-RPC request, or rejects with an EIP-1193 error. */
@@ -210,7 +225,6 @@ export class WalletNode {
 
   close(): void {
     this.upstream?.close();
-    this.peers.consensus?.close();
     this.state.close();
   }
 

@@ -6,6 +6,8 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createInterface } from 'node:readline';
 import { chromium } from 'playwright-core';
+import { encodeFunctionData, erc20Abi } from 'viem';
+import { privateKeyToAccount } from 'viem/accounts';
 
 const [executablePath, pictures] = process.argv.slice(2);
 const HOLDER = `0x${'a11ce'.padStart(40, '0')}`;
@@ -83,17 +85,22 @@ async function becomesReadyWithoutTraffic() {
   await page.getByRole('button', { name: 'Copy' }).click();
   await shows('#copy', 'Copied');
   assert.equal(await page.evaluate(() => navigator.clipboard.readText()), rpcUrl);
-  assert.match(await lookUp('vitalik.eth'), /40 hex digits/);
+  assert.match(await lookUp('0x1234'), /40 hex digits/);
+  assert.match(await lookUp('no name.eth'), /no valid ENS name/);
   assert.match(await lookUp(`0x${'aB'.repeat(20)}`), /checksum/);
   assert.equal(await tell('count'), '0');
 }
 
 async function showsHoldings() {
-  assert.match(await lookUp(`0x${'b0'.repeat(20)}`), /^0 ETH.*holds 0 of 3 listed tokens/s);
-  assert.match(await lookUp(` ${HOLDER} `), /^4.25 ETH.*holds 2 of 3 listed tokens/s);
+  assert.match(await lookUp(`0x${'b0'.repeat(20)}`), /^0 ETH.*holds 0 of 4 listed tokens/s);
+  assert.match(await lookUp(` ${HOLDER} `), /^4.25 ETH.*holds 3 of 4 listed tokens/s);
   const rows = await page.locator('#holdings :is(bdi, span)').allInnerTexts();
-  assert.deepEqual(rows, ['<img src=x onerror=alert(1)>', '0.000000000000000001', 'USDC', '12,345.67']);
-  assert.notEqual(await tell('count'), '0');
+  assert.deepEqual(rows, ['<img src=x onerror=alert(1)>', '< 0.000001', 'USDC', '12,345.67', 'WETH', '1,234.567…']);
+  const count = await tell('count after the burst');
+  assert.notEqual(count, '0');
+  assert.match(await lookUp(HOLDER), /^4.25 ETH/);
+  assert.equal(await tell('count after the burst'), count);
+  assert.match(await lookUp('Alice.eth'), new RegExp(`^4.25 ETH.*${HOLDER}`, 's'));
   assert.match(await page.locator('#cards').innerText(), /No call yet/);
 }
 
@@ -125,15 +132,24 @@ async function keepsOthersOut(hash) {
   assert.match(await (await fetch(secretUrl)).text(), /Forget</);
 }
 
+function tokenTransfer() {
+  const data = encodeFunctionData({ abi: erc20Abi, functionName: 'transfer', args: [HOLDER, 5n] });
+  const fields = { to: `0x${'a2'.repeat(20)}`, data, chainId: 1, nonce: 0, gas: 60_000n, gasPrice: 1n };
+  return privateKeyToAccount(`0x${'11'.repeat(32)}`).signTransaction(fields);
+}
+
 async function forgetsATransaction() {
   await rpc('eth_getBalance', `0x${'35'.repeat(20)}`);
   const hash = await rpc('eth_sendRawTransaction', JSON.parse(readFileSync(BODY, 'utf8')).rawTransaction);
   await shows('#pending li', new RegExp(`1 ETH.*Nonce 9.*${hash}`, 's'));
-  await shows('#cards', '2 calls');
+  const transfer = await rpc('eth_sendRawTransaction', await tokenTransfer());
+  await shows('#pending li', new RegExp(`Token transfer.*To ${HOLDER}.*Token 0x(a2){20}.*${transfer}`, 's'));
+  await shows('#cards', '3 calls');
   await fitsBothScreens('ready');
   await keepsOthersOut(hash);
-  await page.getByRole('button', { name: 'Forget' }).click();
-  await shows('#pending', new RegExp(`None.*${hash}.*cancels nothing`, 's'));
+  await page.locator('#pending li', { hasText: hash }).getByRole('button', { name: 'Forget' }).click();
+  await shows('#pending .warning', new RegExp(`${hash}.*cancels nothing`, 's'));
+  assert.equal(await page.locator('#pending li').count(), 1);
   assert.ok(!(await (await fetch(rpcUrl)).text()).includes(hash));
 }
 

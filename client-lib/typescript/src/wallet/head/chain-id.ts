@@ -17,19 +17,27 @@ export class ChainId {
   /** The user's id, or else the default. No party has a say in it. */
   readonly configured: number;
   private readonly taken: number | undefined;
+  /** What the parties stated over earlier connections. */
+  private earlier: readonly (number | undefined)[] = [];
 
   constructor(
     private readonly given: number | undefined,
-    private readonly parties: Parties,
+    private parties: Parties,
   ) {
     this.configured = given ?? 1;
     this.taken = given ? undefined : this.agreed();
     this.value = this.taken ?? this.configured;
   }
 
+  /** Goes on with new connections to the same parties. Until one states an id there, its last one counts. */
+  follow(reconnected: Parties): void {
+    this.earlier = this.statedIds();
+    this.parties = reconnected;
+  }
+
   /** Returns the other ids that would be in use if the party that states none stated them too. */
   unconfirmed(): number[] {
-    const stated = (this.given ?? this.taken) ? [] : this.parties.chainIds();
+    const stated = (this.given ?? this.taken) ? [] : this.statedIds();
     return stated.filter((id): id is number => Boolean(id) && id !== this.value);
   }
 
@@ -56,8 +64,7 @@ export class ChainId {
 
   /** Rejects a transaction that is signed for another chain, unless nobody has named this one. */
   requireSignedFor(signed: Hex | undefined): void {
-    const isNamed =
-      this.given !== undefined || this.taken !== undefined || this.parties.chainIds().includes(this.value);
+    const isNamed = this.given !== undefined || this.taken !== undefined || this.statedIds().includes(this.value);
     if (isNamed && signed !== undefined && BigInt(signed) !== BigInt(this.value)) {
       throw failed(
         `invalid chain id: the transaction is signed for chain ${BigInt(signed)}, but ${this.value} is in use, so it is ` +
@@ -89,13 +96,17 @@ export class ChainId {
     }
   }
 
+  private statedIds(): (number | undefined)[] {
+    return this.parties.chainIds().map((id, party) => id ?? this.earlier[party]);
+  }
+
   private agreed(): number | undefined {
-    const [zero, one] = this.parties.chainIds();
+    const [zero, one] = this.statedIds();
     return zero === one ? zero : undefined;
   }
 
   private contradiction(): string | undefined {
-    const [zero, one] = this.parties.chainIds().map((id, party) => this.refusal(`Party ${party}`, id, "'chainId'"));
+    const [zero, one] = this.statedIds().map((id, party) => this.refusal(`Party ${party}`, id, "'chainId'"));
     return zero ?? one;
   }
 

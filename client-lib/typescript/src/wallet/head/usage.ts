@@ -18,6 +18,7 @@ export class Usage {
   /** When a chain head up to `lastBlock` was last seen in use. Use also ends if none is seen, as during sleep. */
   private followedAt = -Infinity;
   private lastBlock = -1;
+  private contactAt: number;
 
   /**
    * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. Such a wallet never
@@ -26,10 +27,22 @@ export class Usage {
   constructor(
     private readonly clock: Clock,
     private readonly hasCoverTraffic: boolean,
-  ) {}
+  ) {
+    this.contactAt = clock.now();
+  }
 
   get isInUse(): boolean {
     return this.hasCoverTraffic || this.isRecent(this.requestAt) || this.isRecent(this.followedAt);
+  }
+
+  /** Whether a period of use has ended, or none has begun and nobody has asked for ten minutes. */
+  get isIdle(): boolean {
+    return !this.isInUse && (this.period > 0 || !this.isRecent(this.contactAt));
+  }
+
+  /** Records a request that needs the parties but is no use, such as eth_blockNumber. */
+  noteContact(): void {
+    this.contactAt = this.clock.now();
   }
 
   /** Records a JSON-RPC request from the wallet, which restarts the idle timeout. */

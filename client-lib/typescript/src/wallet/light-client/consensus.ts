@@ -37,7 +37,7 @@ export class Consensus {
     given: ConsensusSettings | string,
     wallet: { readonly tor?: boolean | undefined; readonly maxAgeSeconds?: number | undefined },
     chainId: number,
-    private readonly parties: Parties,
+    private parties: Parties,
     notes: Notes,
     private readonly clock: Clock,
   ) {
@@ -49,7 +49,7 @@ export class Consensus {
     this.hasCheckpoint = checkpoint !== undefined;
     this.api = new BeaconApi(url, stretched(TIMEOUT_MILLIS, wallet), fetch);
     this.client = new LightClient(this.api, { config, checkpoint, maxAgeSeconds }, notes, () => clock.wallTime());
-    this.poller = new Poller(this.client, config, () => isOffline(parties), clock);
+    this.poller = new Poller(this.client, config, () => isOffline(this.parties), clock);
   }
 
   /** Unless offline, waits for the first poll, and rejects if the user's checkpoint is stale: no poll can mend that. */
@@ -65,8 +65,9 @@ export class Consensus {
     }
   }
 
-  /** Returns the source of headers for the wallet that has this cache of headers. Call it once. */
-  attach(chain: HeaderChain): TrustedBlocks {
+  /** Returns the source of headers for the wallet that has this cache of headers and these connections from now on. */
+  attach(chain: HeaderChain, parties: Parties): TrustedBlocks {
+    this.parties = parties;
     return (this.source = new LightClientSource(this.client, chain, this.parties, this.clock));
   }
 

@@ -8,7 +8,7 @@ import type { Mempool } from '../history/mempool.js';
 import { blockNameOf, isPending } from '../rpc/block-name.js';
 import { addressOf, type Fields, type Method, optional, quantity, requireAtMost } from '../rpc/parameters.js';
 import { ProviderError } from '../rpc/rpc-error.js';
-import type { PrivateState } from '../state/private-state.js';
+import type { Opener } from '../state/private-state.js';
 import type { Reading } from '../state/reading.js';
 import { isBlockUnavailable } from '../state/wave-stream.js';
 import { accountMethods, type Slots } from './account-methods.js';
@@ -32,7 +32,7 @@ function followsOwnTransactions(method: EvmMethod, block: unknown): boolean {
 /** Returns the JSON-RPC methods that read state, which comes only from the PIR servers. */
 export function stateMethods(
   names: NamedBlocks,
-  state: PrivateState,
+  state: Opener,
   calls: EvmCalls,
   mempool: Mempool,
 ): Record<string, Method> {

@@ -53,6 +53,8 @@ export interface Pacing {
   readonly coverSeconds: number | undefined;
 }
 
+export type Opener = Pick<PrivateState, 'open' | 'openCalls'>;
+
 /**
  * Entry point for reading Ethereum state privately. The PIR servers see padded batches of lookups and downloads of
  * public data, but not which accounts or slots the user reads.
@@ -150,6 +152,21 @@ export class PrivateState {
   /** Opens a state reader for an RPC request that executes in the EVM, such as eth_call. */
   openCalls(method: string, parameters: readonly unknown[], signal: AbortSignal | undefined): Reading {
     return new Reading(this.sources, profileOfCalls(method, parameters, this.sources.contracts), signal);
+  }
+
+  /**
+   * Returns an opener of requests that stay out of the stored record of reads. A call counts as new unless the very same
+   * was made before, whatever the wallet has read.
+   */
+  oneOff(): Opener {
+    const sources = { ...this.sources, remembered: new ReadHistory(new PersistedJson(undefined, '')) };
+    return {
+      open: (leaves, signal) => new Reading(sources, profileOf(leaves, sources.contracts), signal),
+      openCalls(method, parameters, signal) {
+        const profile = profileOfCalls(method, parameters, sources.contracts);
+        return new Reading(sources, { ...profile, targets: [profile.key] }, signal);
+      },
+    };
   }
 
   /** Returns an account's nonce if it is cached. Causes no traffic. */

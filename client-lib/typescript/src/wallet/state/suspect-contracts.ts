@@ -96,8 +96,8 @@ export class SuspectContracts {
     this.points.set(contract, before + more);
     if (before < MAX_POINTS && before + more >= MAX_POINTS) {
       const message =
-        `${subject} reading new state, and the parties see when. It, or a contract that it calls, ` +
-        'could spell your address to them that way. Unless you trust it, stop your wallet from calling it.';
+        `${subject} reading new state, and the parties see when. Honest contracts do this too, such as price feeds. ` +
+        'A dishonest one could signal to a party that way, which only cover traffic prevents.';
       this.report({ contract, message });
     }
   }

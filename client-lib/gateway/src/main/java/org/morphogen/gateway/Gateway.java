@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.URI;
@@ -29,7 +30,6 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.dashboard.Dashboard;
 import org.morphogen.gateway.dashboard.GatewayStatus;
 import org.morphogen.gateway.dashboard.WalletCalls;
-import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.http.AccessPolicy;
 import org.morphogen.gateway.http.BrowserPages;
@@ -43,6 +43,7 @@ import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.rpc.RpcCounts;
 import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.gateway.state.StateDiffOutcome;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
@@ -112,6 +113,11 @@ public final class Gateway implements AutoCloseable {
             throws InterruptedException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Release.measure(registry);
+        return start(() -> connection(named, connect, registry), settings, registry);
+    }
+
+    private static Periods.Connection connection(
+            ClientSettings named, Function<ClientSettings, MorphogenClient> connect, PrometheusMeterRegistry registry) {
         AtomicReference<Optional<MorphogenClient>> connected = new AtomicReference<>(Optional.empty());
         PartyConnection parties = new PartyConnection(() -> {
             MorphogenClient client = connect.apply(named);
@@ -119,31 +125,30 @@ public final class Gateway implements AutoCloseable {
             new ClientMetrics(client).bindTo(registry);
             return client;
         });
-        Supplier<PartyLink> link = () -> connected.get().map(PartyLink::of).orElse(PartyLink.unconnected(named));
-        return start(parties, link, parties::close, settings, registry);
+        return new Periods.Connection(
+                parties, () -> connected.get().map(PartyLink::of).orElse(PartyLink.unconnected(named)), () -> {
+                    // The next client can take these names only once they are free.
+                    Search.in(registry)
+                            .name(name -> name.startsWith("morphogen.client."))
+                            .meters()
+                            .forEach(registry::remove);
+                    parties.close();
+                });
     }
 
     static Gateway start(
-            Parties parties,
-            Supplier<PartyLink> link,
-            Runnable disconnect,
-            GatewaySettings settings,
-            PrometheusMeterRegistry registry)
+            Supplier<Periods.Connection> connect, GatewaySettings settings, PrometheusMeterRegistry registry)
             throws InterruptedException {
-        WalletStarter wallet = new WalletStarter(parties, settings);
-        measure(wallet, registry);
-        GatewayStatus status = new WalletStatus(wallet, parties, link, settings);
+        Periods periods = new Periods(connect, settings, MonotonicClock.SYSTEM);
+        measure(periods, registry);
         Gateway gateway = start(
-                new Services(wallet.methods(), parameters -> wallet.awaitNode().subscribe(parameters), status, () -> {
-                    wallet.close();
-                    disconnect.run();
-                }),
+                new Services(periods::answer, periods::subscribe, new WalletStatus(periods, settings), periods::close),
                 registry,
                 settings.listen(),
                 settings.secret(),
                 settings.origins());
         try {
-            wallet.start();
+            periods.start();
             return gateway;
         } catch (RuntimeException | InterruptedException e) {
             gateway.close();
@@ -171,11 +176,13 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    private static void measure(WalletStarter wallet, PrometheusMeterRegistry registry) {
+    private static void measure(Periods periods, PrometheusMeterRegistry registry) {
         Gauge.builder(
                         "morphogen.gateway.asking",
-                        wallet,
-                        asked -> asked.node()
+                        periods,
+                        asked -> asked.current()
+                                        .wallet()
+                                        .node()
                                         .filter(node -> node.state().isAsking())
                                         .isPresent()
                                 ? 1
@@ -185,8 +192,10 @@ public final class Gateway implements AutoCloseable {
         for (StateDiffOutcome outcome : StateDiffOutcome.values()) {
             FunctionCounter.builder(
                             "morphogen.gateway.lists",
-                            wallet,
-                            of -> of.node()
+                            periods,
+                            of -> of.current()
+                                    .wallet()
+                                    .node()
                                     .map(node -> node.state().stateDiffs().count(outcome))
                                     .orElse(0L))
                     .description("Blocks whose access list or change list was wanted, by what came of it.")

@@ -50,6 +50,9 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                     .remedy("Leave the gateway running");
         } else {
             row.sees("Your account, if it matches those times to a transaction, or a contract signals by them");
+            if (hasProxy()) {
+                row.hides("Your earlier periods of use, unless their times or sizes give them away");
+            }
         }
         if (settings.remembered() == Remembered.VALUES) {
             row.sees("When your wallet was last in use before this start").remedy("Leave out --remember-values");
@@ -129,7 +132,10 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                         .sees("On the way to it, all calls and URLs in plain text")
                         .remedy("--listen on loopback");
         return row.sees("That a gateway runs")
-                .seesUnless(settings.secret().isPresent(), "This page, and answers to their calls", "--secret-url")
+                .seesUnless(
+                        settings.secret().isPresent(),
+                        "This page, and answers to their calls, whose times show whether you have read an account that they guess",
+                        "--secret-url")
                 .hides("The list of pending transactions, without the dashboard’s URL");
     }
 

@@ -2,6 +2,7 @@ package org.morphogen.gateway;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.PartySettings;
@@ -43,10 +44,22 @@ record PartyLink(
         return List.of(describe(0, states, heads), describe(1, states, heads));
     }
 
-    private Overview.Party describe(int party, Parties states, List<PartyHead> heads) {
+    /** Returns the parties as they are while the wallet rests. */
+    List<Overview.Party> describeResting() {
+        return Stream.of(0, 1)
+                .map(party -> new Overview.Party(
+                        Optional.of(party).filter(_ -> isConnected), nameOf(party), "Closed until the next call", true))
+                .toList();
+    }
+
+    private String nameOf(int party) {
         List<Endpoint> coordinators = parties.get(party).coordinators();
-        String name = coordinators.getFirst().toString().replaceFirst(":443$", "")
+        return coordinators.getFirst().toString().replaceFirst(":443$", "")
                 + (coordinators.size() > 1 ? " and " + (coordinators.size() - 1) + " more" : "");
+    }
+
+    private Overview.Party describe(int party, Parties states, List<PartyHead> heads) {
+        String name = nameOf(party);
         if (!isConnected) {
             return new Overview.Party(Optional.empty(), name, "Not connected", false);
         }

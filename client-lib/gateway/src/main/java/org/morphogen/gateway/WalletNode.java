@@ -31,6 +31,7 @@ import org.morphogen.gateway.history.Mempool;
 import org.morphogen.gateway.history.PendingTransactions;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.history.SentStore;
+import org.morphogen.gateway.holdings.HoldingsMethod;
 import org.morphogen.gateway.methods.ChainMethods;
 import org.morphogen.gateway.methods.DeadlineMethods;
 import org.morphogen.gateway.methods.EvmCalls;
@@ -72,7 +73,7 @@ final class WalletNode implements AutoCloseable {
     private final Parties parties;
     private final WakeUp wakeUp;
     private final FilterMethods filters;
-    private final RpcMethods methods;
+    private final HoldingsMethod methods;
     private final boolean trustsChangeLists;
 
     /**
@@ -149,7 +150,10 @@ final class WalletNode implements AutoCloseable {
             }
             return fromParties(() -> ofChain.answer(method, parameters));
         });
-        this.methods = new FillMethod(new SyncSendMethod(basic, history, clock));
+        this.methods = new HoldingsMethod(
+                new FillMethod(new SyncSendMethod(basic, history, clock)),
+                calls.isPresent() ? list.contracts() : List.of(),
+                () -> cover.isEmpty() && state.isAsking());
     }
 
     private void requireMaySend(Relay.Node relay, byte[] raw) {
@@ -158,6 +162,7 @@ final class WalletNode implements AutoCloseable {
     }
 
     private BlockInfo latest() throws InterruptedException {
+        usage.noteContact();
         requireSameChain();
         return fromParties(head::latest);
     }
@@ -170,6 +175,10 @@ final class WalletNode implements AutoCloseable {
         } catch (RpcError | MorphogenException e) {
             throw FirstCause.withFirstCause(e, parties);
         }
+    }
+
+    boolean isIdle() {
+        return usage.isIdle();
     }
 
     WakeUp wakeUp() {
@@ -247,6 +256,10 @@ final class WalletNode implements AutoCloseable {
     }
 
     RpcMethods methods() {
+        return methods;
+    }
+
+    HoldingsMethod holdings() {
         return methods;
     }
 

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
@@ -22,7 +21,6 @@ import org.morphogen.gateway.head.HeadChanges;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.SignedHeads;
 import org.morphogen.gateway.history.LogContract;
-import org.morphogen.gateway.holdings.HoldingsReader;
 import org.morphogen.gateway.npm.Npm;
 import org.morphogen.gateway.state.BurstStream;
 import org.morphogen.gateway.state.CoverStream;
@@ -34,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link WalletNode}: owns its EVM, its light client, and the threads that follow the chain. Thread-safe.
+ * Runs a {@link WalletNode}: owns its EVM and the threads that follow the chain. Thread-safe.
  */
 final class WalletService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
@@ -51,16 +49,16 @@ final class WalletService implements AutoCloseable {
     private final Parties parties;
     private final Optional<EvmProcess> evm;
     private final WalletNode node;
-    private final HoldingsReader holdings;
 
-    /** Starts the EVM and the light client. Unless the settings have a chain id, the parties must have answered. */
-    WalletService(Parties parties, NodeConnections nodes, GatewaySettings settings) throws InterruptedException {
-        this.settings = settings;
+    /** Starts the EVM and the light client. Unless the chain is known, the parties must have answered. */
+    WalletService(Parties parties, NodeConnections nodes, Continuity continuity) throws InterruptedException {
+        this.settings = continuity.settings;
         this.parties = parties;
-        ChainId chainId = new ChainId(settings.chainId(), parties);
+        ChainId chainId = continuity.chainId(parties);
         WalletSettings ofWallet = WalletSettings.of(settings, chainId);
         try {
-            Optional<SignedHeads> lightClient = startLightClient(chainId.value());
+            Optional<SignedHeads> lightClient = continuity.lightClient(chainId.value());
+            parts.add((AutoCloseable) continuity::pause);
             this.evm = settings.evm()
                     .map(of -> parts.add(new EvmProcess(
                             () -> EvmBundle.find(of.launcher(), settings.folder(), packages()),
@@ -75,12 +73,8 @@ final class WalletService implements AutoCloseable {
                             nodes.relay(),
                             evm.map(Evm.class::cast)),
                     ofWallet,
-                    MonotonicClock.SYSTEM,
+                    continuity.clock,
                     InstantSource.system()));
-            this.holdings = new HoldingsReader(
-                    node.methods(),
-                    evm.isPresent() ? ofWallet.publicContracts().addresses() : List.of(),
-                    () -> node.state().bursts().isPresent() && node.state().isAsking());
         } catch (RuntimeException | InterruptedException e) {
             parts.close();
             throw e;
@@ -93,16 +87,6 @@ final class WalletService implements AutoCloseable {
 
     private Npm.Source packages() {
         return proxy().proxy().isPresent() ? Npm.Source.CACHE : Npm.Source.REGISTRY;
-    }
-
-    private Optional<SignedHeads> startLightClient(long chainId) throws InterruptedException {
-        Optional<ConsensusSettings> consensus = settings.peers().consensus();
-        if (consensus.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(new SignedHeads.Of(parts.add(consensus
-                .get()
-                .start(chainId, proxy(), settings.folder(), settings.head().maxAge()))));
     }
 
     /** Starts the background tasks. */
@@ -190,20 +174,13 @@ final class WalletService implements AutoCloseable {
         return node;
     }
 
-    HoldingsReader holdings() {
-        return holdings;
-    }
-
     /** Returns those lines of the description that ask for the user's attention. */
     List<String> warnings() {
         return Stream.of(
                         node.chainId().warning().stream().toList(),
                         node.trust().caveats(),
                         node.state().lagWarning().stream().toList(),
-                        missedStateDiff(/* underCover= */ true),
-                        node.state().suspectContracts().stream()
-                                .map(HoldingsReader::reworded)
-                                .toList())
+                        missedStateDiff(/* underCover= */ true))
                 .flatMap(List::stream)
                 .toList();
     }

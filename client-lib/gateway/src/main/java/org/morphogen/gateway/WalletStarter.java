@@ -33,18 +33,18 @@ final class WalletStarter implements AutoCloseable {
     private final CountDownLatch settled = new CountDownLatch(1);
     private final Parties parties;
     private final NodeConnections nodes;
-    private final GatewaySettings settings;
+    private final Continuity continuity;
     private volatile Optional<WalletService> service = Optional.empty();
     private volatile String problem = WAITING;
     private boolean isClosed;
 
-    WalletStarter(Parties parties, GatewaySettings settings) throws InterruptedException {
+    WalletStarter(Parties parties, Continuity continuity) throws InterruptedException {
         this.parties = parties;
-        this.settings = settings;
-        this.nodes = new NodeConnections(settings.peers());
+        this.continuity = continuity;
+        this.nodes = new NodeConnections(continuity.settings.peers());
         try {
-            if (settings.chainId().isPresent()) {
-                service = Optional.of(new WalletService(parties, nodes, settings));
+            if (continuity.knowsChain()) {
+                service = Optional.of(new WalletService(parties, nodes, continuity));
             }
         } catch (RuntimeException | InterruptedException e) {
             nodes.close();
@@ -62,7 +62,7 @@ final class WalletStarter implements AutoCloseable {
         if (service.isPresent()) {
             run(service.get());
         } else if (failure.isEmpty()) {
-            run(new WalletService(parties, nodes, settings));
+            run(new WalletService(parties, nodes, continuity));
         } else {
             tasks.add(PeriodicTask.start("wallet-start", MonotonicClock.SYSTEM, POLL, this::retry));
         }
@@ -90,7 +90,7 @@ final class WalletStarter implements AutoCloseable {
             return;
         }
         try {
-            run(new WalletService(parties, nodes, settings));
+            run(new WalletService(parties, nodes, continuity));
             description().forEach(line -> LOG.info("{}", line));
         } catch (MorphogenException e) {
             problem = e.explain() + " Then restart the gateway.";
@@ -119,7 +119,7 @@ final class WalletStarter implements AutoCloseable {
     /** Returns the wallet. Waits for it as long as a request waits for a block, and then throws the reason. */
     WalletNode awaitNode() throws InterruptedException {
         if (service.isEmpty()) {
-            var _ = settled.await(settings.head().timeout().toNanos(), TimeUnit.NANOSECONDS);
+            var _ = settled.await(continuity.settings.head().timeout().toNanos(), TimeUnit.NANOSECONDS);
         }
         return node().orElseThrow(() -> RpcError.failed(problem));
     }

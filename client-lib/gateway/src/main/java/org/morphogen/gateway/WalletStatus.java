@@ -2,7 +2,6 @@ package org.morphogen.gateway;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.PartyHead;
@@ -11,48 +10,62 @@ import org.morphogen.gateway.dashboard.GatewayStatus;
 import org.morphogen.gateway.dashboard.Overview;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.history.PendingTransactions;
+import org.morphogen.gateway.holdings.EnsName;
 import org.morphogen.gateway.holdings.Holdings;
+import org.morphogen.gateway.holdings.HoldingsMethod;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Presents a wallet to the dashboard, also while it waits for its parties. Thread-safe. */
-record WalletStatus(WalletStarter wallet, Parties parties, Supplier<PartyLink> link, GatewaySettings settings)
-        implements GatewayStatus {
+/** Presents a wallet to the dashboard, also while it waits for its parties or rests. Thread-safe. */
+record WalletStatus(Periods periods, GatewaySettings settings) implements GatewayStatus {
+    private WalletStarter wallet() {
+        return periods.current().wallet();
+    }
+
     @Override
     public List<String> description() {
-        return wallet.description();
+        return wallet().description();
     }
 
     @Override
     public List<String> problems() {
-        return List.copyOf(wallet.problems().values());
+        return periods.isResting() ? List.of() : List.copyOf(wallet().problems().values());
     }
 
     @Override
     public Overview overview() {
-        PartyLink now = link.get();
-        Optional<WalletNode> node = wallet.node();
-        List<String> warnings = wallet.service().map(WalletService::warnings).orElse(List.of());
+        boolean isResting = periods.isResting();
+        Periods.Period period = periods.current();
+        Parties parties = period.connection().parties();
+        PartyLink now = period.connection().link().get();
+        Optional<WalletService> service = period.wallet().service();
+        Optional<WalletNode> node = service.map(WalletService::node);
         boolean hasList =
                 node.map(one -> one.state().contracts().status().isPresent()).orElse(true);
         return new Overview(
                 node.map(WalletStatus::chainOf),
-                now.describe(parties, heads()),
-                now.sentBytes(),
-                now.receivedBytes(),
+                isResting ? now.describeResting() : now.describe(parties, heads(node, parties)),
+                period.sentBytes(),
+                period.receivedBytes(),
                 node.map(WalletNode::trustSummary)
                         .map(trust -> List.of(trust.ofBlocks(), trust.ofCarriedValues()))
                         .orElse(List.of()),
-                Stream.concat(now.proxyWarning().stream(), warnings.stream()).toList(),
-                node.filter(one -> one.state().isBackingOff()).isPresent(),
+                Stream.concat(now.proxyWarning().stream(), service.stream().flatMap(one -> one.warnings().stream()))
+                        .toList(),
+                node.stream()
+                        .flatMap(one -> one.state().suspectContracts().stream())
+                        .map(HoldingsMethod::reworded)
+                        .toList(),
+                !isResting && node.filter(one -> one.state().isBackingOff()).isPresent(),
+                isResting,
                 new Observers(settings, now.parties(), hasList, parties.chain().servesBlocks()).all());
     }
 
     /** Asks only while there is a head. Else each refresh of the page could retry a download that a party withholds. */
-    private List<PartyHead> heads() {
+    private static List<PartyHead> heads(Optional<WalletNode> node, Parties parties) {
         try {
-            return wallet.node().flatMap(node -> node.head().unheld()).isPresent() ? parties.heads() : List.of();
+            return node.flatMap(one -> one.head().unheld()).isPresent() ? parties.heads() : List.of();
         } catch (MorphogenException e) {
             return List.of();
         }
@@ -68,19 +81,26 @@ record WalletStatus(WalletStarter wallet, Parties parties, Supplier<PartyLink> l
 
     @Override
     public void resume() {
-        wallet.node().ifPresent(node -> node.state().resume());
+        wallet().node().ifPresent(node -> node.state().resume());
     }
 
     @Override
     public Optional<PendingTransactions> pending() {
-        return wallet.node().map(WalletNode::pending);
+        return wallet().node().map(WalletNode::pending);
+    }
+
+    @Override
+    public Address resolve(String name, Cancellation cancellation) throws InterruptedException {
+        EnsName parsed = EnsName.parse(name);
+        return periods.run(wallet -> parsed.resolve(nodeOf(wallet).methods(), cancellation));
     }
 
     @Override
     public Holdings holdings(Address holder, Cancellation cancellation) throws InterruptedException {
-        return wallet.service()
-                .orElseThrow(() -> RpcError.failed(String.join(" ", problems())))
-                .holdings()
-                .read(holder, cancellation);
+        return periods.run(wallet -> nodeOf(wallet).holdings().read(holder, cancellation));
+    }
+
+    private WalletNode nodeOf(WalletStarter wallet) {
+        return wallet.node().orElseThrow(() -> RpcError.failed(String.join(" ", problems())));
     }
 }

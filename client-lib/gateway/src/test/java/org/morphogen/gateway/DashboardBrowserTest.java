@@ -1,6 +1,7 @@
 package org.morphogen.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -69,6 +70,7 @@ class DashboardBrowserTest {
             case "connect" -> story.connect(1_200_000, 17_300_000, Optional.empty());
             case "lose isolation" -> story.connect(0, 0, Optional.of("The proxy takes no <i>credentials</i>."));
             case "go offline" -> story.goOffline();
+            case "count after the burst" -> await().until(() -> !story.isAsking());
             default -> assertThat(step).isEqualTo("count");
         }
         return parties.waves.size() + parties.fetched.size() + parties.clear.size() + parties.lists.size();
@@ -81,6 +83,10 @@ class DashboardBrowserTest {
         add(state, "a2", GatewayOnStory.token("USDC", 6), 12_345_670_000L);
         add(state, "a3", GatewayOnStory.token("DAI", 18), 0);
         add(state, "a4", GatewayOnStory.token("<img src=x onerror=alert(1)>", 18), 1);
+        add(state, "a5", GatewayOnStory.token("WETH", 15), 1_234_567_890_123_456_789L);
+        // It stands for ENS's Universal Resolver, and answers every name with the holder.
+        state.putObject("0xeeeeeeee14d718c2b47d9923deab1335e144eeee")
+                .put("code", "0x36604410600857fe5b60405f52602060405262%06x60605260805ff3".formatted(HOLDER));
         return state;
     }
 

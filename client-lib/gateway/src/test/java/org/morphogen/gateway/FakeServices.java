@@ -37,13 +37,20 @@ final class FakeServices {
                     0,
                     List.of(),
                     List.of(),
+                    List.of(),
                     problems.contains("backing off"),
+                    false,
                     List.of());
         }
 
         @Override
         public Optional<PendingTransactions> pending() {
             return Optional.empty();
+        }
+
+        @Override
+        public Address resolve(String name, Cancellation cancellation) {
+            throw RpcError.failed("There are no parties.");
         }
 
         @Override

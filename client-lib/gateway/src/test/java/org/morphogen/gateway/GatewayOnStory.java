@@ -44,6 +44,7 @@ final class GatewayOnStory implements AutoCloseable {
     final StoryParties parties;
     final Gateway gateway;
     private final HttpServer relay = startRelay();
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private volatile PartyLink link = PartyLink.unconnected(NAMES);
 
     /** Starts while the parties are away. All accounts that have code are listed. */
@@ -78,8 +79,7 @@ final class GatewayOnStory implements AutoCloseable {
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Waits.TIMEOUT, false, Optional.empty()),
                 HistoryLimits.USUAL,
                 _ -> list);
-        gateway = Gateway.start(
-                parties, () -> link, () -> {}, settings, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+        gateway = Gateway.start(() -> new Periods.Connection(parties, () -> link, () -> {}), settings, registry);
     }
 
     private static HttpServer startRelay() throws IOException {
@@ -116,6 +116,10 @@ final class GatewayOnStory implements AutoCloseable {
                 List.of(NAMES.party1(), NAMES.party0()), true, List.of(), sentBytes, receivedBytes, proxyWarning);
         parties.behaviour =
                 JSON.objectNode().set("chainIds", JSON.arrayNode().add(1).add(1));
+    }
+
+    boolean isAsking() {
+        return registry.get("morphogen.gateway.asking").gauge().value() > 0;
     }
 
     void goOffline() {

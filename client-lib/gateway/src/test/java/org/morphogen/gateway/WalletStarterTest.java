@@ -21,11 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.state.Remembered;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 
 /** A gateway that starts before its parties. */
@@ -45,7 +47,7 @@ class WalletStarterTest {
 
     @Test
     void tellsNoChainIdUntilThePartiesHave() throws InterruptedException {
-        try (WalletStarter wallet = new WalletStarter(parties, settings(OptionalLong.empty(), "none"))) {
+        try (WalletStarter wallet = starter(parties, settings(OptionalLong.empty(), "none"))) {
             wallet.start();
             assertRefuses(wallet, "Away.");
             assertThat(call(wallet, "eth_syncing").path("reason").asText()).contains("Away.");
@@ -61,7 +63,7 @@ class WalletStarterTest {
 
     @Test
     void tellsAGivenIdAtOnce() throws InterruptedException {
-        try (WalletStarter wallet = new WalletStarter(parties, settings(OptionalLong.of(5), "none"))) {
+        try (WalletStarter wallet = starter(parties, settings(OptionalLong.of(5), "none"))) {
             wallet.start();
 
             assertThat(call(wallet, "eth_chainId").asText()).isEqualTo("0x5");
@@ -72,8 +74,8 @@ class WalletStarterTest {
     void aListOfAnotherChainIsAProblemLaterAndAFailureAtTheStart() throws InterruptedException, IOException {
         Path list = Files.writeString(folder.resolve("list.csv"), "chainId,address\n7,0x" + "a1".repeat(20));
         GatewaySettings settings = settings(OptionalLong.empty(), list.toString());
-        try (WalletStarter early = new WalletStarter(parties, settings);
-                WalletStarter late = new WalletStarter(parties, settings)) {
+        try (WalletStarter early = starter(parties, settings);
+                WalletStarter late = starter(parties, settings)) {
             early.start();
             partiesState(5);
 
@@ -87,11 +89,15 @@ class WalletStarterTest {
         try (PartyConnection differing = new PartyConnection(() -> {
                     throw FailureReason.PARTIES_DISAGREE.because("Two chains.").with("party 1 chain id", "7");
                 });
-                WalletStarter wallet = new WalletStarter(differing, settings(OptionalLong.of(5), "none"))) {
+                WalletStarter wallet = starter(differing, settings(OptionalLong.of(5), "none"))) {
             wallet.start();
 
             assertThat(wallet.description()).anyMatch(line -> line.matches("Party 1 .* 7, .*nothing is sent.*"));
         }
+    }
+
+    private static WalletStarter starter(Parties parties, GatewaySettings settings) throws InterruptedException {
+        return new WalletStarter(parties, new Continuity(settings, MonotonicClock.SYSTEM));
     }
 
     private void partiesState(long id) {

@@ -9,13 +9,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.morphogen.client.consensus.SyncException.Kind;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.http.EthereumNodeHttp;
 import org.morphogen.transport.http.HttpFailures;
 
 /** Asks a consensus client for light-client messages, none of which is verified yet. */
-record BeaconApi(EthereumNodeHttp http) {
+record BeaconApi(Supplier<EthereumNodeHttp> http) {
     static final String FINALITY_CHECKPOINTS = "/eth/v1/beacon/states/head/finality_checkpoints";
     static final int MAX_UPDATES = 16;
 
@@ -102,10 +103,11 @@ record BeaconApi(EthereumNodeHttp http) {
             throws SyncException, InterruptedException {
         Reply reply;
         try {
-            reply = http.get(
-                    path,
-                    maxBytes,
-                    (status, body) -> new Reply(status, status == OK ? JSON.readTree(body) : JSON.nullNode()));
+            reply = http.get()
+                    .get(
+                            path,
+                            maxBytes,
+                            (status, body) -> new Reply(status, status == OK ? JSON.readTree(body) : JSON.nullNode()));
         } catch (IOException e) {
             throw unreachable(HttpFailures.describe(e));
         }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -43,19 +44,23 @@ public final class LightClient implements HeadSource, AutoCloseable {
     private static final int POLLS_PER_SLOT = 3;
 
     private final BeaconChain chain;
-    private final EthereumNodeHttp http;
+    private final LightClientSettings settings;
     private final LightClientSync sync;
     private final ReentrantLock polling = new ReentrantLock();
-    private final CountDownLatch firstPoll = new CountDownLatch(1);
+    private final Semaphore resumed = new Semaphore(0);
     private final Thread poller =
             Thread.ofPlatform().daemon().name("light-client").unstarted(this::keepPolling);
+    private volatile EthereumNodeHttp http;
+    private volatile CountDownLatch firstPoll = new CountDownLatch(1);
     private volatile State state;
+    private volatile boolean isPaused;
     private volatile boolean isClosed;
 
     private LightClient(LightClientSettings settings) {
         this.chain = settings.chain();
+        this.settings = settings;
         this.http = settings.openHttp();
-        this.sync = new LightClientSync(settings, new BeaconApi(http));
+        this.sync = new LightClientSync(settings, new BeaconApi(() -> http));
         this.state = sync.state();
     }
 
@@ -94,6 +99,7 @@ public final class LightClient implements HeadSource, AutoCloseable {
     /** Polls once, and returns the pause until the next poll. Never poll because of a read: the server would see that. */
     public Duration poll() throws InterruptedException {
         polling.lockInterruptibly();
+        CountDownLatch awaited = firstPoll;
         try {
             boolean hadFailed = state.hasFailed();
             state = sync.poll();
@@ -102,7 +108,7 @@ public final class LightClient implements HeadSource, AutoCloseable {
                     ? failurePause()
                     : chain.slotDuration().dividedBy(POLLS_PER_SLOT);
         } finally {
-            firstPoll.countDown();
+            awaited.countDown();
             polling.unlock();
         }
     }
@@ -114,18 +120,46 @@ public final class LightClient implements HeadSource, AutoCloseable {
     private void keepPolling() {
         try {
             while (!isClosed) {
-                try {
-                    Thread.sleep(poll());
-                } catch (RuntimeException e) {
-                    // Only the class is logged, since a transport's message may have the URL.
-                    LOG.warn(
-                            "A poll of the light client has failed with {}.",
-                            e.getClass().getName());
-                    Thread.sleep(failurePause());
-                }
+                Duration pause = isPaused ? failurePause() : pollOrWarn();
+                boolean ignored = resumed.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             LOG.debug("The light client is closed.");
+        }
+    }
+
+    private Duration pollOrWarn() throws InterruptedException {
+        try {
+            return poll();
+        } catch (RuntimeException e) {
+            if (!isPaused) {
+                // Only the class is logged, since a transport's message may have the URL.
+                LOG.warn(
+                        "A poll of the light client has failed with {}.",
+                        e.getClass().getName());
+            }
+            return failurePause();
+        }
+    }
+
+    /**
+     * Stops polling and closes the connections, until {@link #resume}. The verified committees stay in memory, so the
+     * consensus client gets no request for a checkpoint that would tell it when the pause began.
+     */
+    public synchronized void pause() {
+        isPaused = true;
+        http.close();
+    }
+
+    /** Ends a pause, with a new transport from the settings. {@link #heads} waits for the next poll. */
+    public synchronized void resume() {
+        if (isPaused && !isClosed) {
+            http = settings.openHttp();
+            CountDownLatch before = firstPoll;
+            firstPoll = new CountDownLatch(1);
+            before.countDown();
+            isPaused = false;
+            resumed.release();
         }
     }
 
@@ -203,9 +237,11 @@ public final class LightClient implements HeadSource, AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
-        poller.interrupt();
-        http.close();
+        synchronized (this) {
+            isClosed = true;
+            poller.interrupt();
+            http.close();
+        }
         firstPoll.countDown();
         try {
             boolean ignored = !poller.isAlive() || poller.join(MAX_CLOSE_WAIT);

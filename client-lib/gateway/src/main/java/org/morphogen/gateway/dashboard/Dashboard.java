@@ -31,10 +31,11 @@ public record Dashboard(GatewayStatus status, Supplier<URI> url, WalletCalls cal
         return render(isOwner, Html.NONE, Html.NONE);
     }
 
-    /** Returns the page with the holdings of an address that the user has typed, or with why there are none. */
+    /** Returns the page with the holdings of an address or ENS name that the user has typed, or with why there are none. */
     public String lookUp(String address, boolean isOwner, Cancellation cancellation) throws InterruptedException {
         Html answer = outcome(() -> {
-            Address holder = Address.parseStrict(address.strip());
+            String text = address.strip();
+            Address holder = text.contains(".") ? status.resolve(text, cancellation) : Address.parseStrict(text);
             return HoldingsSection.answer(holder, status.holdings(holder, cancellation));
         });
         return render(isOwner, answer, Html.NONE);
@@ -75,8 +76,9 @@ public record Dashboard(GatewayStatus status, Supplier<URI> url, WalletCalls cal
                 problems.isEmpty() ? "Ready" : "Not ready",
                 List.of(
                         StatusSection.of(problems, overview, url.get(), calls),
-                        HoldingsSection.of(holdings),
                         isOwner ? PendingSection.of(status.pending(), hasLatest, forgetting) : PendingSection.LOCKED,
+                        HoldingsSection.of(holdings),
+                        SettingsSection.suspects(overview.suspects()),
                         SettingsSection.of(overview.observers(), details)));
     }
 }

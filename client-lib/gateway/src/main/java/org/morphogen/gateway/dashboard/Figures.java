@@ -2,12 +2,16 @@ package org.morphogen.gateway.dashboard;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 
 /** Writes numbers for people, alike in every locale. */
 public final class Figures {
     private static final int ETHER_DECIMALS = 18;
+    private static final int SHOWN_DECIMALS = 6;
+    private static final BigDecimal MIN_SHOWN = BigDecimal.ONE.movePointLeft(SHOWN_DECIMALS);
+    private static final BigDecimal MAX_SHOWN = BigDecimal.TEN.pow(15);
 
     private Figures() {}
 
@@ -20,13 +24,36 @@ public final class Figures {
     }
 
     /** Writes an amount exactly, without trailing zeros. */
-    static String amount(BigInteger units, int decimals) {
-        BigDecimal value = new BigDecimal(units, decimals).stripTrailingZeros();
+    private static String exact(BigDecimal amount) {
+        BigDecimal value = amount.stripTrailingZeros();
         return String.format(Locale.ROOT, "%,." + Math.max(0, value.scale()) + "f", value);
     }
 
-    static String ether(BigInteger wei) {
-        return amount(wei, ETHER_DECIMALS) + " ETH";
+    /** Writes an amount so that it fits a phone's line. It is never rounded up, and its title is exact. */
+    static Html amount(BigInteger units, int decimals) {
+        BigDecimal value = new BigDecimal(units, decimals);
+        return Html.of(
+                "<data value=\"{}\" title=\"{}\">{}</data>",
+                value.stripTrailingZeros().toPlainString(),
+                exact(value),
+                brief(value));
+    }
+
+    private static String brief(BigDecimal value) {
+        if (value.signum() > 0 && value.compareTo(MIN_SHOWN) < 0) {
+            return "< " + exact(MIN_SHOWN);
+        }
+        if (value.compareTo(MAX_SHOWN) >= 0) {
+            return "≥ " + exact(MAX_SHOWN);
+        }
+        int wholeDigits = Math.max(1, value.precision() - value.scale());
+        BigDecimal cut =
+                value.setScale(Math.clamp(SHOWN_DECIMALS + 1 - wholeDigits, 2, SHOWN_DECIMALS), RoundingMode.DOWN);
+        return exact(cut) + (cut.compareTo(value) == 0 ? "" : "…");
+    }
+
+    static Html ether(BigInteger wei) {
+        return Html.of("{} ETH", amount(wei, ETHER_DECIMALS));
     }
 
     static String bytes(long bytes) {

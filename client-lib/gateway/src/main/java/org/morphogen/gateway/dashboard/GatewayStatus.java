@@ -8,7 +8,7 @@ import org.morphogen.gateway.holdings.Holdings;
 import org.morphogen.gateway.rpc.Cancellation;
 
 /**
- * The gateway as the dashboard, /readyz and the command see it. Only {@link #holdings} causes traffic or puts the
+ * The gateway as the dashboard, /readyz and the command see it. Only lookups cause traffic or put the
  * wallet into use, so nobody can tell that the dashboard is open. Thread-safe.
  */
 public interface GatewayStatus {
@@ -28,6 +28,9 @@ public interface GatewayStatus {
 
     /** Returns the user's transactions; empty until the chain is known. */
     Optional<PendingTransactions> pending();
+
+    /** Returns an ENS name's address. Throws as {@link #holdings} does. */
+    Address resolve(String name, Cancellation cancellation) throws InterruptedException;
 
     /** Looks an address up at the parties. Throws RpcError or MorphogenException, as a wallet's call does. */
     Holdings holdings(Address holder, Cancellation cancellation) throws InterruptedException;

@@ -13,11 +13,11 @@ final class HoldingsSection {
     static Html of(Html answer) {
         return Html.of("""
                 <section>
-                <h2><label for="address">Look up an address</label></h2>
+                <h2><label for="address">Look up an address or ENS name</label></h2>
                 <p class="quiet">Its ether and listed tokens, without a wallet. Every listed token is read, held or not,
                 and the address is not saved.</p>
                 <form method="post" class="field" data-target="holdings" data-waiting="Asking both parties…">
-                  <input id="address" name="address" placeholder="0x…" maxlength="200" required
+                  <input id="address" name="address" placeholder="0x… or name.eth" maxlength="200" required
                     autocomplete="off" autocapitalize="off" spellcheck="false"><button>Look up</button>
                 </form>
                 <div id="holdings" role="status">{}</div>
@@ -46,10 +46,12 @@ final class HoldingsSection {
 
     private static Html row(Holdings.Balance balance) {
         Token token = balance.token();
-        String amount = balance.units()
-                .map(units -> Figures.amount(units, token.decimals().orElse(0))
-                        + (token.decimals().isPresent() ? "" : " (no decimals stated)"))
-                .orElse("Unknown: its balanceOf fails");
+        Html amount = balance.units()
+                .map(units -> Html.of(
+                        "{}{}",
+                        Figures.amount(units, token.decimals().orElse(0)),
+                        token.decimals().isPresent() ? "" : " (no decimals stated)"))
+                .orElse(Html.of("Unknown: its balanceOf fails"));
         return Html.of(
                 "<li><bdi>{}</bdi><span>{}</span><code>{}</code></li>",
                 token.symbol().orElse("No symbol"),

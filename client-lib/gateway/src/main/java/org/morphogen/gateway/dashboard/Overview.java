@@ -9,7 +9,9 @@ import java.util.Optional;
  * @param chain empty until the parties have stated it
  * @param trust what the answers rest on, in sentences
  * @param warnings what the user should know although the gateway answers
+ * @param suspects a note on each contract that keeps reading new state
  * @param isBackingOff whether lookups are paused after a wrong seal
+ * @param isResting whether all connections are closed until the next call
  */
 public record Overview(
         Optional<Chain> chain,
@@ -18,7 +20,9 @@ public record Overview(
         long receivedBytes,
         List<String> trust,
         List<String> warnings,
+        List<String> suspects,
         boolean isBackingOff,
+        boolean isResting,
         List<Observer> observers) {
 
     /** The chain that wallets are told, and the number of its latest block. */

@@ -2,6 +2,8 @@ package org.morphogen.gateway.dashboard;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.morphogen.gateway.history.PendingTransaction;
 import org.morphogen.gateway.history.PendingTransactions;
 
@@ -13,6 +15,9 @@ final class PendingSection {
             Html.NONE);
 
     private static final int MAX_ROWS = 100;
+    /** ERC-20's {@code transfer} or {@code approve}, with the address and the amount. */
+    private static final Pattern TOKEN_CALL =
+            Pattern.compile("0x(?<selector>a9059cbb|095ea7b3)0{24}(?<address>.{40}).{64}");
 
     private PendingSection() {}
 
@@ -48,16 +53,45 @@ final class PendingSection {
                   <form method="post" data-target="forgetting">
                     <input type="hidden" name="forget" value="{}"><button>Forget</button>
                   </form>
-                  <code>From {}<br>To {}<br>Hash {}</code>
+                  <code>From {}<br>{}<br>Hash {}</code>
                 </li>
                 """,
-                Figures.ether(one.value()),
+                title(one),
                 one.nonce(),
                 Figures.count(one.ageBlocks(), "block"),
                 one.hash(),
                 one.from(),
-                one.to().orElse("a new contract"),
+                recipient(one),
                 one.hash());
+    }
+
+    private static Html title(PendingTransaction one) {
+        if (one.to().isPresent() && one.input().equals("0x")) {
+            return Figures.ether(one.value());
+        }
+        String kind = tokenCall(one)
+                .map(call -> isTransfer(call) ? "Token transfer" : "Token approval")
+                .orElse(one.to().isPresent() ? "Contract call" : "New contract");
+        return Html.of(
+                "{}{}",
+                kind,
+                Html.of(" with {}", Figures.ether(one.value()))
+                        .onlyIf(one.value().signum() > 0));
+    }
+
+    private static Html recipient(PendingTransaction one) {
+        String to = one.to().orElse("a new contract");
+        return tokenCall(one)
+                .map(call -> Html.of("{} 0x{}<br>Token {}", isTransfer(call) ? "To" : "For", call.group("address"), to))
+                .orElse(Html.of("To {}", to));
+    }
+
+    private static Optional<Matcher> tokenCall(PendingTransaction one) {
+        return one.to().map(_ -> TOKEN_CALL.matcher(one.input())).filter(Matcher::matches);
+    }
+
+    private static boolean isTransfer(Matcher call) {
+        return call.group("selector").equals("a9059cbb");
     }
 
     private static Html section(Html content, Html failure) {

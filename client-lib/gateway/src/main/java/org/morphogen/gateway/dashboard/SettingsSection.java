@@ -22,6 +22,14 @@ final class SettingsSection {
                 """, Html.each(observers, SettingsSection::row), list(description));
     }
 
+    /** Honest contracts are named too, so these notes stand apart from the warnings. */
+    static Html suspects(List<String> notes) {
+        return Html.of(
+                "<section id=\"suspects\" data-live>{}</section>",
+                Html.of("<h2>Contracts that keep reading new state</h2>{}", list(notes))
+                        .onlyIf(!notes.isEmpty()));
+    }
+
     private static Html row(Overview.Observer observer) {
         return Html.of(
                 "<tr><th scope=\"row\">{}<small>{}</small></th>{}{}{}</tr>",

@@ -39,7 +39,8 @@ final class StatusSection {
         int warnings = overview.warnings().size();
         if (problems.isEmpty()) {
             return Html.of(
-                    "<div class=\"box good\"><strong>Ready.</strong><p>Both parties answer. {}</p>{}</div>",
+                    "<div class=\"box good\"><strong>Ready.</strong><p>{} {}</p>{}</div>",
+                    overview.isResting() ? "The next call connects under a new identity." : "Both parties answer.",
                     Html.of("<a href=\"#warnings\">See {}.</a>", Figures.count(warnings, "warning"))
                             .onlyIf(warnings > 0),
                     RESUME.onlyIf(overview.isBackingOff()));

@@ -1,6 +1,7 @@
 package org.morphogen.gateway.head;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -27,15 +28,29 @@ public final class ChainId {
             "Both parties state that the chain has had a fork after Amsterdam, whose"
                     + " rules are unknown. Calls and gas estimates may be wrong. Upgrade Morphogen.";
 
-    private final Parties parties;
     private final OptionalLong given;
     private final OptionalLong taken;
+    private volatile Parties parties;
+    /** What the parties stated over earlier connections. */
+    private volatile List<OptionalLong> earlier = List.of(OptionalLong.empty(), OptionalLong.empty());
 
     /** Chooses the id. Unless the user has given one, the parties must have answered. */
     public ChainId(OptionalLong given, Parties parties) {
         this.parties = parties;
         this.given = given;
         this.taken = given.isPresent() ? OptionalLong.empty() : agreed();
+    }
+
+    /** Goes on with new connections to the same parties. Until one states an id there, its last one counts. */
+    public void follow(Parties reconnected) {
+        earlier = statedIds();
+        parties = reconnected;
+    }
+
+    private List<OptionalLong> statedIds() {
+        return Streams.zip(
+                        parties.chainIds().stream(), earlier.stream(), (now, before) -> now.isPresent() ? now : before)
+                .toList();
     }
 
     public long value() {
@@ -54,8 +69,7 @@ public final class ChainId {
 
     /** Throws if a transaction is signed for another chain, unless nobody has named this one. */
     public void requireSignedFor(BigInteger signed) {
-        boolean isNamed =
-                given.isPresent() || taken.isPresent() || parties.chainIds().contains(OptionalLong.of(value()));
+        boolean isNamed = given.isPresent() || taken.isPresent() || statedIds().contains(OptionalLong.of(value()));
         if (isNamed && !signed.equals(BigInteger.valueOf(value()))) {
             throw RpcError.failed("invalid chain id: the transaction is signed for chain " + signed + ", but " + value()
                     + " is in use, so it is not sent. Check the wallet's network.");
@@ -74,7 +88,7 @@ public final class ChainId {
 
     /** Returns the other ids that would be in use if the party that states none stated them too. */
     public List<Long> unconfirmed() {
-        return parties.chainIds().stream()
+        return statedIds().stream()
                 .flatMap(stated -> stated.stream().boxed())
                 .filter(id -> given.isEmpty() && taken.isEmpty() && id != value())
                 .toList();
@@ -118,12 +132,12 @@ public final class ChainId {
     }
 
     private OptionalLong agreed() {
-        List<OptionalLong> stated = parties.chainIds();
+        List<OptionalLong> stated = statedIds();
         return stated.getFirst().equals(stated.getLast()) ? stated.getFirst() : OptionalLong.empty();
     }
 
     private Optional<String> contradiction() {
-        List<OptionalLong> stated = parties.chainIds();
+        List<OptionalLong> stated = statedIds();
         return IntStream.range(0, stated.size())
                 .filter(party -> stated.get(party).orElse(value()) != value())
                 .mapToObj(party -> refusal("Party " + party, stated.get(party).orElseThrow(), "--chain-id"))

@@ -23,6 +23,7 @@ public final class Usage {
     /** When a chain head up to the last block was last seen in use. Use also ends if none is seen, as during sleep. */
     private volatile OptionalLong followedNanos = OptionalLong.empty();
 
+    private volatile long contactNanos;
     private long lastBlock = -1;
 
     private final AtomicLong period = new AtomicLong();
@@ -34,6 +35,7 @@ public final class Usage {
     public Usage(MonotonicClock clock, boolean hasCoverTraffic) {
         this.hasCoverTraffic = hasCoverTraffic;
         this.clock = clock;
+        this.contactNanos = clock.nanos();
     }
 
     /** Records a JSON-RPC request from the wallet, which restarts the idle timeout. */
@@ -42,6 +44,11 @@ public final class Usage {
             period.incrementAndGet();
         }
         requestNanos = OptionalLong.of(clock.nanos());
+    }
+
+    /** Records a request that needs the parties but is no use, such as eth_blockNumber. */
+    public void noteContact() {
+        contactNanos = clock.nanos();
     }
 
     /** Records the number of the newest block. Call it periodically, before fetching anything of that block. */
@@ -59,6 +66,11 @@ public final class Usage {
 
     public boolean isInUse() {
         return hasCoverTraffic || isRecent(requestNanos) || isRecent(followedNanos);
+    }
+
+    /** Returns whether a period of use has ended, or none has begun and nobody has asked for ten minutes. */
+    public boolean isIdle() {
+        return !isInUse() && (period() > 0 || !isRecent(OptionalLong.of(contactNanos)));
     }
 
     private boolean isRecent(OptionalLong nanos) {

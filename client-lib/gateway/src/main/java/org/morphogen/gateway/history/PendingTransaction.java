@@ -12,10 +12,17 @@ import org.morphogen.hash.Bytes32;
  *
  * @param to the recipient; empty if the transaction creates a contract
  * @param value in wei
+ * @param input the call's data, in hex
  * @param ageBlocks the number of blocks since it was last sent
  */
 public record PendingTransaction(
-        Bytes32 hash, String from, BigInteger nonce, Optional<String> to, BigInteger value, long ageBlocks) {
+        Bytes32 hash,
+        String from,
+        BigInteger nonce,
+        Optional<String> to,
+        BigInteger value,
+        String input,
+        long ageBlocks) {
     static PendingTransaction of(Transaction transaction, long ageBlocks) {
         JsonNode json = transaction.json();
         return new PendingTransaction(
@@ -24,6 +31,7 @@ public record PendingTransaction(
                 transaction.nonce(),
                 Optional.ofNullable(json.path("to").textValue()),
                 Hex.number(json.path("value")),
+                json.path("input").asText(),
                 Math.max(0, ageBlocks));
     }
 

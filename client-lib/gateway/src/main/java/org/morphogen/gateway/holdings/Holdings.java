@@ -1,8 +1,14 @@
 package org.morphogen.gateway.holdings;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.gateway.rpc.Hex;
 
 /**
  * What an address holds. Holds private data.
@@ -17,6 +23,23 @@ public record Holdings(BigInteger wei, List<Balance> balances, int tokenCount) {
         public String toString() {
             return "Balance[hidden]";
         }
+    }
+
+    /** Returns the result of morphogen_getHoldings. */
+    JsonNode json() {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("balance", Hex.of(wei))
+                .put("tokenCount", Hex.of(tokenCount));
+        ArrayNode tokens = json.putArray("tokens");
+        balances.stream()
+                .sorted(Comparator.comparing(one -> Hex.of(one.token().contract())))
+                .forEach(one -> tokens.addObject()
+                        .put("address", Hex.of(one.token().contract()))
+                        .put("symbol", one.token().symbol().orElse(null))
+                        .put("decimals", one.token().decimals().map(Hex::of).orElse(null))
+                        .put("balance", one.units().map(Hex::of).orElse(null)));
+        return json;
     }
 
     @Override

@@ -24,11 +24,11 @@ import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcMethods;
 
 /**
- * Reads the holdings of any address. Every public contract is asked for its symbol and decimals once, and for a balance
- * each time, so no request depends on what is held. The requests are one-off: each is padded as a new call is, even if
- * a wallet has read the address before, and none reaches the record of reads. Thread-safe.
+ * Reads the holdings of any address, for the dashboard and as morphogen_getHoldings. Every public contract is asked for its symbol and decimals once, and for a balance
+ * each time, so no request depends on what is held. The requests are one-off: an address's first is padded as a new call is, even if
+ * a wallet has read it before, and none reaches the stored record of reads. Other methods go to the wallet. Thread-safe.
  */
-public final class HoldingsReader {
+public final class HoldingsMethod implements RpcMethods {
     private static final List<String> BALANCE_OF = List.of("70a08231");
     private static final List<String> SYMBOL_AND_DECIMALS = List.of("95d89b41", "313ce567");
     private static final Address NOBODY = Address.of(new byte[Hex.ADDRESS_DIGITS / 2]);
@@ -42,7 +42,7 @@ public final class HoldingsReader {
     private List<Token> tokens = List.of();
 
     /** Without contracts, only ether is read, which needs no EVM. */
-    public HoldingsReader(RpcMethods wallet, List<Address> contracts, BooleanSupplier isInBurst) {
+    public HoldingsMethod(RpcMethods wallet, List<Address> contracts, BooleanSupplier isInBurst) {
         this.wallet = wallet;
         this.contracts = contracts;
         this.isInBurst = isInBurst;
@@ -50,7 +50,15 @@ public final class HoldingsReader {
 
     /** Rewords a warning of a suspect contract if it names this reader's own code, which is on no chain. */
     public static String reworded(String warning) {
-        return warning.replace(ViewCalls.RUNNER, "a listed token in the address field");
+        return warning.replace(ViewCalls.RUNNER, "a listed token in a lookup of holdings");
+    }
+
+    @Override
+    public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
+        return method.equals("morphogen_getHoldings")
+                ? read(Parameters.address(parameters.at(0)), parameters.cancellation())
+                        .json()
+                : wallet.answer(method, parameters);
     }
 
     /** Reads at the latest block, for one caller at a time. */

@@ -12,7 +12,8 @@ import org.morphogen.hash.Bytes32;
  * Parses a JSON-RPC call's parameters, with the same rules and messages as the TypeScript implementation. Parameters
  * reveal what the user looks up, so parameters must never appear in errors or logs.
  *
- * @param isOneOff whether the call counts as new whatever was read before, and stays out of the record of reads
+ * @param isOneOff whether the call counts as new unless the very same was made before, and stays out of the stored
+ *     record of reads
  */
 public record Parameters(JsonNode values, Cancellation cancellation, boolean isOneOff) {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;

@@ -70,6 +70,11 @@ record CallProfile(
         return calls.profile();
     }
 
+    /** Returns the profile of a call that counts as new unless the very same request has completed before. */
+    CallProfile newUnlessRepeated() {
+        return targets.isEmpty() ? this : new CallProfile(key, List.of(key), called, named, size, isListed);
+    }
+
     /**
      * Collects the senders, recipients and calldata of the EVM calls in one RPC request. Addresses are hex without 0x.
      */

@@ -33,6 +33,7 @@ public final class PrivateState implements AutoCloseable {
             Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
 
     private final ReadHistory remembered;
+    private final ReadHistory oneOffs = new ReadHistory(new PersistedJson(Optional.empty()));
     private final Optional<StoredValues> storedValues;
     private final StateDiffFollower stateDiffs;
     private final PublicContracts contracts;
@@ -135,23 +136,22 @@ public final class PrivateState implements AutoCloseable {
      * eth_getBalance.
      */
     public Reading open(List<Leaf> leaves, Parameters parameters) {
-        return new Reading(sourcesOf(parameters), CallProfile.of(leaves, contracts::has), parameters.cancellation());
+        return open(CallProfile.of(leaves, contracts::has), parameters);
     }
 
     /** Opens a state reader for an RPC request that executes in the EVM, such as eth_call. */
     public Reading openCalls(String method, Parameters parameters) {
-        return new Reading(
-                sourcesOf(parameters),
-                CallProfile.ofCalls(method, parameters.values(), contracts::has),
-                parameters.cancellation());
+        return open(CallProfile.ofCalls(method, parameters.values(), contracts::has), parameters);
     }
 
-    private Reading.Sources sourcesOf(Parameters parameters) {
+    private Reading open(CallProfile profile, Parameters parameters) {
         if (!parameters.isOneOff()) {
-            return sources;
+            return new Reading(sources, profile, parameters.cancellation());
         }
-        ReadHistory empty = new ReadHistory(new PersistedJson(Optional.empty()));
-        return new Reading.Sources(stream, contracts, sources.cache(), empty, sources.suspects());
+        return new Reading(
+                new Reading.Sources(stream, contracts, sources.cache(), oneOffs, sources.suspects()),
+                profile.newUnlessRepeated(),
+                parameters.cancellation());
     }
 
     /** Returns an account's nonce if it is cached. Causes no traffic. */

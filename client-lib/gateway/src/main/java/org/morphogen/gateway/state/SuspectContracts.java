@@ -101,8 +101,8 @@ final class SuspectContracts {
     private void warn(Address contract, String subject) {
         warnings.add(
                 contract,
-                subject + " reading new state, and the parties see when. It, or a contract that it calls, could spell"
-                        + " your address to them that way. Unless you trust it, stop your wallet from calling it.");
+                subject + " reading new state, and the parties see when. Honest contracts do this too, such as price"
+                        + " feeds. A dishonest one could signal to a party that way, which only cover traffic prevents.");
     }
 
     /**

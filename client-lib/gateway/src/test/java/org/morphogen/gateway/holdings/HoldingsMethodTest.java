@@ -17,7 +17,7 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcMethods;
 
-class HoldingsReaderTest {
+class HoldingsMethodTest {
     private static final Address HOLDER = Address.parse("a1".repeat(20));
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class HoldingsReaderTest {
                 .mapToObj(i -> Address.parse("%040x".formatted(i)))
                 .toList();
 
-        Holdings holdings = new HoldingsReader(wallet, list, () -> false).read(HOLDER, new Cancellation());
+        Holdings holdings = new HoldingsMethod(wallet, list, () -> false).read(HOLDER, new Cancellation());
 
         assertThat(holdings.wei()).isEqualTo(number);
         assertThat(holdings.balances()).hasSize(number == 0 ? 0 : tokens);
@@ -54,7 +54,7 @@ class HoldingsReaderTest {
             assertThat(pollsLeft.getAndSet(2)).isNotPositive();
             return TextNode.valueOf("0x" + word(0).repeat(9));
         };
-        HoldingsReader reader = new HoldingsReader(wallet, List.of(HOLDER), () -> pollsLeft.decrementAndGet() > 0);
+        HoldingsMethod reader = new HoldingsMethod(wallet, List.of(HOLDER), () -> pollsLeft.decrementAndGet() > 0);
 
         assertThat(reader.read(HOLDER, new Cancellation()).balances()).isEmpty();
     }

@@ -1,0 +1,58 @@
+package org.morphogen.gateway;
+
+import java.util.Optional;
+import org.morphogen.client.consensus.LightClient;
+import org.morphogen.gateway.consensus.ConsensusSettings;
+import org.morphogen.gateway.head.ChainId;
+import org.morphogen.gateway.head.Parties;
+import org.morphogen.gateway.head.SignedHeads;
+import org.morphogen.server.lifecycle.MonotonicClock;
+
+/** What a wallet keeps in memory through all its {@link Periods}: the chain id and the light client. Thread-safe. */
+final class Continuity implements AutoCloseable {
+    final GatewaySettings settings;
+    final MonotonicClock clock;
+    private volatile Optional<ChainId> chainId = Optional.empty();
+    private volatile Optional<LightClient> lightClient = Optional.empty();
+
+    Continuity(GatewaySettings settings, MonotonicClock clock) {
+        this.settings = settings;
+        this.clock = clock;
+    }
+
+    boolean knowsChain() {
+        return settings.chainId().isPresent() || chainId.isPresent();
+    }
+
+    /** Returns the chain id. Unless {@link #knowsChain}, the parties must have answered. */
+    synchronized ChainId chainId(Parties parties) {
+        chainId.ifPresent(known -> known.follow(parties));
+        chainId = chainId.or(() -> Optional.of(new ChainId(settings.chainId(), parties)));
+        return chainId.orElseThrow();
+    }
+
+    /** Starts or resumes the light client, if the settings have one. */
+    synchronized Optional<SignedHeads> lightClient(long chain) throws InterruptedException {
+        Optional<ConsensusSettings> consensus = settings.peers().consensus();
+        if (lightClient.isEmpty() && consensus.isPresent()) {
+            lightClient = Optional.of(consensus
+                    .get()
+                    .start(
+                            chain,
+                            settings.peers().proxy(),
+                            settings.folder(),
+                            settings.head().maxAge()));
+        }
+        lightClient.ifPresent(LightClient::resume);
+        return lightClient.map(SignedHeads.Of::new);
+    }
+
+    void pause() {
+        lightClient.ifPresent(LightClient::pause);
+    }
+
+    @Override
+    public void close() {
+        lightClient.ifPresent(LightClient::close);
+    }
+}
