@@ -337,6 +337,43 @@ export const alone = {
     }
   },
 
+  async 'gateway-periods-share-no-identity'(c) {
+    const [consensus, socks] = [await steppedConsensus(c), c.stopAtEnd(await startSocks())];
+    const env = { MORPHOGEN_JAVA_OPTS: `${process.env.MORPHOGEN_JAVA_OPTS ?? ''} -javaagent:${c.stack.useAgent}` };
+    const wallet = await c.another({ consensus: consensus.setting, proxy: socks.url, env });
+    const payer = await newPayer(c);
+    const use = async () => {
+      const paid = await payer.pay();
+      await sign(consensus);
+      await agrees(c, wallet, payer.reads, paid);
+      await c.sameAt(wallet.url, 'eth_call', c.tokenCall('totalSupply'), 'latest');
+    };
+    await use();
+
+    // Use lasts up to a block whose number is a multiple of 64.
+    await until('the end of the period', async () => {
+      await c.mine(4);
+      await sign(consensus);
+      return /new identity/.test(await wallet.told()) && !socks.connections.some(({ isOpen }) => isOpen());
+    });
+    const first = socks.connections.splice(0);
+    const bootstraps = bootstrapsOf(consensus);
+    await rpc(wallet.url, 'eth_chainId');
+    await wallet.told();
+    expect('connections between the periods', socks.connections, []);
+    await use();
+
+    const portsOf = (connections) => new Set(connections.map(({ targetPort }) => targetPort));
+    expect("the second period's peers", portsOf(socks.connections), portsOf(first));
+    expect(
+      'shared credentials',
+      socks.connections.filter(({ user }) => first.some((one) => one.user === user)),
+      [],
+    );
+    expect('bootstraps, which would tell when the first period ended', bootstrapsOf(consensus), bootstraps);
+    expect('waves in the metrics', (await wallet.waves()) > 0, true);
+  },
+
   async 'consensus-under-cover'(c) {
     const consensus = await steppedConsensus(c);
     const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting, coverSeconds: 1 });

@@ -7,7 +7,19 @@ import { ask, rpc, until } from '../lib/util.mjs';
 import { PAYEE } from '../lib/world.mjs';
 import { Random } from './random.mjs';
 
-const STEPS = ['send', 'send', 'send', 'replace', 'replaceElsewhere', 'drop', 'mine', 'reorg', 'restart'];
+const STEPS = [
+  'send',
+  'send',
+  'send',
+  'replace',
+  'replaceElsewhere',
+  'drop',
+  'mine',
+  'reorg',
+  'restart',
+  'oversized',
+  'refused',
+];
 const PAYMENT = { to: PAYEE, value: 1n };
 const GAS = 300_000n;
 const feesOf = (gwei) => ({ maxFeePerGas: gwei * 10n ** 9n, maxPriorityFeePerGas: gwei * 10n ** 8n });

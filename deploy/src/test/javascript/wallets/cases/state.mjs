@@ -81,7 +81,7 @@ export const reads = {
     expect('eth_syncing', await rpc(c.url, 'eth_syncing'), false);
   },
   async 'refused-methods'(c) {
-    for (const method of ['eth_fillTransaction', 'debug_traceCall', 'eth_newPendingTransactionFilter']) {
+    for (const method of ['txpool_content', 'debug_traceCall', 'eth_newPendingTransactionFilter']) {
       expectError(
         method,
         await ask(c.url, method),

@@ -1,7 +1,7 @@
 // One account's transactions, and all that can befall them between an endpoint and geth, which is its relay.
 import { keccak256 } from 'viem';
-import { expect } from './context.mjs';
-import { ask, rpc, until } from './util.mjs';
+import { expect, expectError } from './context.mjs';
+import { accountOf, ask, rpc, until } from './util.mjs';
 import { PAYEE } from './world.mjs';
 
 const GRACE_BLOCKS = 25;
@@ -45,6 +45,15 @@ export class SendingSequence {
     await this.#makeBlocks(GRACE_BLOCKS + 1);
   }
 
+  /** Another caller's transactions, all at once, while one of the user's is pending. */
+  async oversized() {
+    await this.#sendFromEmptyAccounts(3, 530_000, /^oversized data/);
+  }
+
+  async refused() {
+    await this.#sendFromEmptyAccounts(12, 130_000, /^insufficient funds/);
+  }
+
   async mine() {
     const ready = this.#live.slice(this.#mined, this.#firstFree()).map(({ raw }) => raw);
     await this.#makeBlocks(1, ready.slice(0, 1 + this.random.below(3)));
@@ -84,6 +93,17 @@ export class SendingSequence {
     for (const hash of this.#hashes) {
       await same('eth_getTransactionReceipt', hash);
       await same('eth_getTransactionByHash', hash);
+    }
+  }
+
+  async #sendFromEmptyAccounts(count, bytes, words) {
+    await this.#anyInPool();
+    const fields = { to: PAYEE, data: `0x${'00'.repeat(bytes)}`, gas: 16_000_000n, gasPrice: FIRST_FEE, chainId: 1 };
+    const signed = await Promise.all(
+      Array.from({ length: count }, (_, i) => accountOf(`empty ${i}`).signTransaction(fields)),
+    );
+    for (const reply of await Promise.all(signed.map((raw) => ask(this.endpoint.url, 'eth_sendRawTransaction', raw)))) {
+      expectError("a stranger's transaction", reply, words);
     }
   }
 

@@ -6,7 +6,7 @@ const NO_AUTHENTICATION = 0;
 const PASSWORD = 2;
 const IPV4 = 1;
 
-/** @typedef {{ user: string, targetPort: number, ownPort: number }} Connection */
+/** @typedef {{ user: string, targetPort: number, ownPort: number, isOpen: () => boolean }} Connection */
 
 /** Starts a SOCKS5 proxy that reaches loopback only. `connections` lists what it has opened. */
 export async function startSocks() {
@@ -20,7 +20,7 @@ export async function startSocks() {
     if (host !== '127.0.0.1') throw new Error(`${host} is not loopback`);
     const target = kept(connect({ host, port, noDelay: true }));
     await once(target, 'connect');
-    connections.push({ user, targetPort: port, ownPort: target.localPort });
+    connections.push({ user, targetPort: port, ownPort: target.localPort, isOpen: () => !client.destroyed });
     client.write(Buffer.from([VERSION, 0, 0, IPV4, 0, 0, 0, 0, 0, 0]));
     client.pipe(target).pipe(client);
   }

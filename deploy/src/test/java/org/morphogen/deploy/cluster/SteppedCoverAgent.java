@@ -1,8 +1,6 @@
 package org.morphogen.deploy.cluster;
 
 import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
@@ -16,15 +14,9 @@ import java.lang.constant.MethodTypeDesc;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.ProtectionDomain;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.gateway.head.Head;
 
@@ -40,22 +32,6 @@ public final class SteppedCoverAgent implements ClassFileTransformer {
     private static final AtomicLong MILLIS = new AtomicLong();
 
     private SteppedCoverAgent() {}
-
-    /** Writes the agent's jar into a folder, and returns its path. */
-    static Path writeJar(Path folder) throws IOException {
-        String name = SteppedCoverAgent.class.getName();
-        String entry = name.replace('.', '/') + ".class";
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-        manifest.getMainAttributes().putValue("Premain-Class", name);
-        Path jar = folder.resolve("stepped-cover.jar");
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
-                InputStream in = SteppedCoverAgent.class.getResourceAsStream("/" + entry)) {
-            out.putNextEntry(new JarEntry(entry));
-            Objects.requireNonNull(in).transferTo(out);
-        }
-        return jar;
-    }
 
     public static void premain(String startMillis, Instrumentation instrumentation) {
         MILLIS.set(Long.parseLong(startMillis));

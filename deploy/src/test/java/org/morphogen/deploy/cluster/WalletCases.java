@@ -96,22 +96,30 @@ final class WalletCases implements AutoCloseable {
             JSON.writeValue(
                     stack.toFile(),
                     Map.of(
-                            "folder", folder.toString(),
-                            "fork", fork,
-                            "amsterdamTime", AMSTERDAM_TIME,
-                            "coverAgent", SteppedCoverAgent.writeJar(folder).toString(),
+                            "folder",
+                            folder.toString(),
+                            "fork",
+                            fork,
+                            "amsterdamTime",
+                            AMSTERDAM_TIME,
+                            "coverAgent",
+                            AgentJar.write(SteppedCoverAgent.class, folder).toString(),
+                            "useAgent",
+                            AgentJar.write(ShortUseAgent.class, folder).toString(),
                             "newLeaders",
-                                    "http://127.0.0.1:" + control.getAddress().getPort(),
+                            "http://127.0.0.1:" + control.getAddress().getPort(),
                             "launcher",
-                                    wallets.map(WalletCases::launcherOf)
-                                            .orElseGet(TestLauncher::path)
-                                            .toString(),
-                            "node", parties.geth().url().toString(),
-                            "clientSettings", cluster.clientSettings().toString(),
+                            wallets.map(WalletCases::launcherOf)
+                                    .orElseGet(TestLauncher::path)
+                                    .toString(),
+                            "node",
+                            parties.geth().url().toString(),
+                            "clientSettings",
+                            cluster.clientSettings().toString(),
                             "parties",
-                                    List.of(
-                                            List.of("http://" + cluster.party(0).web()),
-                                            List.of("http://" + cluster.party(1).web()))));
+                            List.of(
+                                    List.of("http://" + cluster.party(0).web()),
+                                    List.of("http://" + cluster.party(1).web()))));
         } catch (IOException | RuntimeException e) {
             close();
             throw e;

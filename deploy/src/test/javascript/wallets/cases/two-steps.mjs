@@ -1,0 +1,113 @@
+// Payments as dapps make them: filled in by the endpoint, in two steps, or in one request.
+import { getLogsRetryHelper } from '@ponder/utils';
+import { createWalletClient, fallback, http, keccak256, publicActions, toHex } from 'viem';
+import { expect } from '../lib/context.mjs';
+import { accountOf, ask, hex, rpc, until } from '../lib/util.mjs';
+import { chainAt, PAYEE, word } from '../lib/world.mjs';
+
+const FEES = { chainId: 1, gas: 500_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 10n ** 8n };
+
+/** Reads 30 accounts, each of which the balance of the one before names. `latest` stands still meanwhile. */
+const longCall = (seed) => ({
+  data: `0x601e7f${keccak256(toHex(seed)).slice(2)}5b8031015f5260205f2090600190039081602357`,
+});
+
+export const reads = {
+  async 'fill-transaction'(c) {
+    const from = accountOf(0).address;
+    const tip = { maxPriorityFeePerGas: '0x5' };
+    const { r, s, yParity } = await accountOf(0).signAuthorization({ address: c.batcher, chainId: 1, nonce: 1 });
+    const authorizationList = [
+      { chainId: '0x1', address: c.batcher, nonce: '0x1', yParity: hex(yParity), r: hex(r), s: hex(s) },
+    ];
+    for (const fields of [
+      { to: PAYEE, value: '0x1', ...tip },
+      { ...c.tokenCall('transfer', PAYEE, 1n), ...tip, nonce: '0x7' },
+      { data: '0x5f5ff3', maxFeePerGas: hex(10 ** 10), ...tip },
+      { to: PAYEE, gasPrice: hex(10 ** 10) },
+      { to: PAYEE, gasPrice: hex(10 ** 10), gas: '0x1', accessList: [{ address: PAYEE, storageKeys: [word(1)] }] },
+      { to: from, authorizationList, ...tip },
+      { to: PAYEE, blobVersionedHashes: [`0x01${'00'.repeat(31)}`], maxFeePerBlobGas: '0x9', ...tip },
+      { ...c.probeCall('reason'), ...tip },
+      { to: PAYEE, value: hex(10n ** 30n), ...tip },
+      { to: PAYEE, chainId: '0x5', ...tip },
+      { to: PAYEE, gasPrice: '0x1', ...tip },
+      tip,
+    ]) {
+      await c.same('eth_fillTransaction', { from, ...fields });
+    }
+  },
+};
+
+export const journeys = {
+  async 'viem-sends-and-waits-in-one-request'(c) {
+    const [relay, other] = [await c.proxy(), await c.proxy()];
+    const { url } = await c.another({ relay: relay.url });
+    const transport = fallback(
+      [url, other.url].map((one) => http(one, { timeout: 600_000 })),
+      { retryCount: 0 },
+    );
+    const wallet = createWalletClient({ account: await c.user(), chain: chainAt(url), transport }).extend(
+      publicActions,
+    );
+
+    const receipt = await wallet.sendTransactionSync({ to: PAYEE, value: 1n, timeout: 600_000 });
+
+    expect('the receipt', receipt, await c.viem(c.node).getTransactionReceipt({ hash: receipt.transactionHash }));
+    expect('what the next RPC of the fallback transport was asked', other.asked, []);
+    const asked = new Set(relay.asked.map((request) => JSON.parse(request)[0]));
+    expect('what the relay was asked', asked, new Set(['eth_chainId', 'eth_sendRawTransaction']));
+  },
+};
+
+export const alone = {
+  async 'estimate-after-approval'(c) {
+    const user = await c.user();
+    const from = user.address;
+    for (let nonce = 0; nonce < (c.stack.isShort ? 1 : 20); nonce++) {
+      const amount = BigInt(nonce + 1);
+      const spending = { from, ...c.tokenCall('transferFrom', from, PAYEE, amount) };
+      const approval = await user.signTransaction({ ...c.tokenCall('approve', from, amount), ...FEES, nonce });
+      const busy = rpc(c.url, 'eth_call', longCall(`${from} ${nonce}`), 'latest');
+      await rpc(c.url, 'eth_sendRawTransaction', approval);
+      const whilePending = await rpc(c.url, 'eth_estimateGas', spending, 'pending');
+      await c.chain.mine(1, { transactions: [approval] });
+
+      const { result } = await c.same('eth_estimateGas', spending);
+
+      expect(`round ${nonce}, while the approval was pending`, whilePending, result ?? 'gas');
+      await busy;
+    }
+  },
+
+  async 'logs-in-the-ranges-of-ponder'(c) {
+    const { url } = await c.another({ searchBlocks: 16 });
+    const { number } = await c.settled(url);
+    const params = [{ fromBlock: hex(number - 39), toBlock: hex(number) }];
+
+    const { error } = await ask(url, 'eth_getLogs', ...params);
+    const { ranges } = getLogsRetryHelper({ params, error });
+
+    expect('ranges', ranges?.length, 3);
+    for (const range of ranges) await c.sameAt(url, 'eth_getLogs', range);
+  },
+
+  async 'pending-loses-its-nonce-to-an-authorization'(c) {
+    c.atEnd(() => rpc(c.node, 'debug_clearTxpool'));
+    const [user, sponsor] = [await c.user(), await c.user()];
+    await c.same('eth_getTransactionCount', user.address, 'pending');
+    const hash = await rpc(
+      c.url,
+      'eth_sendRawTransaction',
+      await user.signTransaction({ to: PAYEE, ...FEES, nonce: 0 }),
+    );
+    const authorizationList = [await user.signAuthorization({ address: c.batcher, chainId: 1, nonce: 0 })];
+    const sponsored = await sponsor.signTransaction({ to: PAYEE, authorizationList, ...FEES, nonce: 0 });
+    await c.chain.mine(1, { transactions: [sponsored] });
+    await c.settled();
+    await until('the pool', async () => (await rpc(c.node, 'eth_getTransactionByHash', hash)) === null);
+
+    await c.same('eth_getTransactionByHash', hash);
+    await c.same('eth_getTransactionCount', user.address, 'pending');
+  },
+};
