@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { AsyncNotes, Notes, Requests, Settings } from '../src/index.js';
-import { NoteCache } from '../src/read/note-cache.js';
+import { NoteCache, openNotes } from '../src/read/note-cache.js';
 import type { WalletSettings } from '../src/wallet/index.js';
 import { TwoParties } from './party/parties.js';
 import { PAYMENT } from './party/payment.js';
@@ -116,4 +116,27 @@ test('a write that hangs is not overtaken, and ends the wait for it in time', as
   storage.gate = async () => {};
   writes[0]();
   assert.deepEqual([await cache.save('key'), storage.kept.get('key')], [true, 'c']);
+});
+
+test('an IndexedDB that never opens is passed over', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  Object.assign(globalThis, { indexedDB: { open: () => new EventTarget() } });
+  t.after(() => Reflect.deleteProperty(globalThis, 'indexedDB'));
+
+  const opening = openNotes();
+  t.mock.timers.tick(10_000);
+
+  assert.ok(!((await opening) instanceof NoteCache));
+});
+
+test('waiting for a receipt ends when the provider is closed', async () => {
+  const ethereum = await both.provider({
+    fallback: relay(() => queueMicrotask(() => ethereum.close())),
+    roundPause: 1,
+  });
+
+  await assert.rejects(ethereum.request({ ...PAYMENT.send, method: 'eth_sendRawTransactionSync' }), {
+    code: 4,
+    message: /closed/,
+  });
 });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { WebSocket } from 'ws';
 import { TwoParties } from './party/parties.js';
+import { PAYMENT } from './party/payment.js';
 import { Random } from './party/random.js';
 import { FakeState } from './party/state.js';
 
@@ -75,6 +76,32 @@ test('a request that comes before the timer has noticed the end begins a new per
 
   assert.deepEqual(circuits[0].filter(isOpen), []);
   assert.ok(queries(circuits[1]).length >= 2);
+});
+
+test('signing begins no period', async (t) => {
+  const fallback = { request: async ({ method }: { method: string }) => (method === 'eth_chainId' ? '0x1' : 'signed') };
+  const { ethereum, circuits, skip, idle } = await start(t, { fallback });
+  skip(11);
+  await idle();
+
+  assert.equal(await ethereum.request({ method: 'personal_sign', params: ['0x', `0x${HOLDER}`] }), 'signed');
+  await assert.rejects(ethereum.request({ method: 'debug_traceCall' }));
+
+  assert.deepEqual(circuits[1], []);
+});
+
+test('a transaction that is only in memory is known in the next period', async (t) => {
+  const fallback = {
+    request: async ({ method }: { method: string }) => (method === 'eth_chainId' ? '0x1' : PAYMENT.hash),
+  };
+  const notes = { getItem: () => null, setItem: () => assert.fail('full') };
+  const { ethereum, skip, idle } = await start(t, { fallback, notes });
+  await ethereum.request(PAYMENT.send);
+
+  skip(11);
+  await idle();
+
+  assert.equal(await ethereum.request(PAYMENT.nonce), '0x1');
 });
 
 test('a subscription keeps its period', async (t) => {

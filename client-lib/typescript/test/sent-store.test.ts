@@ -86,3 +86,30 @@ test('what is not accepted does not take the last room in the storage', () => {
 
   assert.ok(new SentStore(notes, 'sent').find(PAYMENT.hash));
 });
+
+test('when there are too many, settled transactions go before a large pending one', () => {
+  let text = '';
+  const store = new SentStore({ getItem: () => text, setItem: (_, value) => (text = value) }, 'sent');
+  const add = (i: number, from: string, isSettled: boolean, chars = 0) =>
+    store.add({ hash: word(BigInt(i)), isAccepted: true, isSettled, pending: { from, input: '0'.repeat(chars) } });
+  [1, 2, 3].forEach((i) => add(i, '0x01', false, 24_000));
+  for (let i = 4; i < 260; i++) {
+    add(i, `0x${i}`, true);
+  }
+
+  assert.deepEqual(
+    [1n, 2n, 3n, 4n].map((i) => store.find(word(i)) !== undefined),
+    [true, true, true, false],
+  );
+});
+
+test("a settled transaction outlasts another sender's many pending ones", () => {
+  let text = '';
+  const store = new SentStore({ getItem: () => text, setItem: (_, value) => (text = value) }, 'sent');
+  store.add({ ...PAYMENT, isSettled: true });
+  for (let i = 2n; i < 300n; i++) {
+    store.add({ hash: word(i), isAccepted: true, pending: { from: '0x02' } });
+  }
+
+  assert.ok(store.find(PAYMENT.hash));
+});

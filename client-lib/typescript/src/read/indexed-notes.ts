@@ -1,19 +1,33 @@
+import { within } from '../wallet/clock.js';
 import type { AsyncNotes } from './note-cache.js';
 
 const DATABASE = 'morphogen';
 const STORE = 'notes';
 
-/** Returns notes in IndexedDB, which workers have instead of `localStorage`; undefined if there is none, or it is barred. */
-export async function indexedNotes(): Promise<AsyncNotes | undefined> {
-  try {
-    await transact('readonly', (store) => store.count());
-  } catch {
+/**
+ * Returns notes in IndexedDB, which workers have instead of `localStorage`. Returns undefined if there is none, if it is
+ * barred, or if another worker uses them: each would overwrite the other's.
+ */
+export async function indexedNotes(timeoutMillis: number): Promise<AsyncNotes | undefined> {
+  const probe = transact('readonly', (store) => store.count()).then(lockForGood);
+  if (!(await within(timeoutMillis, probe, () => new Error('IndexedDB does not answer.')).catch(() => false))) {
     return undefined;
   }
   return {
     getItem: (key) => transact<string | undefined>('readonly', (store) => store.get(key)),
     setItem: (key, value) => transact('readwrite', (store) => store.put(value, key)),
   };
+}
+
+/** Returns whether this worker has got the lock, which it then holds until it ends. */
+function lockForGood(): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const hold = (lock: Lock | null): Promise<never> | undefined => {
+      resolve(lock !== null);
+      return lock === null ? undefined : new Promise(() => {});
+    };
+    navigator.locks.request(DATABASE, { ifAvailable: true }, hold).catch(reject);
+  });
 }
 
 /** Resolves once the transaction is on disk. Each has a connection of its own, so none is left to close. */

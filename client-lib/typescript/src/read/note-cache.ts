@@ -17,14 +17,22 @@ export interface AsyncNotes {
 
 export type AnyNotes = Notes | AsyncNotes;
 
+/** All clients of a worker share its notes, as those of a page share `localStorage`. */
+let ofWorker: Promise<NoteCache | undefined> | undefined;
+
 /** Returns synchronous notes as they are, and a cache for asynchronous ones. */
 export async function openNotes(given?: AnyNotes): Promise<Notes> {
-  const notes = given ?? pageNotes() ?? (await indexedNotes()) ?? usualNotes();
-  if (!isAsync(notes)) {
-    return notes;
+  const notes = given ?? pageNotes() ?? (await workerNotes()) ?? usualNotes();
+  const opened = isAsync(notes) ? new NoteCache(notes) : notes;
+  if (opened instanceof NoteCache) {
+    await opened.load([CORRUPTION_KEY]);
   }
-  const cache = new NoteCache(notes);
-  await cache.load([CORRUPTION_KEY]);
+  return opened;
+}
+
+async function workerNotes(): Promise<NoteCache | undefined> {
+  const cache = await (ofWorker ??= indexedNotes(TIMEOUT_MILLIS).then((notes) => notes && new NoteCache(notes)));
+  ofWorker = cache && ofWorker;
   return cache;
 }
 
@@ -54,10 +62,13 @@ export class NoteCache implements Notes {
 
   constructor(private readonly storage: AsyncNotes) {}
 
-  /** Reads these keys. Fails if one cannot be read: it would otherwise be overwritten. */
+  /** Reads these keys, and keeps any newer value. Fails if one cannot be read: it would otherwise be overwritten. */
   async load(keys: readonly string[]): Promise<void> {
     const failure = storageFailure('read');
-    const reads = keys.map(async (key) => this.values.set(key, (await this.storage.getItem(key)) ?? null));
+    const reads = keys.map(async (key) => {
+      const stored = (await this.storage.getItem(key)) ?? null;
+      this.values.set(key, this.values.get(key) ?? stored);
+    });
     await within(TIMEOUT_MILLIS, Promise.all(reads), () => failure).catch(() => Promise.reject(failure));
   }
 

@@ -16,7 +16,7 @@ import { requestsOf } from './rpc/node-requests.js';
 import { quantity } from './rpc/parameters.js';
 import { ProviderError } from './rpc/rpc-error.js';
 import { requireValid, type WalletSettings } from './settings.js';
-import { type Peers, WalletNode } from './wallet-node.js';
+import { type Continuity, type Peers, WalletNode } from './wallet-node.js';
 import { WalletNotes } from './wallet-notes.js';
 import { ProviderEvm } from './worker/provider-evm.js';
 
@@ -65,8 +65,6 @@ const TICK_MILLIS = 500;
 const TIMEOUT_MILLIS = 12_000;
 /** EIP-1193 gives `disconnect` the close codes of WebSockets. */
 const TRY_AGAIN_LATER = 1013;
-/** The methods that need no party, and so begin no period. */
-const LOCAL_METHODS = /^(eth_(chainId|accounts|requestAccounts)$|net_|web3_)/;
 /** The wallet in `fallback` has a connection too, such as a session with a phone, so listeners hear of both. */
 const SHARED_EVENTS = ['connect', 'disconnect'];
 
@@ -195,7 +193,7 @@ class Provider implements WalletProvider {
     { method, params }: { method: string; params?: unknown },
     options?: { signal?: AbortSignal | undefined },
   ): Promise<any> => {
-    const needsParties = !LOCAL_METHODS.test(method);
+    const needsParties = this.node.needsParties(method);
     if (needsParties && this.endsWhenIdle) {
       // Timers may have been suspended.
       this.noticeIdleness();
@@ -256,10 +254,15 @@ class Provider implements WalletProvider {
     this.link.close();
   }
 
-  private newNode(): WalletNode {
+  private newNode(continuity?: Continuity): WalletNode {
     const { settings, peers, link } = this;
     const timeoutMillis = stretched(TIMEOUT_MILLIS, settings);
-    return new WalletNode({ ...peers, parties: link.parties }, { ...settings, timeoutMillis }, SYSTEM_CLOCK);
+    return new WalletNode(
+      { ...peers, parties: link.parties },
+      { ...settings, timeoutMillis },
+      SYSTEM_CLOCK,
+      continuity,
+    );
   }
 
   private tick(): void {
@@ -290,7 +293,7 @@ class Provider implements WalletProvider {
       this.isResting = this.wasIdle = false;
       this.link = this.connect();
       this.chainId.follow(this.link.parties);
-      this.node = this.newNode();
+      this.node = this.newNode(this.node.continuity);
       this.tick();
     }
   }

@@ -42,6 +42,8 @@ import type { ListProgress } from './state/public-contracts.js';
 import { strictnessOf } from './state/stored-values.js';
 import { type SuspectContract, SuspectContracts } from './state/suspect-contracts.js';
 
+/** The methods that a closed wallet still answers. */
+const LOCAL = /^(eth_(chainId|accounts)$|net_|web3_)/;
 const SENDING = /^(eth_sendRaw|(eth|wallet|personal)_send)Transaction$/;
 
 /** The wallet's external dependencies (PIR servers, Ethereum nodes, EVM and storage), and its event callbacks. */
@@ -61,12 +63,19 @@ export interface Peers {
   readonly dropped?: (transaction: DroppedTransaction) => void;
 }
 
+/** What a wallet hands on to that of the next period of use, since it may be in memory alone. */
+export interface Continuity {
+  readonly sent: SentStore;
+  readonly suspects: SuspectContracts;
+}
+
 /**
  * Wires together the components that answer a wallet's JSON-RPC calls. Owns no connection, and does not poll by itself.
  */
 export class WalletNode {
   readonly state: PrivateState;
   readonly pending: PendingTransactions;
+  readonly continuity: Continuity;
   private readonly head: ChainHead;
   private readonly upstream: Upstream | undefined;
   private readonly history: History;
@@ -81,11 +90,13 @@ export class WalletNode {
   private readonly ownMethods: Readonly<Record<string, Method>>;
   private readonly methods: Readonly<Record<string, Method>>;
   private isFollowingBlocks = false;
+  private isClosed = false;
 
   constructor(
     private readonly peers: Peers,
     private readonly settings: Omit<WalletSettings, 'parties' | 'chainId' | 'notes'> & HeadSettings,
     clock: Clock,
+    continuity?: Continuity,
   ) {
     const { value: chainId, configured } = peers.chainId;
     const { remember = true, roundPause = PAUSE_MILLIS, coverSeconds } = settings;
@@ -100,7 +111,11 @@ export class WalletNode {
     this.wakeUp = new WakeUp(2 * settings.timeoutMillis, clock);
     const names = new NamedBlocks(head, trust, chain, parties, upstream);
     const usage = (this.usage = new Usage(clock, isCovered));
-    const sent = SentStore.ofChain(notes, peers.chainId, remember);
+    this.continuity = continuity ?? {
+      sent: SentStore.ofChain(notes, peers.chainId, remember),
+      suspects: new SuspectContracts(isCovered ? () => {} : peers.warn),
+    };
+    const { sent, suspects } = this.continuity;
     const relayUrl = typeof settings.fallback === 'string' ? settings.fallback : '';
     const unanswered = (message: string): Error => unansweredByRelay(message, parties);
     this.relay = fallback && new Relay(fallback, relayUrl, peers.chainId, sent, head, unanswered);
@@ -139,7 +154,7 @@ export class WalletNode {
       trustsLists,
       clock,
       peers.report,
-      new SuspectContracts(isCovered ? () => {} : peers.warn),
+      suspects,
     );
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
@@ -162,13 +177,23 @@ export class WalletNode {
         () => !isCovered && this.state.isAsking,
         clock,
       ),
-      eth_sendRawTransactionSync: syncSendMethod((method, params) => this.request(method, params), this.history, clock),
+      eth_sendRawTransactionSync: syncSendMethod(
+        (method, params) => this.request(method, params),
+        this.history,
+        clock,
+        () => this.isClosed,
+      ),
     };
   }
 
   /** Whether nothing is lost if the wallet is closed now; never under cover traffic. */
   get isIdle(): boolean {
     return this.usage.isIdle && !this.subscriptions.areOpen;
+  }
+
+  /** Whether a method needs the parties. Signing does not, so they do not learn when the user signs. */
+  needsParties(method: string): boolean {
+    return Object.hasOwn(this.methods, method) ? !LOCAL.test(method) : SENDING.test(method);
   }
 
   /** Answers a JSON-RPC request, or rejects with an EIP-1193 error. */
@@ -224,6 +249,7 @@ export class WalletNode {
   }
 
   close(): void {
+    this.isClosed = true;
     this.upstream?.close();
     this.state.close();
   }

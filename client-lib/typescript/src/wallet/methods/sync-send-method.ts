@@ -18,6 +18,7 @@ export function syncSendMethod(
   ask: (method: string, parameters: readonly unknown[]) => Promise<unknown>,
   history: History,
   clock: Clock,
+  isClosed: () => boolean,
 ): Method {
   return async ([raw, given], signal) => {
     const timeout = (isAbsent(given) ? 0 : countOf('timeout', given, MAX_TIMEOUT_MILLIS)) || DEFAULT_TIMEOUT_MILLIS;
@@ -29,6 +30,9 @@ export function syncSendMethod(
       const [outcome] = await Promise.allSettled([ask('eth_getTransactionReceipt', [hash])]);
       if (outcome.status === 'fulfilled' && outcome.value !== null) {
         return outcome.value;
+      }
+      if (isClosed()) {
+        throw new ProviderError(NOT_MINED, 'The transaction was sent, but the provider has been closed since.', hash);
       }
       if (clock.now() >= end || signal?.aborted) {
         const why = outcome.status === 'rejected' ? `. ${(asProviderError(outcome.reason) as Error).message}` : '';

@@ -8,12 +8,13 @@ import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.SignedHeads;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
-/** What a wallet keeps in memory through all its {@link Periods}: the chain id and the light client. Thread-safe. */
+/** What a wallet keeps in memory through all its {@link Periods}. Thread-safe. */
 final class Continuity implements AutoCloseable {
     final GatewaySettings settings;
     final MonotonicClock clock;
     private volatile Optional<ChainId> chainId = Optional.empty();
     private volatile Optional<LightClient> lightClient = Optional.empty();
+    private Optional<WalletNode.Records> records = Optional.empty();
 
     Continuity(GatewaySettings settings, MonotonicClock clock) {
         this.settings = settings;
@@ -29,6 +30,11 @@ final class Continuity implements AutoCloseable {
         chainId.ifPresent(known -> known.follow(parties));
         chainId = chainId.or(() -> Optional.of(new ChainId(settings.chainId(), parties)));
         return chainId.orElseThrow();
+    }
+
+    synchronized WalletNode.Records records(WalletSettings ofWallet) {
+        records = records.or(() -> Optional.of(WalletNode.Records.open(ofWallet)));
+        return records.orElseThrow();
     }
 
     /** Starts or resumes the light client, if the settings have one. */

@@ -50,6 +50,7 @@ import org.morphogen.gateway.state.PublicContracts;
 import org.morphogen.gateway.state.Remembered;
 import org.morphogen.gateway.state.StateFiles;
 import org.morphogen.gateway.state.StoredValues;
+import org.morphogen.gateway.state.SuspectContracts;
 import org.morphogen.gateway.state.WarmUpRunner;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
@@ -88,7 +89,16 @@ final class WalletNode implements AutoCloseable {
             Optional<Relay.Node> relay,
             Optional<Evm> evm) {}
 
-    WalletNode(Peers peers, WalletSettings settings, MonotonicClock clock, InstantSource wallClock) {
+    /** What the wallets of all {@link Periods} share, since it may be in memory alone. */
+    record Records(SentStore sent, SuspectContracts suspects) {
+        static Records open(WalletSettings settings) {
+            boolean remembers = settings.remembered() != Remembered.NOTHING;
+            return new Records(
+                    SentStore.ofChain(settings.folder(), settings.chainId(), remembers), new SuspectContracts());
+        }
+    }
+
+    WalletNode(Peers peers, WalletSettings settings, Records records, MonotonicClock clock, InstantSource wallClock) {
         this.chainId = settings.chainId();
         this.upstream =
                 peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), chainId.value(), clock));
@@ -104,7 +114,7 @@ final class WalletNode implements AutoCloseable {
         this.wakeUp = new WakeUp(settings.head().timeout().multipliedBy(2), clock, wallClock);
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
         this.usage = new Usage(clock, cover.isPresent());
-        SentStore sent = SentStore.ofChain(settings.folder(), chainId, settings.remembered() != Remembered.NOTHING);
+        SentStore sent = records.sent();
         Optional<Relay> relay = peers.relay()
                 .map(node -> new Relay(
                         node, sent, head::last, head::isFresh, why -> FirstCause.unansweredByRelay(why, parties)));
@@ -127,6 +137,7 @@ final class WalletNode implements AutoCloseable {
                 usage,
                 list,
                 files,
+                records.suspects(),
                 settings.roundPause(),
                 cover,
                 trustsChangeLists,

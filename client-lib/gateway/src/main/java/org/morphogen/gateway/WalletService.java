@@ -73,6 +73,7 @@ final class WalletService implements AutoCloseable {
                             nodes.relay(),
                             evm.map(Evm.class::cast)),
                     ofWallet,
+                    continuity.records(ofWallet),
                     continuity.clock,
                     InstantSource.system()));
         } catch (RuntimeException | InterruptedException e) {

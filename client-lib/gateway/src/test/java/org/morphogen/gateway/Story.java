@@ -181,7 +181,7 @@ final class Story implements AutoCloseable {
         // As in a new process, the monotonic clock has another origin.
         long origin = millis.get();
         startedAt = origin;
-        return new WalletNode(peers, of, new StoryClock(origin), clock);
+        return new WalletNode(peers, of, WalletNode.Records.open(of), new StoryClock(origin), clock);
     }
 
     /** Time passes for who sleeps as soon as no call to the upstream is under way. */

@@ -25,6 +25,7 @@ import org.morphogen.snapshot.BlockInfo;
  * user. Thread-safe.
  */
 public final class SentStore {
+    private static final int MAX_TRANSACTIONS = 4096;
     private static final long MAX_BYTES = 32 << 20;
 
     /**
@@ -50,7 +51,9 @@ public final class SentStore {
     SentStore(Path folder, long maxBytes, boolean remembers) {
         this.folder = new SentFolder(folder);
         this.eviction = new Eviction(
-                maxBytes, one -> sizes.getOrDefault(one.transaction().hash(), 0L));
+                MAX_TRANSACTIONS,
+                maxBytes,
+                one -> sizes.getOrDefault(one.transaction().hash(), 0L));
         this.remembers = remembers;
         this.folder.load((one, bytes) -> {
             all.put(one.transaction().hash(), one);

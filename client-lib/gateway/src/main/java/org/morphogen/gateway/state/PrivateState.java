@@ -58,6 +58,7 @@ public final class PrivateState implements AutoCloseable {
             Usage usage,
             PublicContracts.Setup list,
             StateFiles files,
+            SuspectContracts suspects,
             Duration roundPause,
             Optional<Duration> cover,
             boolean trustsChangeLists,
@@ -97,7 +98,7 @@ public final class PrivateState implements AutoCloseable {
                         clock)
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
         this.lag = new LagWatch(parties);
-        this.sources = new Reading.Sources(stream, contracts, cache, remembered, new SuspectContracts());
+        this.sources = new Reading.Sources(stream, contracts, cache, remembered, suspects);
         // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
         // probe what the wallet reads, and so must survive a restart.
         this.backOffStore = files.backOff();

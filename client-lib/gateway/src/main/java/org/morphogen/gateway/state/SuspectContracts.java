@@ -13,7 +13,7 @@ import org.morphogen.gateway.rpc.Hex;
  * visible PIR traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never
  * affects traffic. Holds private data. Thread-safe.
  */
-final class SuspectContracts {
+public final class SuspectContracts {
     /**
      * The score at which the wallet warns that a contract may be signalling to a PIR server through cache misses.
      *

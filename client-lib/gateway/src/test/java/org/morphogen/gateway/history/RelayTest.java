@@ -227,6 +227,26 @@ class RelayTest {
     }
 
     @Test
+    void ofTooManyASettledTransactionGoesFirstUnlessOneSenderHasManyPending() {
+        SentStore store = new SentStore(folder);
+        List<SentTransaction> all = new ArrayList<>();
+        for (byte nonce = 1; nonce <= 9; nonce++) {
+            // Another nonce under the same signature makes another sender.
+            byte[] raw = RAW.clone();
+            raw[2] = nonce;
+            store.accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100), "");
+            SentTransaction one = store.find(Keccak256.of(raw)).orElseThrow();
+            all.add(nonce == 2 ? mined(one, 1).settled() : one);
+        }
+        Eviction eviction = new Eviction(8, 1_000_000, one -> one.equals(all.getFirst()) ? 24_000 : 100);
+        assertThat(eviction.among(all)).containsExactly(all.get(1));
+
+        all.set(4, all.get(3));
+        all.set(5, all.get(3));
+        assertThat(eviction.among(all)).containsExactly(all.get(3));
+    }
+
+    @Test
     void aPendingTransactionOutlastsManyThatAreNotAccepted() {
         SentStore store = new SentStore(folder, 2_000, true);
         store.accept(Transaction.parse(RAW).orElseThrow(), OptionalLong.of(100), "");
