@@ -1,6 +1,6 @@
 // Measures how fast another caller can test guesses of what a wallet has read. The user reads two of 15,000 accounts. The
 // caller asks for many balances at once, takes those that come at once for cached, and gives the rest up. The baseline is
-// the same caller waiting for its answers.
+// the same caller waiting for its answers. Calls that guess 15 accounts each are timed too, but not read out.
 //
 //   node bench/guesses.mjs GATEWAY_URL      or, for the provider:      node bench/guesses.mjs PARTY_URL PARTY_URL
 import { randomBytes } from 'node:crypto';
@@ -15,10 +15,21 @@ const OWN_PLACES = [7000, 14_000];
 const BASELINE_READS = 96;
 /** A WebSocket of the gateway takes 100 calls at a time, and one of them is the caller's own account. */
 const AT_ONCE = 99;
+/** A request may miss 16 accounts, and one of them is its sender. */
+const GUESSES_OF_CALL = 15;
 
-/** @typedef {{ balance: (address: string) => Promise<unknown>, leave: () => void }} Caller */
+/** @typedef {{ ask: (method: string, params: unknown[]) => Promise<unknown>, leave: () => void }} Caller */
 
 const newAddress = () => `0x${randomBytes(20).toString('hex')}`;
+
+/** @type {(caller: Caller, address: string) => Promise<unknown>} */
+const balanceOf = (caller, address) => caller.ask('eth_getBalance', [address, 'latest']);
+
+/** @type {(caller: Caller, to: string, accounts: string[]) => Promise<unknown>} */
+function callThatReads(caller, to, accounts) {
+  const code = `0x${accounts.map((account) => `73${account.slice(2)}3150`).join('')}00`;
+  return caller.ask('eth_call', [{ to }, 'latest', { [to]: { code } }]);
+}
 
 /** @type {(url: string) => Promise<Caller>} */
 async function callerOfGateway(url) {
@@ -31,10 +42,10 @@ async function callerOfGateway(url) {
   });
   await once(socket, 'open');
   return {
-    balance: (address) =>
+    ask: (method, params) =>
       new Promise((resolve) => {
         const id = waiting.push(resolve) - 1;
-        socket.send(JSON.stringify({ jsonrpc: '2.0', id, method: 'eth_getBalance', params: [address, 'latest'] }));
+        socket.send(JSON.stringify({ jsonrpc: '2.0', id, method, params }));
       }),
     leave: () => socket.terminate(),
   };
@@ -50,9 +61,9 @@ async function callersOfProvider(parties) {
     /** @type {AbortController[]} */
     const open = [];
     return {
-      balance(address) {
+      ask(method, params) {
         const { signal } = open[open.push(new AbortController()) - 1];
-        return ethereum.request({ method: 'eth_getBalance', params: [address, 'latest'] }, { signal }).catch(() => {});
+        return ethereum.request({ method, params }, { signal }).catch(() => {});
       },
       leave: () => open.forEach((one) => one.abort()),
     };
@@ -68,10 +79,11 @@ const newCaller = urls.length === 1 ? () => callerOfGateway(urls[0]) : await cal
 const candidates = Array.from({ length: CANDIDATES }, newAddress);
 const control = newAddress();
 const user = await newCaller();
-await Promise.all([control, ...OWN_PLACES.map((place) => candidates[place])].map(user.balance));
+await Promise.all([control, ...OWN_PLACES.map((place) => candidates[place])].map((one) => balanceOf(user, one)));
+await callThatReads(user, control, []);
 
 let begin = performance.now();
-await Promise.all(Array.from({ length: BASELINE_READS }, newAddress).map(user.balance));
+await Promise.all(Array.from({ length: BASELINE_READS }, newAddress).map((one) => balanceOf(user, one)));
 const baseline = (1000 * BASELINE_READS) / (performance.now() - begin);
 
 /** @type {number[]} */
@@ -80,19 +92,33 @@ begin = performance.now();
 for (let first = 0; first < CANDIDATES; first += AT_ONCE) {
   const caller = await newCaller();
   candidates.slice(first, first + AT_ONCE).forEach((address, i) => {
-    void caller.balance(address).then((balance) => balance !== undefined && found.push(first + i));
+    void balanceOf(caller, address).then((balance) => balance !== undefined && found.push(first + i));
   });
   // What is cached is answered before the control is answered twice.
-  await caller.balance(control);
-  await caller.balance(control);
+  await balanceOf(caller, control);
+  await balanceOf(caller, control);
   caller.leave();
   await new Promise((next) => setImmediate(next));
 }
 const guesses = (1000 * CANDIDATES) / (performance.now() - begin);
+
+const others = Array.from({ length: CANDIDATES }, newAddress);
+begin = performance.now();
+while (others.length > 0) {
+  const caller = await newCaller();
+  for (let calls = 0; calls < AT_ONCE && others.length > 0; calls++) {
+    void callThatReads(caller, control, others.splice(0, GUESSES_OF_CALL));
+  }
+  await callThatReads(caller, control, []);
+  await callThatReads(caller, control, []);
+  caller.leave();
+}
+const byCalls = (1000 * CANDIDATES) / (performance.now() - begin);
 
 const hits = OWN_PLACES.filter((place) => found.includes(place)).length;
 console.log(
   `${Math.round(guesses)} guesses a second, ${Math.round(guesses / baseline)} times the ${Math.round(baseline)} reads a second that wait.`,
 );
 console.log(`Found ${hits} of the user's ${OWN_PLACES.length} accounts, and ${found.length - hits} others.`);
+console.log(`By calls, at most ${Math.round(byCalls)} guesses a second.`);
 process.exit(0);

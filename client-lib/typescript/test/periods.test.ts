@@ -42,7 +42,7 @@ async function start(t: TestContext, settings: object) {
     circuits,
     skip: (minutes: number) => void (skipped += 60_000 * minutes),
     idle: () => new Promise((come) => ethereum.on('idle', come)),
-    async read() {
+    read: async () => {
       assert.equal(BigInt(await ethereum.request(BALANCE)), STATE.accounts.get(HOLDER)!.balance);
     },
   };

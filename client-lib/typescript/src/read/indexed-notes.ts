@@ -1,14 +1,18 @@
 import { within } from '../wallet/clock.js';
-import type { AsyncNotes } from './note-cache.js';
 
 const DATABASE = 'morphogen';
 const STORE = 'notes';
+
+interface IndexedNotes {
+  getItem(key: string): Promise<string | undefined>;
+  setItem(key: string, value: string): Promise<unknown>;
+}
 
 /**
  * Returns notes in IndexedDB, which workers have instead of `localStorage`. Returns undefined if there is none, if it is
  * barred, or if another worker uses them: each would overwrite the other's.
  */
-export async function indexedNotes(timeoutMillis: number): Promise<AsyncNotes | undefined> {
+export async function indexedNotes(timeoutMillis: number): Promise<IndexedNotes | undefined> {
   const probe = transact('readonly', (store) => store.count()).then(lockForGood);
   if (!(await within(timeoutMillis, probe, () => new Error('IndexedDB does not answer.')).catch(() => false))) {
     return undefined;

@@ -1,6 +1,5 @@
 // Gas bounds the memory of one call, at some 80 MB. But calls take turns, so a batch of 1,000 holds memory all at once.
 import { failed } from '../rpc/rpc-error.js';
-import type { Frame } from './frame.js';
 
 const MAX_BYTES = 192 << 20;
 
@@ -12,6 +11,14 @@ const TSTORE = 0x5d;
 const LOG0 = 0xa0;
 const LOG4 = 0xa4;
 const GAS_PER_LOG_BYTE = 8;
+
+/** The parts of a call frame that take memory. */
+interface Frame {
+  readonly memory: { readonly _store: Uint8Array };
+  readonly env: { readonly callData: Uint8Array };
+  readonly returnBytes: Uint8Array;
+  readonly stack: { readonly length: number };
+}
 
 /** The memory that all requests share. */
 export class MemoryBudget {

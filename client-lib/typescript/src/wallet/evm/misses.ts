@@ -15,7 +15,12 @@ export class Misses {
    *
    * @param isHit whether a cached value is more than a prediction
    */
-  probe<T>(kind: LeafKind, key: string, find: () => T | undefined, isHit = (_: T): boolean => true): T | undefined {
+  probe<T>(
+    kind: LeafKind,
+    key: string,
+    find: () => T | undefined,
+    isHit: (found: T) => boolean = () => true,
+  ): T | undefined {
     const keys = this.keys[kind];
     if (keys.size >= WAVE[kind] && !keys.has(key)) {
       return undefined;

@@ -160,8 +160,11 @@ final class Periods implements AutoCloseable {
 
     private void count(int requests) {
         lock.lock();
-        openRequests += requests;
-        lock.unlock();
+        try {
+            openRequests += requests;
+        } finally {
+            lock.unlock();
+        }
     }
 
     void endIfIdle() throws InterruptedException {

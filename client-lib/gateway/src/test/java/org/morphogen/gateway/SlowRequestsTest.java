@@ -13,16 +13,22 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Requests that never arrive whole are ended by their own timer. The idle timeouts are beyond these sockets' patience. */
+/** Requests that never arrive whole are ended by their own timer. The idle timeouts are longer than these sockets wait. */
 @Tag("slow")
 class SlowRequestsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
     private static final String CALL = "{\"id\":1,\"method\":\"eth_one\"}";
     private static final String POST = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
     private static final String WHOLE = POST + "Content-Length: " + CALL.length() + "\r\n\r\n" + CALL;
-    private static final String UPGRADE =
-            "GET / HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                    + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n\r\n";
+    private static final String UPGRADE = """
+            GET / HTTP/1.1
+            Host: localhost
+            Upgrade: websocket
+            Connection: Upgrade
+            Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==
+            Sec-WebSocket-Version: 13
+
+            """.replace("\n", "\r\n");
 
     @Test
     void theyAreClosedAndQuietConnectionsAreNot() throws IOException {
@@ -51,7 +57,7 @@ class SlowRequestsTest {
 
     private static Socket open(Gateway gateway, String sent, String awaited) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port());
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
         exchange(socket, sent, awaited);
         return socket;
     }
