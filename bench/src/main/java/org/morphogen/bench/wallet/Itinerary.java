@@ -124,7 +124,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
     }
 
     private List<Ask> beforeTransfer(Visit visit, int token) {
-        return portfolio().beforeTransfer(visit.newUser(), visit.newUser(), token);
+        return portfolio().beforeTransfer(visit.newUser(), visit.newUser(), token, stage.fork());
     }
 
     private void unlisted(Journey journey, int count) throws IOException, InterruptedException {

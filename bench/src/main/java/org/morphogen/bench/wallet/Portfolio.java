@@ -19,6 +19,8 @@ final class Portfolio {
     private static final String TRUE = Abi.word(1);
     /** geth's search for an estimate stops within 1.5%, and anvil's addresses have other zero bytes. */
     private static final double ESTIMATE_TOLERANCE = 0.02;
+    /** What geth 1.17.12 estimates for the transfer above anvil, whose rules are those before Amsterdam. */
+    private static final long AMSTERDAM_TRANSFER_GAS = 8_775;
     /** viem's {@code batchSize} is 1,024 bytes of inner call data, and a {@code balanceOf} has 36. */
     private static final int BALANCES_IN_VIEMS_BATCH = 1024 / 36;
 
@@ -110,20 +112,20 @@ final class Portfolio {
     }
 
     /** The nonce and the estimate for a transfer of a token that has no proxy. */
-    List<Ask> beforeTransfer(int sender, int payee, int token) {
+    List<Ask> beforeTransfer(int sender, int payee, int token, Fork fork) {
+        long gas = contracts.transferGas() + (fork == Fork.AMSTERDAM ? AMSTERDAM_TRANSFER_GAS : 0);
         String from = Tokens.user(sender).toString();
         String data = "0x" + Abi.selector("transfer(address,uint256)") + Abi.word(Tokens.user(payee)) + Abi.word(1);
         Map<String, String> transfer =
                 Map.of("from", from, "to", Tokens.token(token).toString(), "data", data);
         return List.of(
                 Ask.of("eth_getTransactionCount", from, Hex.of(Tokens.nonce(sender))),
-                new Ask("eth_estimateGas", List.of(transfer, "latest"), this::isTransferGas));
+                new Ask("eth_estimateGas", List.of(transfer, "latest"), result -> isNear(result, gas)));
     }
 
-    private boolean isTransferGas(String result) {
+    private static boolean isNear(String result, long gas) {
         return result.matches("0x[0-9a-f]+")
-                && Math.abs(new BigInteger(result.substring(2), 16).doubleValue() / contracts.transferGas() - 1)
-                        < ESTIMATE_TOLERANCE;
+                && Math.abs(new BigInteger(result.substring(2), 16).doubleValue() / gas - 1) < ESTIMATE_TOLERANCE;
     }
 
     /** Returns the writes that change all these balances; from now on, the results have them. */
