@@ -81,7 +81,7 @@ export const alone = {
   },
 
   async 'logs-in-the-ranges-of-ponder'(c) {
-    const { url } = await c.another({ searchBlocks: 16 });
+    const { url } = await c.another({ searchBlocks: 16, upstream: c.node });
     const { number } = await c.settled(url);
     const params = [{ fromBlock: hex(number - 39), toBlock: hex(number) }];
 
