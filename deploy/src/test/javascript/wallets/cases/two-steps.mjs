@@ -105,9 +105,11 @@ export const alone = {
     const sponsored = await sponsor.signTransaction({ to: PAYEE, authorizationList, ...FEES, nonce: 0 });
     await c.chain.mine(1, { transactions: [sponsored] });
     await c.settled();
-    await until('the pool', async () => (await rpc(c.node, 'eth_getTransactionByHash', hash)) === null);
 
-    await c.same('eth_getTransactionByHash', hash);
+    // geth's pool and the wallet's cache both follow the new block in the background.
+    for (const at of [c.node, c.url]) {
+      await until('null', async () => (await rpc(at, 'eth_getTransactionByHash', hash)) === null);
+    }
     await c.same('eth_getTransactionCount', user.address, 'pending');
   },
 };
