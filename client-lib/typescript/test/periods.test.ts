@@ -90,6 +90,20 @@ test('signing begins no period', async (t) => {
   assert.deepEqual(circuits[1], []);
 });
 
+test("a wallet's open prompt does not keep its period", async (t) => {
+  const fallback = {
+    request: async ({ method }: { method: string }) => (method === 'eth_chainId' ? '0x1' : new Promise(() => {})),
+  };
+  const { ethereum, circuits, skip, read } = await start(t, { fallback });
+  await read();
+  void ethereum.request({ method: 'eth_requestAccounts' });
+
+  skip(11);
+  await read();
+
+  assert.equal(circuits.length, 2);
+});
+
 test('a transaction that is only in memory is known in the next period', async (t) => {
   const fallback = {
     request: async ({ method }: { method: string }) => (method === 'eth_chainId' ? '0x1' : PAYMENT.hash),

@@ -103,12 +103,22 @@ test('when there are too many, settled transactions go before a large pending on
   );
 });
 
-test("a settled transaction outlasts another sender's many pending ones", () => {
+test("many pending transactions of one sender evict settled ones, and none of the sender's", () => {
   let text = '';
   const store = new SentStore({ getItem: () => text, setItem: (_, value) => (text = value) }, 'sent');
-  store.add({ ...PAYMENT, isSettled: true });
-  for (let i = 2n; i < 300n; i++) {
-    store.add({ hash: word(i), isAccepted: true, pending: { from: '0x02' } });
+  for (let i = 1n; i < 300n; i++) {
+    store.add({ hash: word(i), isAccepted: true, isSettled: i < 200n, pending: { from: '0x01' } });
+  }
+
+  assert.equal(store.all().filter(({ isSettled }) => !isSettled).length, 100);
+});
+
+test("a large pending transaction outlasts several senders' many small ones", () => {
+  let text = '';
+  const store = new SentStore({ getItem: () => text, setItem: (_, value) => (text = value) }, 'sent');
+  store.add({ ...PAYMENT, pending: { ...PAYMENT.pending, input: '0'.repeat(80_000) } });
+  for (let i = 2n; i < 260n; i++) {
+    store.add({ hash: word(i), isAccepted: true, pending: { from: `0x1${i % 5n}` } });
   }
 
   assert.ok(store.find(PAYMENT.hash));

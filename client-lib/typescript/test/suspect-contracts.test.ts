@@ -15,3 +15,19 @@ test("signals that are spread over a multicall's tokens count against it", () =>
   }
   assert.deepEqual(named, [called[0]]);
 });
+
+test('state that a contract has read before counts again once the cache is gone', () => {
+  const token: Hex = `0x${'01'.repeat(20)}`;
+  const profile = { ...profileOf([], new Set()), called: [token] };
+  const slots = [1, 2, 3].map((i) => `${token}0x${`${i}`.repeat(64)}`);
+  const named: Hex[] = [];
+  const suspects = new SuspectContracts(({ contract }) => named.push(contract));
+  suspects.note(profile, [token, ...slots], [token]);
+  slots.forEach((slot) => suspects.note(profile, [token], [token, slot]));
+  assert.deepEqual(named, []);
+
+  suspects.forgetCache();
+  slots.forEach((slot) => suspects.note(profile, [token], [token, slot]));
+
+  assert.deepEqual(named, [token]);
+});

@@ -13,8 +13,12 @@ interface IndexedNotes {
  * barred, or if another worker uses them: each would overwrite the other's.
  */
 export async function indexedNotes(timeoutMillis: number): Promise<IndexedNotes | undefined> {
-  const probe = transact('readonly', (store) => store.count()).then(lockForGood);
-  if (!(await within(timeoutMillis, probe, () => new Error('IndexedDB does not answer.')).catch(() => false))) {
+  const probe = transact('readonly', (store) => store.count());
+  if (
+    !(await within(timeoutMillis, probe, () => new Error('IndexedDB does not answer.'))
+      .then(lockForGood)
+      .catch(() => false))
+  ) {
     return undefined;
   }
   return {

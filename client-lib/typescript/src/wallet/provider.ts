@@ -198,7 +198,8 @@ class Provider implements WalletProvider {
       // Timers may have been suspended.
       this.noticeIdleness();
     }
-    this.openRequests++;
+    // A prompt that kept the period open would show the parties when the user answers it.
+    this.openRequests += Number(needsParties);
     try {
       if (needsParties && this.isResting) {
         // The listeners of `idle` go first, since they choose the next circuits.
@@ -207,7 +208,7 @@ class Provider implements WalletProvider {
       }
       return await this.node.request(method, params, options?.signal);
     } finally {
-      this.openRequests--;
+      this.openRequests -= Number(needsParties);
       this.announce();
       if (/_send/.test(method)) {
         // The transaction is out, so a failure of the storage is only reported.

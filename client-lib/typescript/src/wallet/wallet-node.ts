@@ -22,6 +22,7 @@ import { type DroppedTransaction, PendingTransactions } from './history/pending-
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
 import { holdingsMethod } from './holdings/holdings-method.js';
+import { reworded } from './holdings/view-calls.js';
 import type { Consensus } from './light-client/consensus.js';
 import { boundToChain } from './methods/chain-guard.js';
 import { chainMethods } from './methods/chain-methods.js';
@@ -113,9 +114,12 @@ export class WalletNode {
     const usage = (this.usage = new Usage(clock, isCovered));
     this.continuity = continuity ?? {
       sent: SentStore.ofChain(notes, peers.chainId, remember),
-      suspects: new SuspectContracts(isCovered ? () => {} : peers.warn),
+      suspects: new SuspectContracts(
+        isCovered ? () => {} : (suspect) => peers.warn({ ...suspect, message: reworded(suspect.message) }),
+      ),
     };
     const { sent, suspects } = this.continuity;
+    suspects.forgetCache();
     const relayUrl = typeof settings.fallback === 'string' ? settings.fallback : '';
     const unanswered = (message: string): Error => unansweredByRelay(message, parties);
     this.relay = fallback && new Relay(fallback, relayUrl, peers.chainId, sent, head, unanswered);

@@ -2,8 +2,6 @@ import type { SentTransaction } from './sent-transaction.js';
 
 /** It is low because a browser's localStorage holds about 5 million characters. */
 const MAX_TRANSACTIONS = 256;
-/** A sender with more unsettled transactions loses its own before anybody loses a settled one. */
-const MAX_UNSETTLED_OF_SENDER = MAX_TRANSACTIONS / 4;
 /** Bounds their JSON too, since one transaction may have much data or many logs. */
 const MAX_CHARS = 2 << 20;
 const MAX_UNACCEPTED_CHARS = MAX_CHARS / 4;
@@ -19,7 +17,7 @@ export function withinLimits(all: readonly SentTransaction[]): SentTransaction[]
 }
 
 /**
- * Never evicts the newest record. Settled ones go first. A needed one counts for at most half of the limit. Otherwise a
+ * Never evicts the newest record. Settled and dropped ones go first. A needed one counts for at most half of the limit. Otherwise a
  * contract could evict it with its logs, and the parties would see the search for its hash.
  */
 function trimmed(all: readonly SentTransaction[], maxChars: number): Iterable<SentTransaction> {
@@ -30,15 +28,10 @@ function trimmed(all: readonly SentTransaction[], maxChars: number): Iterable<Se
   );
   while (sizes.size > MAX_TRANSACTIONS || [...sizes.values()].reduce((sum, size) => sum + size, 0) > maxChars) {
     const older = [...sizes.keys()].filter((one) => one !== newest);
-    const surplus = sizes.size > MAX_TRANSACTIONS ? oldestOfBusySender(older.filter(isNeeded)) : undefined;
-    sizes.delete(surplus ?? older.find((one) => !isNeeded(one)) ?? oldestOfLargestSender(older, sizes));
+    const weights = sizes.size > MAX_TRANSACTIONS ? new Map([...sizes.keys()].map((one) => [one, 1])) : sizes;
+    sizes.delete(older.find((one) => one.isSettled || one.isDropped) ?? oldestOfLargestSender(older, weights));
   }
   return sizes.keys();
-}
-
-function oldestOfBusySender(unsettled: readonly SentTransaction[]): SentTransaction | undefined {
-  const countOf = (sender: unknown): number => unsettled.filter(({ pending }) => pending?.from === sender).length;
-  return unsettled.find(({ pending }) => countOf(pending?.from) > MAX_UNSETTLED_OF_SENDER);
 }
 
 /** A caller who fills the store with transactions of its own thus evicts those. */

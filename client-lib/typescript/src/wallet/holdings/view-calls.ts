@@ -48,3 +48,8 @@ export function wordAt(bytes: Uint8Array, index: number): bigint | undefined {
     ? undefined
     : bytesToBigInt(bytes.subarray(index * WORD, (index + 1) * WORD));
 }
+
+/** Rewords a warning of a suspect contract if it names this reader's own code, which is on no chain. */
+export function reworded(warning: string): string {
+  return warning.replace(RUNNER, 'a listed token in a lookup of holdings');
+}

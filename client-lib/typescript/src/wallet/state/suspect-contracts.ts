@@ -41,7 +41,7 @@ export class SuspectContracts {
    * State that earlier runs of a repeated eth_call read, but a later run did not. This state is still cached, so a
    * contract that reads it again causes no PIR traffic and cannot signal to a server.
    */
-  private readonly dropped = new Recent<Leaf, true>(MAX_LEAVES);
+  private dropped = new Recent<Leaf, true>(MAX_LEAVES);
 
   /** @param report called once for each contract suspected of signalling to a PIR server through cache misses */
   constructor(private readonly report: (suspect: SuspectContract) => void) {}
@@ -89,6 +89,11 @@ export class SuspectContracts {
     for (const contract of [...called.slice(0, 1), ...readers]) {
       this.addPoints(contract, MAX_POINTS, `One call of ${contract} kept`);
     }
+  }
+
+  /** Call it when the cache is replaced, since all state causes traffic again then. */
+  forgetCache(): void {
+    this.dropped = new Recent(MAX_LEAVES);
   }
 
   private addPoints(contract: Hex, more: number, subject = `Repeated calls of ${contract} keep`): void {

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,7 +24,7 @@ record Eviction(int maxCount, long maxBytes, ToLongFunction<SentTransaction> byt
     }
 
     /**
-     * Never evicts the newest record. Settled ones go first. A needed one counts for at most half of the
+     * Never evicts the newest record. Settled and dropped ones go first. A needed one counts for at most half of the
      * limit. Otherwise a contract could evict it with its logs, and the parties would see the search for its hash.
      */
     private Stream<SentTransaction> beyond(Stream<SentTransaction> records, long limit) {
@@ -37,32 +36,15 @@ record Eviction(int maxCount, long maxBytes, ToLongFunction<SentTransaction> byt
                         : Math.min(bytesOf.applyAsLong(one), limit / 2);
         List<SentTransaction> evicted = new ArrayList<>();
         while (kept.size() > maxCount || kept.stream().mapToLong(counted).sum() > limit) {
-            SentTransaction next = oldestOfBusySender(kept)
-                    .or(() -> kept.stream()
-                            .limit(kept.size() - 1)
-                            .filter(SentTransaction::isSettled)
-                            .findFirst())
-                    .orElseGet(() -> oldestOfLargestSender(kept, counted));
+            SentTransaction next = kept.stream()
+                    .limit(kept.size() - 1)
+                    .filter(one -> one.isSettled() || one.submission().isDropped())
+                    .findFirst()
+                    .orElseGet(() -> oldestOfLargestSender(kept, kept.size() > maxCount ? _ -> 1 : counted));
             kept.remove(next);
             evicted.add(next);
         }
         return evicted.stream();
-    }
-
-    /** If there are too many, a sender whose unsettled transactions take over a quarter of the places loses its own. */
-    private Optional<SentTransaction> oldestOfBusySender(List<SentTransaction> kept) {
-        if (kept.size() <= maxCount) {
-            return Optional.empty();
-        }
-        List<SentTransaction> unsettled = kept.stream()
-                .limit(kept.size() - 1)
-                .filter(one -> !one.isSettled())
-                .toList();
-        Map<String, Long> bySender = unsettled.stream()
-                .collect(Collectors.groupingBy(one -> one.transaction().sender(), Collectors.counting()));
-        return unsettled.stream()
-                .filter(one -> bySender.getOrDefault(one.transaction().sender(), 0L) > maxCount / 4)
-                .findFirst();
     }
 
     /** A caller who fills the store with transactions of its own thus evicts those. */

@@ -98,6 +98,7 @@ public final class PrivateState implements AutoCloseable {
                         clock)
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
         this.lag = new LagWatch(parties);
+        suspects.forgetCache();
         this.sources = new Reading.Sources(stream, contracts, cache, remembered, suspects);
         // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
         // probe what the wallet reads, and so must survive a restart.

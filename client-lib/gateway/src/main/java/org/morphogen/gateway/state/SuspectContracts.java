@@ -38,7 +38,7 @@ public final class SuspectContracts {
      * State that earlier runs of a repeated eth_call read, but a later run did not. This state is still cached, so a
      * contract that reads it again causes no PIR traffic and cannot signal to a server.
      */
-    private final Recent<Leaf, Leaf> dropped = new Recent<>(MAX_LEAVES);
+    private Recent<Leaf, Leaf> dropped = new Recent<>(MAX_LEAVES);
 
     /**
      * Raises the suspicion score of contracts that read new state when an RPC request is repeated. Such reads cause PIR
@@ -88,6 +88,11 @@ public final class SuspectContracts {
                 : owners.stream().filter(one -> owners.size() == 1 && called.contains(one));
         Stream.concat(called.stream().limit(1), readers)
                 .forEach(contract -> warn(contract, "One call of " + Hex.of(contract) + " kept"));
+    }
+
+    /** Call it when the cache is replaced, since all state causes traffic again then. */
+    synchronized void forgetCache() {
+        dropped = new Recent<>(MAX_LEAVES);
     }
 
     private void addPoints(Address contract, int more) {

@@ -227,7 +227,7 @@ class RelayTest {
     }
 
     @Test
-    void ofTooManyASettledTransactionGoesFirstUnlessOneSenderHasManyPending() {
+    void ofTooManyASettledTransactionGoesFirstAndThenOneOfTheSenderWithMost() {
         SentStore store = new SentStore(folder);
         List<SentTransaction> all = new ArrayList<>();
         for (byte nonce = 1; nonce <= 9; nonce++) {
@@ -243,6 +243,9 @@ class RelayTest {
 
         all.set(4, all.get(3));
         all.set(5, all.get(3));
+        assertThat(eviction.among(all)).containsExactly(all.get(1));
+
+        all.set(1, all.get(3));
         assertThat(eviction.among(all)).containsExactly(all.get(3));
     }
 
