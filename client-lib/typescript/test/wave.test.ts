@@ -70,6 +70,21 @@ test('a full wave looks like an empty one, whatever the parties answer', async (
   assert.deepEqual(await traffic(client, FULL), empty);
 });
 
+test("a wave of slots alone spares the accounts' tables", async () => {
+  const client = await both.connect();
+  const { accounts } = await client.wave(BLOCK, FULL);
+  const empty = { ...EMPTY, shape: { accounts: 0, slots: 3, codes: 0 } };
+  const slots = { ...empty, leaves: FULL.leaves, known: [...accounts.values()] };
+
+  assert.deepEqual((await client.wave(BLOCK, slots)).accounts, accounts);
+  const seen = await traffic(client, slots);
+  assert.ok(seen.length > 0 && seen.every((line) => line.includes(' slot-')));
+  assert.deepEqual(await traffic(client, empty), seen);
+  await assert.rejects(client.wave(BLOCK, { ...slots, known: slots.known.slice(1) }), /known: must/);
+  await assert.rejects(client.wave(BLOCK, { ...empty, shape: { ...empty.shape, codes: 1 } }), /slots alone/);
+  await assert.rejects(client.wave(BLOCK, { ...empty, shape: { ...empty.shape, slots: 0 } }), /slots alone/);
+});
+
 test('a wave tells once that its branch keys are sent, before it asks for groups', async () => {
   const client = await both.connect();
   const seen: string[] = [];

@@ -13,7 +13,7 @@ import { mapYielding } from '../yielding.js';
 
 /** How many places a wave has. It is all that the parties see of it; dummy keys fill the places that are free. */
 export interface WaveShape {
-  /** 1 to 128. */
+  /** 1 to 128; or 0 with slots and no codes, and then each slot's account must be in the wave's `known`. */
   readonly accounts: number;
   /** 0 to 256. */
   readonly slots: number;
@@ -194,15 +194,22 @@ export class WaveRead {
     const { shape, replica = 0 } = this.wave;
     const { hash, stateRoot } = this.at.epoch.block;
     const addresses = new Set(this.wanted.map(({ address }) => address));
-    require(within(shape.accounts, 1, 128) &&
+    const unknown = [...addresses].filter((address) => !this.known.has(address)).length;
+    const minAccounts = shape.slots > 0 && shape.codes === 0 ? 0 : 1;
+    require(within(shape.accounts, minAccounts, 128) &&
       within(shape.slots, 0, 256) &&
-      within(shape.codes, 0, 16), 'shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes.');
+      within(
+        shape.codes,
+        0,
+        16,
+      ), 'shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes; or slots alone.');
     require(within(replica, 0, Number.MAX_SAFE_INTEGER), 'replica: must be a whole number from 0.');
     require(addresses.size === this.wanted.length &&
       this.withCode.every((address) =>
         addresses.has(address.slice(2)),
       ), 'leaves: must have each account once, those of the codes included.');
-    require([...addresses].filter((address) => !this.known.has(address)).length <= shape.accounts &&
+    require(shape.accounts > 0 || unknown === 0, 'known: must have each account, if the shape has slots alone.');
+    require(unknown <= shape.accounts &&
       this.wanted.flatMap(({ slots }) => slots).length <= shape.slots, 'leaves: are more than the shape has places.');
     require([...this.known.values()].every(
       ({ block }) => block.hash === `0x${hash}` && block.stateRoot === `0x${stateRoot}`,

@@ -12,7 +12,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -162,6 +164,28 @@ final class WaveTest {
                 assertThat(found.accounts()).isEmpty();
             }
         }
+    }
+
+    @Test
+    void aWaveOfSlotsAloneSparesTheAccountsTables() {
+        WaveShape shape = new WaveShape(0, 8, 0);
+        ProvenWave whole = send(full());
+        Wave slots = new Wave(shape, full().leaves(), List.of(), whole.accounts(), _ -> false, 0, System.nanoTime());
+        Wave empty = new Wave(shape, List.of(), List.of(), Map.of(), _ -> false, 0, System.nanoTime());
+        Set<String> tables = ConcurrentHashMap.newKeySet();
+        parties.party0()
+                .nodes()
+                .forEach(node -> node.react((query, matrix, answers) -> {
+                    tables.add(query.getTable());
+                    Reaction.ANSWER.to(query, matrix, answers);
+                }));
+
+        assertThat(send(slots).accounts()).usingRecursiveComparison().isEqualTo(whole.accounts());
+        assertThat(tables).containsExactlyInAnyOrder("slot-branches", "slot-groups");
+        assertThat(traffic(slots)).isEqualTo(traffic(empty));
+        assertThatThrownBy(() -> new Wave(shape, full().leaves(), List.of())).hasMessageContaining("known: must");
+        assertThatThrownBy(() -> new WaveShape(0, 8, 1)).hasMessageContaining("slots alone");
+        assertThatThrownBy(() -> new WaveShape(0, 0, 0)).hasMessageContaining("slots alone");
     }
 
     @Test

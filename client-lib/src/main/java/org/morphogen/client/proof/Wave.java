@@ -43,6 +43,9 @@ public record Wave(
             throw FailureReason.REQUEST_INVALID.because(
                     "leaves: must have each account once, those of the codes included.");
         }
+        if (shape.accounts() == 0 && !known.keySet().containsAll(accounts)) {
+            throw FailureReason.REQUEST_INVALID.because("known: must have each account, if the shape has slots alone.");
+        }
         if (Sets.difference(accounts, known.keySet()).size() > shape.accounts()
                 || leaves.stream().mapToInt(one -> one.slots().size()).sum() > shape.slots()) {
             throw FailureReason.REQUEST_INVALID.because("leaves: are more than the shape has places.");

@@ -134,7 +134,7 @@ final class TrieRoundTrips {
                 .toList();
     }
 
-    /** Asks for pieces in two tables at once; asks for nothing in the second if no slots are wanted. */
+    /** Asks for pieces in two tables at once; sends nothing to a table for which the read has no places. */
     private List<TableAnswers> ask(
             Function<TrieManifest, String> table,
             List<Optional<PieceKey>> ofAccount,
@@ -143,7 +143,9 @@ final class TrieRoundTrips {
             Runnable onSent)
             throws InterruptedException {
         List<TableKeys> asked = new ArrayList<>();
-        asked.add(new TableKeys(table.apply(tables.accounts()), keys(ofAccount)));
+        if (!ofAccount.isEmpty()) {
+            asked.add(new TableKeys(table.apply(tables.accounts()), keys(ofAccount)));
+        }
         if (!ofSlots.isEmpty()) {
             asked.add(new TableKeys(table.apply(tables.slots()), keys(ofSlots)));
         }
@@ -151,7 +153,9 @@ final class TrieRoundTrips {
         wait.await();
         List<TableAnswers> answers = prepared.send(onSent);
         answeredAt = System.nanoTime();
-        found.add(ofAccount, answers.getFirst().items());
+        if (!ofAccount.isEmpty()) {
+            found.add(ofAccount, answers.getFirst().items());
+        }
         if (!ofSlots.isEmpty()) {
             found.add(ofSlots, answers.getLast().items());
         }
