@@ -22,6 +22,8 @@ public record LaneChoice(int lookups, int stripes, int lanes, int keysPerLane) {
             new LaneChoice(64, 350, 8, 9),
             new LaneChoice(64, 53, 14, 5),
             new LaneChoice(64, 16, 24, 3),
+            new LaneChoice(66, 350, 8, 9),
+            new LaneChoice(66, 53, 14, 5),
             new LaneChoice(104, 750, 8, 14),
             new LaneChoice(104, 53, 17, 7),
             new LaneChoice(128, 3000, 8, 17),
