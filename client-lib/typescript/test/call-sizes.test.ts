@@ -25,10 +25,12 @@ function dataOf({ selector = '70a08231', listed, other, bytes = 0, inner, shared
   return `82ad56cb${number(32)}${number(calls.length)}${offsets}${tuples}`;
 }
 
-for (const { name, call, targets, listed, warmedUp = 0 } of vectors('wallet/call-sizes.json').cases) {
+for (const { name, estimate, call, targets, listed, warmedUp = 0 } of vectors('wallet/call-sizes.json').cases) {
   test(name, () => {
     const request = { to: call.to && `0x${address(call.to)}`, data: `0x${dataOf(call)}` };
-    const { size } = profileOfCalls('eth_call', [request], { has: (one) => one.startsWith('0x11') });
+    const method = estimate ? 'eth_estimateGas' : 'eth_call';
+    const { size, isListed } = profileOfCalls(method, [request], { has: (one) => one.startsWith('0x11') });
     assert.deepEqual(size, { selector: request.data.slice(2, 10), targets, listed, warmedUp });
+    if (estimate) assert.equal(isListed ? 'without code' : 'with code', estimate);
   });
 }

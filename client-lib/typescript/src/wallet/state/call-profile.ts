@@ -3,7 +3,7 @@ import type { Hex } from '../../hex.js';
 import { hashOfBytes } from '../blocks/rlp-shape.js';
 import { CODE_OF, type Leaf } from '../evm/leaves.js';
 import { addressesIn, innerCalls, selectorOf, type Target } from './call-data.js';
-import { type CallSize, sizeOfCalls } from './call-size.js';
+import { type CallSize, MAX_ORDINARY, sizeOfCalls } from './call-size.js';
 import { accountOf, isCode, isLeaf } from './leaf.js';
 
 /** The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data. */
@@ -30,6 +30,8 @@ export interface Listed {
 }
 
 const ADDRESS = 40;
+/** `transfer`, `transferFrom` and `approve`, which seldom reach another contract. */
+const TOKEN_WRITES = ['a9059cbb', '23b872dd', '095ea7b3'];
 
 const keyOf = (text: string): string => hashOfBytes(utf8ToBytes(text));
 const digits = (field: unknown): string => (typeof field === 'string' ? field.toLowerCase().replace(/^0x/, '') : '');
@@ -79,7 +81,7 @@ export function profileOfCalls(method: string, parameters: readonly unknown[], l
     ...called.flatMap((one) => [`0x${one}`, `${CODE_OF}0x${one}`]),
     ...listedInData.map((one) => `0x${one}`),
   ];
-  return {
+  const profile = {
     key: keyOf([...calls.map(({ from, outer }) => `${from} ${outer.contract} ${outer.data}`), ...overrides].join('\n')),
     targets: [...new Set(targets.map(({ contract, data }) => contract + selectorOf(data)))],
     called: called.map((one): Hex => `0x${one}`).filter(isLeaf),
@@ -87,6 +89,18 @@ export function profileOfCalls(method: string, parameters: readonly unknown[], l
     size: sizeOfCalls(calls, isListed, hasCode),
     isListed: called.every(hasCode),
   };
+  return method === 'eth_estimateGas' ? asEstimate(profile) : profile;
+}
+
+/**
+ * A transaction is deep rather than broad, however long its data, and even a listed router soon calls a contract that
+ * is not public. So its estimate takes small waves with code from the start.
+ */
+function asEstimate(profile: CallProfile): CallProfile {
+  const { selector, targets } = profile.size;
+  return TOKEN_WRITES.includes(selector) || targets > MAX_ORDINARY
+    ? profile
+    : { ...profile, size: { selector, targets: 1, listed: 0, warmedUp: 0 }, isListed: false };
 }
 
 function callOf(call: unknown): { from: string; outer: Target; inner: Target[] } {

@@ -32,6 +32,8 @@ import org.morphogen.hash.Keccak256;
 record CallProfile(
         Bytes32 key, List<Bytes32> targets, List<Address> called, List<Leaf> named, CallSize size, boolean isListed) {
     private static final Pattern ADDRESS = Pattern.compile("[0-9a-f]{40}");
+    /** {@code transfer}, {@code transferFrom} and {@code approve}, which seldom reach another contract. */
+    private static final Set<String> TOKEN_WRITES = Set.of("a9059cbb", "23b872dd", "095ea7b3");
 
     /**
      * Describes an RPC request that needs no EVM, such as eth_getBalance, for the PIR scheduler. The first eth_getCode
@@ -67,7 +69,17 @@ record CallProfile(
             calls.override(parameters.path(2));
             calls.add(parameters.path(0));
         }
-        return calls.profile();
+        return method.equals("eth_estimateGas") ? calls.profile().asEstimate() : calls.profile();
+    }
+
+    /**
+     * A transaction is deep rather than broad, however long its data, and even a listed router soon calls a contract
+     * that is not public. So its estimate takes small waves with code from the start.
+     */
+    private CallProfile asEstimate() {
+        return TOKEN_WRITES.contains(size.selector()) || size.isPortfolio()
+                ? this
+                : new CallProfile(key, targets, called, named, new CallSize(size.selector(), 1, 0, 0), false);
     }
 
     /** Returns the profile of a call that counts as new unless the very same request has completed before. */

@@ -43,8 +43,9 @@ class CallSizeTest {
             request.put("to", "0x" + address(call.path("to").asText(), 0));
         }
 
-        CallSize size = CallProfile.ofCalls("eth_call", JSON.createArrayNode().add(request), LISTED::contains)
-                .size();
+        String method = vector.has("estimate") ? "eth_estimateGas" : "eth_call";
+        CallProfile profile = CallProfile.ofCalls(method, JSON.createArrayNode().add(request), LISTED::contains);
+        CallSize size = profile.size();
 
         assertThat(List.<Object>of(size.selector(), size.targets(), size.listed(), size.warmedUp()))
                 .containsExactly(
@@ -52,6 +53,10 @@ class CallSizeTest {
                         vector.path("targets").asInt(),
                         vector.path("listed").asInt(),
                         vector.path("warmedUp").asInt());
+        if (vector.has("estimate")) {
+            assertThat(profile.isListed() ? "without code" : "with code")
+                    .isEqualTo(vector.path("estimate").asText());
+        }
     }
 
     private static String dataOf(JsonNode call) {
