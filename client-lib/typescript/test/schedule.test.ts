@@ -7,6 +7,7 @@ import { Schedule } from '../src/wallet/state/schedule.js';
 import { ScheduledCall } from '../src/wallet/state/scheduled-call.js';
 import type { Shape } from '../src/wallet/state/shape.js';
 import { TRACKS } from '../src/wallet/state/track.js';
+import { waveRuns } from './story/wave-runs.js';
 import { vectors } from './vectors.js';
 
 const block = (number: number): Block => ({ number, hash: '0x', stateRoot: '0x' });
@@ -17,7 +18,7 @@ function burstsOf({ calls, faults, waveMillis = 100, branchKeysMillis }: any, fi
     Array.from({ length: plan.count ?? 1 }, () => ({ ...plan, served: 0 })),
   );
   callers[0].waves = firstWaves;
-  const parts: { burst: Burst; shape: Shape; times: number[] }[] = [];
+  const parts: { burst: Burst; shape: Shape; times: number[]; waves: string[] }[] = [];
 
   const act = (caller: any, now: number) => {
     if (now === (caller.after === undefined ? (caller.at ?? 0) : callers[caller.after].endedAt + 5)) {
@@ -44,6 +45,7 @@ function burstsOf({ calls, faults, waveMillis = 100, branchKeysMillis }: any, fi
     } else {
       caller.call.beginRound(caller.lacks?.[caller.served] ?? 1);
       caller.call.setWaiting(true, caller.served + 1 === caller.codeIn, caller.listedNeeds?.[caller.served] ?? 0, now);
+      caller.call.lack = caller.lack?.[caller.served] ?? 0;
       schedule.update(caller.call);
     }
   };
@@ -82,15 +84,16 @@ function burstsOf({ calls, faults, waveMillis = 100, branchKeysMillis }: any, fi
       }
       if (typeof burst !== 'number') {
         const isOfPart = (part: (typeof parts)[0]) => part.burst === burst && part.shape === burst.shape;
-        if (!parts.some(isOfPart)) parts.push({ burst, shape: burst.shape, times: [] });
+        if (!parts.some(isOfPart)) parts.push({ burst, shape: burst.shape, times: [], waves: [] });
         parts.find(isOfPart)!.times.push(now);
+        parts.find(isOfPart)!.waves.push(Object.values(burst.capacity).join());
         flying.add({ burst, at: now });
       }
     }
   }
   return parts.map(
-    ({ burst, shape: { capacity: shape }, times }) =>
-      `${times.length} x ${shape.accounts},${shape.slots},${shape.codes} at block ${burst.block.number}, ${times[0]} to ${times.at(-1)}`,
+    ({ burst, waves, times }) =>
+      `${waveRuns(waves).join(' + ')} at block ${burst.block.number}, ${times[0]} to ${times.at(-1)}`,
   );
 }
 

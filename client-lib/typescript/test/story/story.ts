@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { Clock } from '../../src/wallet/clock.js';
+import type { Evm } from '../../src/wallet/evm/evm.js';
 import { ChainId } from '../../src/wallet/head/chain-id.js';
 import { quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
@@ -10,6 +11,7 @@ import { storyEvm } from './evm.js';
 import { StoryParties } from './parties.js';
 import { StorySending } from './sending.js';
 import { StoryUpstream } from './upstream.js';
+import { waveRuns } from './wave-runs.js';
 
 function has(value: any, part: any): boolean {
   if (typeof part !== 'object' || part === null) {
@@ -51,6 +53,7 @@ export class Story {
   constructor(
     { state, fields = 23, blocks = 1, serving = false, settings }: any,
     private readonly notes = new Map<string, string>(),
+    private readonly evmOf: (clock: Clock) => Pick<Evm, 'answer' | 'warmUp'> = storyEvm,
   ) {
     this.chain = new StoryChain(this.expanded(state), fields);
     this.upstream = new StoryUpstream(this.chain, () => this.millis);
@@ -113,7 +116,7 @@ export class Story {
       upstream: upstream && { request: askUpstream },
       fallback: { request: ({ method }: any) => this.askRelay(method) },
       dropped: ({ message }: { message: string }) => void (this.sending.notice = message),
-      evm: storyEvm(clock),
+      evm: this.evmOf(clock),
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
       tell: ({ failure }: { failure?: string }) => void this.problems.push(failure ?? ''),
@@ -238,7 +241,7 @@ export class Story {
       this.seenByOther.push(`${waves.length} waves`);
     }
     const seen = {
-      bursts: this.bursts(),
+      bursts: waveRuns(waves),
       gaps,
       lists,
       fetched,
@@ -298,17 +301,6 @@ export class Story {
     return next !== undefined;
   }
 
-  private bursts(): string[] {
-    const runs: { wave: string; count: number }[] = [];
-    for (const wave of this.parties.waves) {
-      if (runs.at(-1)?.wave !== wave) {
-        runs.push({ wave, count: 0 });
-      }
-      runs.at(-1)!.count++;
-    }
-    return runs.map(({ wave, count }) => `${count} x ${wave}`);
-  }
-
   private async call(step: any): Promise<void> {
     const [method, ...params] = this.expanded(step.call);
     this.client = new AbortController();
@@ -319,6 +311,9 @@ export class Story {
     const what = `${JSON.stringify(step)} gave ${JSON.stringify({ result, code, message })}`;
     if (step.other) {
       this.seenByOther.push(JSON.stringify({ result, code, message }));
+    }
+    if ('after' in step) {
+      assert.equal(this.parties.waves.length, step.after, what);
     }
     if (step.mayFail && code !== undefined) {
       return assert.doesNotMatch(`${code}`, /^-326/, what);
@@ -356,7 +351,9 @@ export class Story {
       return value.between.join('00'.repeat(value.zeros));
     }
     if (value.range) {
-      return Array.from({ length: value.range }, (_, i) => quantity(i));
+      return Array.from({ length: value.range }, (_, i) =>
+        value.of ? this.expandedText(`${value.of}/${i}`) : quantity(i),
+      );
     }
     return Array.isArray(value)
       ? value.map((one) => this.expanded(one))
@@ -364,6 +361,10 @@ export class Story {
   }
 
   private expandedText(text: string): string {
+    const [, account, part] = /^(@..)\/(\w+)$/.exec(text) ?? [];
+    if (account) {
+      return part === 'code' ? `code ${this.expandedText(account)}` : this.expandedText(account) + word(BigInt(part));
+    }
     const rest = text.slice(1);
     switch (text[0]) {
       case '@':

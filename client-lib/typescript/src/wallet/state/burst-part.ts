@@ -1,14 +1,17 @@
+import type { WaveShape } from '../../read/wave.js';
 import { type Demand, wavesIn } from './demand.js';
 import { covers, type Shape } from './shape.js';
 
 /**
- * A run of equally sized waves (padded batches of PIR lookups) within a burst. Its length can grow but never shrinks,
+ * A run of waves (padded batches of PIR lookups) of one shape within a burst. Its length can grow but never shrinks,
  * so the servers cannot tell when the user's RPC calls were answered.
  */
 export class BurstPart {
   readonly shape: Shape;
   length = 0;
   private readonly maxLength: number;
+  /** The lengths that were reached by wide growth. They outlast a move, so that it repeats every capacity. */
+  private readonly wideLengths = new Set<number>();
   private reserved = 0;
 
   constructor(demand: Demand, maxLength: number) {
@@ -19,6 +22,12 @@ export class BurstPart {
 
   get canGrow(): boolean {
     return this.length < this.maxLength;
+  }
+
+  /** Returns the capacity of the wave with this number, counted from 0. */
+  capacityOf(wave: number): WaveShape {
+    const { capacities, wide = capacities } = this.shape;
+    return (this.wideLengths.has(this.lengthAbove(wave)) ? wide : capacities)[wave % capacities.length];
   }
 
   hasRoom(demand: Demand, sent: number): boolean {
@@ -37,8 +46,15 @@ export class BurstPart {
   }
 
   /** Raises the length by one step of a fixed scale (1, 2, 4, ...). */
-  grow(): void {
-    this.length = this.shape.lengths.find((length) => length > this.length)!;
+  grow(isWide: boolean): void {
+    this.length = this.lengthAbove(this.length);
     this.reserved = this.length;
+    if (isWide) {
+      this.wideLengths.add(this.length);
+    }
+  }
+
+  private lengthAbove(waves: number): number {
+    return this.shape.lengths.find((length) => length > waves)!;
   }
 }

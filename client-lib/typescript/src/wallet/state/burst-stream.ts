@@ -127,6 +127,7 @@ export class BurstStream extends WaveStream {
       read.call.beginRound(read.needs.length);
     }
     read.call.setWaiting(read.isWaiting, read.isWaiting && read.needsCode(this.cache), this.listedNeeds(read), now);
+    read.call.lack = read.lack(this.cache);
     this.schedule.update(read.call);
   }
 
@@ -197,7 +198,9 @@ export class BurstStream extends WaveStream {
   }
 
   private async loadStorageRoots(burst: Burst): Promise<void> {
-    const wasFetched = await this.contracts.loadStorageRoots(burst.block).catch(() => false);
+    // Only a portfolio is worth reading the whole list again. Without it, all roots are looked up alike.
+    const isWanted = burst.shape === PORTFOLIO || this.cache.publicLeaves(burst.block) !== undefined;
+    const wasFetched = isWanted && (await this.contracts.loadStorageRoots(burst.block).catch(() => false));
     burst.recordStorageRoots(wasFetched, this.clock.now());
     this.serveAll();
   }
@@ -207,7 +210,7 @@ export class BurstStream extends WaveStream {
     const has = (leaf: Leaf): boolean =>
       inFlight.has(leaf) || (burst.precedesCode && !this.contracts.has(accountOf(leaf)));
     // The filler comes first, since the pause that hides this work counts from its creation.
-    const filler = this.waves.filler(burst.shape.capacity, burst.block, { has });
+    const filler = this.waves.filler(burst.capacity, burst.block, { has });
     [...this.flying]
       .filter(([, of]) => of === burst)
       .forEach(([{ leaves }]) => leaves.forEach((leaf) => inFlight.add(leaf)));
@@ -267,6 +270,8 @@ export class BurstStream extends WaveStream {
     }
     if (outcome !== 'wrong seal' && !burst.hasWrongSeal) {
       this.waves.cacheResults(filled, proven);
+      const executing = this.readsOf(burst.calls).filter(({ call }) => call.isExecuting);
+      executing.forEach((read) => (read.call.lack = read.lack(this.cache)));
     }
     // This comes last, since an exception above counts as a refusal, and a wave has only one outcome.
     burst.recordOutcome(outcome, this.answeredAt);

@@ -1,18 +1,20 @@
 import type { Block } from '../../read/account.js';
-import type { ProvenWave } from '../../read/wave.js';
+import type { ProvenWave, WaveShape } from '../../read/wave.js';
 import { isSame } from '../head/head.js';
 import { BurstPart } from './burst-part.js';
-import { type Demand, needLargeWave, needPortfolioWave } from './demand.js';
+import { type Demand, needLargeWave, needPortfolioWave, needWideWaves } from './demand.js';
 import { Flights } from './flights.js';
 import { fitsSmallWave, postponed, suffices } from './follow-up.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, PORTFOLIO, type Shape, SMALL } from './shape.js';
+import { hasCode, PORTFOLIO, type Shape, SMALL, SMALL_WITH_CODE } from './shape.js';
 
 const MAX_REFUSALS = 3;
 const RETRY_DELAY_MILLIS = 250;
 const MAX_MOVES = 2;
 const MAX_IDLE_GAPS = 8;
 const MAX_HEAD_START_GAPS = 80;
+/** A request with a follow-up is large, and runs so long that every second wave would otherwise leave empty. */
+const MIN_CODE_FOLLOW_UP_GAP_MILLIS = 240;
 
 /**
  * The result of one wave (batch of PIR lookups). `unproven`: a Merkle proof failed although the answers passed their
@@ -37,7 +39,7 @@ export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
 }
 
 /**
- * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of equally sized waves,
+ * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of waves in one shape,
  * and perhaps a second one: the follow-up.
  */
 export class Burst {
@@ -53,7 +55,7 @@ export class Burst {
    * Whether the wallet must load the storage roots of well-known contracts, such as popular tokens, before the next PIR
    * batch. The batch's storage proofs are verified against these roots.
    */
-  needsStorageRoots: boolean;
+  needsStorageRoots = false;
   /**
    * The time at which this series of PIR batches began, or last grew after sending all that were planned. An RPC call
    * opened since then may be the wallet's reaction to an answer, whose time the padding is still hiding.
@@ -83,12 +85,17 @@ export class Burst {
     this.paddingSince = now;
     this.first = this.part = new BurstPart(demand, maxLength);
     this.followUp = demand.followUp && new BurstPart(demand.followUp, maxLength);
-    this.needsStorageRoots = this.shape === PORTFOLIO;
+    this.begin(this.first);
   }
 
   /** The size of the running part's waves. */
   get shape(): Shape {
     return this.part.shape;
+  }
+
+  /** The capacity of the next wave. */
+  get capacity(): WaveShape {
+    return this.part.capacityOf(this.sent);
   }
 
   /** The RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
@@ -131,7 +138,8 @@ export class Burst {
   }
 
   private get gap(): number {
-    return this.shape.gap * this.roundPause;
+    const minGap = this.part !== this.first && hasCode(this.shape) ? MIN_CODE_FOLLOW_UP_GAP_MILLIS : 0;
+    return Math.max(minGap, this.shape.gap * this.roundPause);
   }
 
   private get canGrow(): boolean {
@@ -193,7 +201,7 @@ export class Burst {
     const next = this.nextPart;
     const hasWorkLeft = next === undefined || !suffices(next.shape, this.callsOfPart);
     if (hasWorkLeft && this.canGrow && this.hasMatchingDemand) {
-      this.part.grow();
+      this.part.grow(needWideWaves(this.callsOfPart));
       this.paddingSince = now;
     } else if (next !== undefined && this.precedesCode) {
       this.begin(next);
@@ -225,14 +233,15 @@ export class Burst {
   /**
    * Records that the wallet has the storage roots of the well-known contracts, such as popular tokens.
    *
-   * @param wasFetched whether the roots had to be downloaded. After a download, the next PIR batch is delayed while RPC
-   *   calls re-execute with the downloaded state
+   * @param wasFetched whether the roots had to be downloaded. After a download, a portfolio's next wave is delayed
+   *   while RPC calls re-execute with the downloaded state
    */
   recordStorageRoots(wasFetched: boolean, now: number): void {
     this.flights.end();
     this.needsStorageRoots = false;
-    this.due = wasFetched ? now + this.gap : now;
-    this.awaitsRerun = wasFetched;
+    // Waves with code never wait for a run, whose time may be that of a contract that is not public.
+    this.awaitsRerun = wasFetched && this.shape === PORTFOLIO;
+    this.due = this.awaitsRerun ? now + this.gap : now;
     this.idleGaps = 0;
   }
 
@@ -250,6 +259,8 @@ export class Burst {
   private begin(part: BurstPart): void {
     this.part = part;
     this.sent = 0;
+    // Where waves alternate, an unknown root delays a slot by two. Dust could thus show which token a call reads.
+    this.needsStorageRoots = part.shape === PORTFOLIO || part.shape === SMALL_WITH_CODE;
   }
 
   /**
@@ -289,7 +300,6 @@ export class Burst {
     this.moves++;
     this.block = other;
     this.begin(this.first);
-    this.needsStorageRoots = this.shape === PORTFOLIO;
     this.calls.forEach((call) => (call.rounds = 0));
     this.due = now + RETRY_DELAY_MILLIS;
     [...this.calls].filter(({ followsLatest }) => followsLatest).forEach((call) => (call.block = other));

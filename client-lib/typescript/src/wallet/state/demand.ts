@@ -1,6 +1,6 @@
 import { MAX_ORDINARY, MAX_SMALL } from './call-size.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, PORTFOLIO, type Shape, shapeOf, SMALL } from './shape.js';
+import { hasCode, PORTFOLIO, type Shape, shapeOf, slotsOf, SMALL } from './shape.js';
 
 /** The waves (batches of PIR lookups) that a group of RPC calls needs. */
 export interface Demand {
@@ -10,6 +10,9 @@ export interface Demand {
   /** The waves that must follow in the same burst, as `follow-up.ts` explains. */
   readonly followUp?: Demand | undefined;
 }
+
+/** A small part grows by wide waves if its calls lack more slots than this. */
+export const MAX_NARROW_LACK = 16;
 
 type Count = (call: ScheduledCall) => number;
 
@@ -40,7 +43,7 @@ export function demandOf(calls: readonly ScheduledCall[]): Demand {
   const areMany = (isPortfolio && listed > MAX_ORDINARY) || (!needCode && needPortfolioWave(calls));
   const shape = areMany ? PORTFOLIO : shapeOf(isLarge, false);
   const minLength = calls.some(({ requiredBurst }) => requiredBurst !== 'none') ? shape.minLength : 1;
-  return { shape, waves: Math.max(minLength, Math.ceil(listed / shape.capacity.slots)), followUp };
+  return { shape, waves: Math.max(minLength, Math.ceil(listed / slotsOf(shape))), followUp };
 }
 
 /**
@@ -56,10 +59,15 @@ export function needLargeWave(calls: readonly ScheduledCall[]): boolean {
   return sum(calls, ({ listedNeeds }) => listedNeeds) > MAX_SMALL;
 }
 
+export function needWideWaves(calls: readonly ScheduledCall[]): boolean {
+  return sum(calls, ({ lack }) => lack) > MAX_NARROW_LACK;
+}
+
 /**
  * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. `running` is the size
- * of each batch in that series.
+ * of each batch in that series. Where waves alternate, a step takes two: with fewer, the burst would grow only if the
+ * call before was deep.
  */
 export function wavesIn(running: Shape, { shape, waves }: Demand): number {
-  return hasCode(shape) ? running.minLength : waves;
+  return hasCode(shape) ? running.minLength : waves * running.capacities.length;
 }

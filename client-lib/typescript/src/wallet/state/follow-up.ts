@@ -3,10 +3,10 @@
 // that keeps balances in checkpoints reads a second slot only for a holder, so a wave on demand would show the holding.
 import { needLargeWave, sum } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, type Shape, SMALL } from './shape.js';
+import { hasCode, type Shape, slotsOf, SMALL } from './shape.js';
 
 export const fitsSmallWave = (calls: readonly ScheduledCall[]): boolean =>
-  sum(calls, ({ roundSize }) => roundSize) <= SMALL.capacity.slots;
+  sum(calls, ({ roundSize }) => roundSize) <= slotsOf(SMALL);
 
 /**
  * Returns whether the RPC calls have the state that they first asked for, and one small wave holds what they lack now.

@@ -1,7 +1,8 @@
 import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
 import { WAVE } from '../evm/misses.js';
-import { accountOf, isCode } from './leaf.js';
+import { MAX_NARROW_LACK } from './demand.js';
+import { accountOf, isCode, slotOf } from './leaf.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import type { Proof, StateCache } from './state-cache.js';
 import type { Value } from './value.js';
@@ -81,6 +82,18 @@ export class PendingRead {
       }
     }
     this.needs = missing;
+  }
+
+  /** Counts the slots among the needs and guesses that are not cached, up to the number that makes waves wide. */
+  lack(cache: StateCache): number {
+    const lacking = new Set<Leaf>();
+    for (const [i, leaf] of [...this.needs, ...this.guesses].entries()) {
+      const isLacking = slotOf(leaf) && (i < this.needs.length || cache.find(this.block, leaf) === undefined);
+      if (isLacking && lacking.add(leaf).size > MAX_NARROW_LACK) {
+        break;
+      }
+    }
+    return lacking.size;
   }
 
   /**

@@ -27,6 +27,8 @@ export class ScheduledCall {
    * PIR).
    */
   listedNeeds = 0;
+  /** How many slots the cache lacks among the call's last needs and guesses, also while the call runs. */
+  lack = 0;
   /** Whether the RPC call runs in the EVM, and the wallet does not remember which state the same request read. */
   isFirstRun = false;
   /** How many rounds the RPC call has begun. In a round, it waits for the state that one execution found missing. */

@@ -2,7 +2,10 @@ import type { WaveShape } from '../../read/wave.js';
 
 /** The padded size and the timing of waves (batches of PIR lookups). The servers can see a wave's shape. */
 export interface Shape {
-  readonly capacity: WaveShape;
+  /** The capacities that the waves of a part take in turn. Any codes are in the first, and the slots in the last. */
+  readonly capacities: readonly WaveShape[];
+  /** The same for wide waves, which only small shapes have. */
+  readonly wide?: readonly WaveShape[];
   /**
    * Minimum number of PIR batches for the user's first call to a contract function. The minimum hides from the servers
    * how many batches the call really needs.
@@ -19,17 +22,29 @@ export interface Shape {
 
 const lengths = [1, 2, 4, 8, 12, 16, 24, 32, 48, 64];
 
-export const SMALL: Shape = { capacity: { accounts: 8, slots: 8, codes: 0 }, minLength: 4, gap: 2, lengths };
-const SMALL_WITH_CODE: Shape = { capacity: { accounts: 4, slots: 4, codes: 1 }, minLength: 8, gap: 2, lengths };
-const LARGE: Shape = { capacity: { accounts: 16, slots: 32, codes: 0 }, minLength: 1, gap: 6, lengths };
-const LARGE_WITH_CODE: Shape = { capacity: { accounts: 16, slots: 32, codes: 8 }, minLength: 4, gap: 12, lengths };
+const places = (accounts: number, slots: number, codes: number): WaveShape => ({ accounts, slots, codes });
+
+export const SMALL: Shape = { capacities: [places(8, 8, 0)], wide: [places(16, 32, 0)], minLength: 4, gap: 2, lengths };
+/**
+ * A call needs a contract's account and code, and only then its slots, so each wave scans the tables for one of the
+ * two. If they were halves of one wave, a party could refuse second halves to give a call free steps.
+ */
+export const SMALL_WITH_CODE: Shape = {
+  capacities: [places(4, 0, 2), places(0, 8, 0)],
+  wide: [places(8, 0, 2), places(0, 32, 0)],
+  minLength: 8,
+  gap: 2,
+  lengths,
+};
+const LARGE: Shape = { capacities: [places(16, 32, 0)], minLength: 1, gap: 6, lengths };
+const LARGE_WITH_CODE: Shape = { capacities: [places(16, 32, 8)], minLength: 4, gap: 12, lengths };
 /**
  * The allowed numbers of PIR batches for a portfolio (a bulk read, such as a scan of token balances). The steps are
  * finer than for other reads: a batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8 would
  * cost too much.
  */
 export const PORTFOLIO: Shape = {
-  capacity: { accounts: 16, slots: 256, codes: 0 },
+  capacities: [places(16, 256, 0)],
   minLength: 1,
   gap: 6,
   lengths: [1, 2, 4, 5, 6, 8],
@@ -42,7 +57,8 @@ export function shapeOf(isLarge: boolean, withCode: boolean): Shape {
   return withCode ? SMALL_WITH_CODE : SMALL;
 }
 
-export const hasCode = (shape: Shape): boolean => shape.capacity.codes > 0;
+export const hasCode = (shape: Shape): boolean => shape.capacities[0].codes > 0;
+export const slotsOf = (shape: Shape): number => shape.capacities.at(-1)!.slots;
 export const isSmall = (shape: Shape): boolean => shape === SMALL || shape === SMALL_WITH_CODE;
 
 /** Returns whether PIR batches of size `shape` can also serve RPC calls that need batches of size `other`. */

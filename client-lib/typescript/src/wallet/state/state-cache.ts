@@ -215,6 +215,16 @@ export class StateCache {
     }
   }
 
+  /** Records a failure for each of these slots whose account a wave has failed to prove. */
+  failWithAccounts(slots: readonly Leaf[], { block, accounts, failures }: ProvenWave): void {
+    for (const slot of slots) {
+      const failure = failures.get(accountOf(slot));
+      if (failure !== undefined && !accounts.has(accountOf(slot))) {
+        this.failures.set(cacheKeyOf(block, slot), failure);
+      }
+    }
+  }
+
   /** Returns an account or slot with its Merkle proof, if it was fetched at exactly this block. */
   proof(block: Block, leaf: Leaf): Proof | undefined {
     return this.proofs.get(cacheKeyOf(block, leaf));

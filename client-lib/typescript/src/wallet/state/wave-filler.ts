@@ -15,6 +15,8 @@ export class WaveFiller {
   private readonly slots = new Map<Hex, Set<Hex>>();
   private readonly known = new Map<Hex, Account>();
   private readonly codes = new Set<Hex>();
+  private readonly awaitingRoot = new Set<Leaf>();
+  private readonly usesListedRoots: boolean;
   private slotCount = 0;
   private readonly begin = performance.now();
 
@@ -23,10 +25,20 @@ export class WaveFiller {
     readonly block: Block,
     private readonly cache: StateCache,
     private readonly excluded: Pick<ReadonlySet<Leaf>, 'has'>,
-  ) {}
+  ) {
+    // If the missing roots could not be read, alternating waves use none, so that dust singles out no contract.
+    const alternates = shape.accounts === 0 || shape.slots === 0;
+    this.usesListedRoots = !alternates || cache.publicLeaves(block)?.withoutRoot.length === 0;
+  }
 
   private get hasRoomForAccount(): boolean {
     return this.slots.size - this.known.size < this.shape.accounts;
+  }
+
+  /** In a wave without slots, a slot needs a place for its account alone. */
+  private hasRoomForSlotOf(account: Hex): boolean {
+    const { slots } = this.shape;
+    return slots > 0 ? this.slotCount < slots : this.hasRoomForAccount || this.slots.has(account);
   }
 
   /**
@@ -42,11 +54,15 @@ export class WaveFiller {
       // cached.
       const leaf = isCode(wanted) && shape.codes === 0 ? accountOf(wanted) : wanted;
       const [account, slot] = [accountOf(leaf), slotOf(leaf)];
-      const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasRoomForAccount);
+      const fits = isCode(leaf) || (slot ? this.hasRoomForSlotOf(account) : this.hasRoomForAccount);
       const isMissing = () =>
         !(withProofs ? cache.proof(block, leaf) : cache.find(block, leaf)) && !cache.failure(block, leaf);
       const mayTry = () => refusals < MAX_COUNTED_MISSES || cache.listedAccount(block, account) !== undefined;
       if (!fits || !mayTry() || this.excluded.has(leaf) || !isMissing()) {
+        continue;
+      }
+      if (slot && shape.slots === 0) {
+        this.reserveRoot(leaf);
         continue;
       }
       const slots = this.tryReserveAccount(account, leaf === account);
@@ -69,6 +85,11 @@ export class WaveFiller {
     ]);
   }
 
+  /** Returns the slots for whose storage root the wave looks up an account. */
+  slotsAwaitingRoot(): Leaf[] {
+    return [...this.awaitingRoot];
+  }
+
   wave(replica: number): Wave {
     const { shape, known, cache } = this;
     const leaves = [...this.slots].map(([address, slots]) => ({ address, slots: [...slots] }));
@@ -81,6 +102,15 @@ export class WaveFiller {
       replica,
       begin: this.begin,
     };
+  }
+
+  /** Looks up a slot's account if its storage root is unknown, so that the next wave can take the slot. */
+  private reserveRoot(slot: Leaf): void {
+    const account = accountOf(slot);
+    const isReserved = !this.cachedAccountWithRoot(account) && this.tryReserveAccount(account, true);
+    if (isReserved && this.awaitingRoot.size < MAX_COUNTED_MISSES) {
+      this.awaitingRoot.add(slot);
+    }
   }
 
   /**
@@ -110,7 +140,7 @@ export class WaveFiller {
   private cachedAccountWithRoot(address: Hex): Account | undefined {
     const { block, cache } = this;
     const [proof, listed] = [cache.proof(block, address) as Account | undefined, cache.listedAccount(block, address)];
-    if (proof !== undefined || listed === undefined || listed.storageHash === UNKNOWN_ROOT) {
+    if (proof !== undefined || !this.usesListedRoots || listed === undefined || listed.storageHash === UNKNOWN_ROOT) {
       return proof;
     }
     const numbers = { nonce: Number(listed.nonce), balance: BigInt(listed.balance) };

@@ -21,6 +21,8 @@ export interface FilledWave {
   /** All accounts and slots that this PIR batch looks up, including those fetched only to audit the cache. */
   readonly leaves: readonly Leaf[];
   readonly spotChecked: ReadonlySet<Leaf>;
+  /** The slots that fail with their account's proof. A call that waited on would cause another burst. */
+  readonly awaitingRoot: readonly Leaf[];
 }
 
 /** Assembles and sends waves (fixed-size batches of PIR lookups), and caches the proven results. Holds private data. */
@@ -59,8 +61,9 @@ export class Waves {
     if (prefetches) {
       filler.offer(recent);
     }
+    const awaitingRoot = filler.slotsAwaitingRoot();
     const spotChecked = this.spotChecks.fill(filler, filler.block, recent);
-    return { block: filler.block, wave: filler.wave(replica), leaves: filler.leaves(), spotChecked };
+    return { block: filler.block, wave: filler.wave(replica), leaves: filler.leaves(), spotChecked, awaitingRoot };
   }
 
   /** Sends a wave (batch of PIR lookups) to both servers. Throws if an answer is missing. */
@@ -78,10 +81,11 @@ export class Waves {
    * Checks the cache against the Merkle proofs that a wave (batch of PIR lookups) fetched, then caches the fetched
    * state. The caller must have verified the checksums of the PIR answers.
    */
-  cacheResults({ wave, spotChecked }: FilledWave, proven: ProvenWave): void {
+  cacheResults({ wave, spotChecked, awaitingRoot }: FilledWave, proven: ProvenWave): void {
     if (this.spotChecks.contradictsCache(wave, proven)) {
       this.stateDiffs.distrust();
     }
     this.cache.add(wave, proven, spotChecked);
+    this.cache.failWithAccounts(awaitingRoot, proven);
   }
 }

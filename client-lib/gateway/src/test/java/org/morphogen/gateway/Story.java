@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -359,7 +358,7 @@ final class Story implements AutoCloseable {
                 .toList();
         Map.of(
                         "bursts",
-                        bursts(),
+                        WaveRuns.of(parties.waves),
                         "lists",
                         parties.lists.stream().sorted(BY_LABEL).toList(),
                         "fetched",
@@ -506,18 +505,6 @@ final class Story implements AutoCloseable {
         return wallet.state().bursts().orElseThrow().sendDueWave(mayHang ? this::fly : Runnable::run);
     }
 
-    private List<String> bursts() {
-        List<String> bursts = new ArrayList<>();
-        int begin = 0;
-        for (int i = 1; i <= parties.waves.size(); i++) {
-            if (i == parties.waves.size() || !parties.waves.get(i).equals(parties.waves.get(begin))) {
-                bursts.add((i - begin) + " x " + parties.waves.get(begin));
-                begin = i;
-            }
-        }
-        return bursts;
-    }
-
     private void call(JsonNode step) {
         ArrayNode parameters = (ArrayNode) expanded(step.path("call"));
         String method = parameters.remove(0).asText();
@@ -534,6 +521,9 @@ final class Story implements AutoCloseable {
         String what = step + " gave " + reply;
         if (step.has("other")) {
             seenByOther.add(reply.toString());
+        }
+        if (step.has("after")) {
+            assertThat(parties.waves).as(what).hasSize(step.path("after").asInt());
         }
         if (step.has("mayFail") && reply.has("error")) {
             assertThat(reply.at("/error/code").asText()).as(what).doesNotStartWith("-326");
@@ -591,7 +581,7 @@ final class Story implements AutoCloseable {
         }
         if (value.has("range")) {
             return JSON.valueToTree(IntStream.range(0, value.path("range").asInt())
-                    .mapToObj(Hex::of)
+                    .mapToObj(i -> value.has("of") ? expanded(value.path("of").asText() + "/" + i) : Hex.of(i))
                     .toList());
         }
         if (value.isArray()) {
@@ -607,6 +597,10 @@ final class Story implements AutoCloseable {
     }
 
     private String expanded(String text) {
+        if (text.matches("@../\\w+")) {
+            String account = expanded(text.substring(0, 3));
+            return text.endsWith("code") ? "code " + account : account + word(Long.parseLong(text.substring(4)));
+        }
         if (text.equals("@next")) {
             return "0x%040x".formatted(addresses.incrementAndGet());
         }

@@ -154,7 +154,7 @@ class WalletNodeTest {
         Files.writeString(files.resolve("reads-1.json"), content);
         Files.writeString(files.resolve("back-off-1.json"), content);
         try (Story story = story("")) {
-            story.play("{'call': ['eth_getCode', '@c0'], 'result': '0x', 'bursts': ['8 x 4,4,1 at 1']}");
+            story.play("{'call': ['eth_getCode', '@c0'], 'result': '0x', 'bursts': ['8 x 4,0,2/0,8,0 at 1']}");
         }
     }
 }

@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of equally sized waves,
+ * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of waves in one shape,
  * and perhaps a second one: the {@link FollowUp}. Not thread-safe.
  */
 final class Burst {
@@ -20,6 +21,8 @@ final class Burst {
     private static final int MAX_MOVES = 2;
     private static final int MAX_IDLE_GAPS = 8;
     private static final int MAX_HEAD_START_GAPS = 80;
+    /** A request with a follow-up is large, and runs so long that every second wave would otherwise leave empty. */
+    private static final long MIN_CODE_FOLLOW_UP_GAP_MILLIS = 240;
 
     private final BurstPart first;
     private final long roundPause;
@@ -79,9 +82,8 @@ final class Burst {
         this.block = block;
         this.first = new BurstPart(demand, maxLength);
         this.followUp = demand.followUp().map(waves -> new BurstPart(waves, maxLength));
-        this.part = first;
-        this.needsStorageRoots = demand.shape() == Shape.PORTFOLIO;
         this.roundPause = roundPause;
+        begin(first);
     }
 
     BlockInfo block() {
@@ -95,6 +97,11 @@ final class Burst {
     /** Returns the size of the running part's waves. */
     Shape shape() {
         return part.shape();
+    }
+
+    /** Returns the capacity of the next wave. */
+    WaveShape capacity() {
+        return part.capacityOf(sent);
     }
 
     Flights flights() {
@@ -152,7 +159,8 @@ final class Burst {
     }
 
     private long gap() {
-        return shape().gap * roundPause;
+        long minGap = !part.equals(first) && shape().hasCode() ? MIN_CODE_FOLLOW_UP_GAP_MILLIS : 0;
+        return Math.max(minGap, shape().gap * roundPause);
     }
 
     boolean hasWrongSeal() {
@@ -212,7 +220,7 @@ final class Burst {
         Optional<BurstPart> next = nextPart();
         boolean hasWorkLeft = next.isEmpty() || !FollowUp.suffices(next.get().shape(), callsOfPart());
         if (hasWorkLeft && canGrow() && hasMatchingDemand()) {
-            part.grow();
+            part.grow(Demand.needWideWaves(callsOfPart()));
             paddingSince = now;
         } else if (precedesCode()) {
             begin(next.orElseThrow());
@@ -267,14 +275,15 @@ final class Burst {
     /**
      * Records that the wallet has the storage roots of the well-known contracts, such as popular tokens.
      *
-     * @param wasFetched whether the roots had to be downloaded. After a download, the next PIR batch is delayed while
-     *     RPC calls re-execute with the downloaded state
+     * @param wasFetched whether the roots had to be downloaded. After a download, a portfolio's next wave is delayed
+     *     while RPC calls re-execute with the downloaded state
      */
     void recordStorageRoots(boolean wasFetched, long now) {
         flights.end();
         needsStorageRoots = false;
-        due = wasFetched ? now + gap() : now;
-        awaitsRerun = wasFetched;
+        // Waves with code never wait for a run, whose time may be that of a contract that is not public.
+        awaitsRerun = wasFetched && shape() == Shape.PORTFOLIO;
+        due = awaitsRerun ? now + gap() : now;
         idleGaps = 0;
     }
 
@@ -292,6 +301,8 @@ final class Burst {
     private void begin(BurstPart next) {
         part = next;
         sent = 0;
+        // Where waves alternate, an unknown root delays a slot by two. Dust could thus show which token a call reads.
+        needsStorageRoots = next.shape() == Shape.PORTFOLIO || next.shape() == Shape.SMALL_WITH_CODE;
     }
 
     private boolean hasExecutingCall() {
@@ -339,7 +350,6 @@ final class Burst {
         moves++;
         block = other;
         begin(first);
-        needsStorageRoots = shape() == Shape.PORTFOLIO;
         calls.forEach(call -> call.rounds = 0);
         due = now + RETRY_DELAY_MILLIS;
         calls.stream().filter(call -> call.followsLatest).forEach(call -> call.block = other);

@@ -1,14 +1,20 @@
 package org.morphogen.gateway.state;
 
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
+import org.morphogen.client.proof.WaveShape;
 
 /**
- * A run of equally sized waves (padded batches of PIR lookups) within a burst. Its length can grow but never shrinks,
+ * A run of waves (padded batches of PIR lookups) of one shape within a burst. Its length can grow but never shrinks,
  * so the servers cannot tell when the user's RPC calls were answered. Not thread-safe.
  */
 final class BurstPart {
     private final Shape shape;
     private final int maxLength;
+    /** The lengths that were reached by wide growth. They outlast a move, so that it repeats every capacity. */
+    private final Set<Integer> wideLengths = new HashSet<>();
+
     private int length;
     private int reserved;
 
@@ -30,6 +36,12 @@ final class BurstPart {
         return length < maxLength;
     }
 
+    /** Returns the capacity of the wave with this number, counted from 0. */
+    WaveShape capacityOf(int wave) {
+        return (wideLengths.contains(lengthAbove(wave)) ? shape.wide : shape.capacities)
+                .get(wave % shape.capacities.size());
+    }
+
     boolean hasRoom(Demand demand, int sent) {
         return shape.covers(demand.shape()) && Math.max(sent + 1, reserved + demand.wavesIn(shape)) <= maxLength;
     }
@@ -44,8 +56,15 @@ final class BurstPart {
     }
 
     /** Raises the length by one step of a fixed scale (1, 2, 4, ...). */
-    void grow() {
-        length = Objects.requireNonNull(shape.lengths().higher(length));
+    void grow(boolean isWide) {
+        length = lengthAbove(length);
         reserved = length;
+        if (isWide) {
+            wideLengths.add(length);
+        }
+    }
+
+    private int lengthAbove(int waves) {
+        return Objects.requireNonNull(shape.lengths().higher(waves));
     }
 }

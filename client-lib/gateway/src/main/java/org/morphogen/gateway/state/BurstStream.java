@@ -149,6 +149,7 @@ public final class BurstStream extends WaveStream {
             read.call.beginRound(read.needs.size());
         }
         read.call.setWaiting(read.isWaiting(), read.isWaiting() && read.needsCode(cache), listedNeeds(read), now);
+        read.call.lack = read.lack(cache);
         schedule.update(read.call);
     }
 
@@ -253,7 +254,10 @@ public final class BurstStream extends WaveStream {
     }
 
     private void loadStorageRoots(Burst burst) {
-        boolean wasFetched = orFalse(() -> contracts.loadStorageRoots(burst.block()));
+        // Only a portfolio is worth reading the whole list again. Without it, all roots are looked up alike.
+        boolean isWanted = burst.shape() == Shape.PORTFOLIO
+                || cache.publicLeaves(burst.block()).isPresent();
+        boolean wasFetched = isWanted && orFalse(() -> contracts.loadStorageRoots(burst.block()));
         land(() -> burst.recordStorageRoots(wasFetched, clock.getAsLong()));
     }
 
@@ -264,7 +268,7 @@ public final class BurstStream extends WaveStream {
                         .anyMatch(wave -> wave.getValue().equals(burst)
                                 && wave.getKey().leaves().contains(leaf));
         FilledWave filled = waves.fill(
-                waves.filler(burst.shape().capacity, burst.block(), excluded),
+                waves.filler(burst.capacity(), burst.block(), excluded),
                 burst.nextCalls().stream().map(this::readOf).filter(read -> read.block.equals(burst.block())),
                 // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a
                 // contract, and prefetches would fill the room that this call leaves. From the lookups saved later, the
@@ -304,7 +308,7 @@ public final class BurstStream extends WaveStream {
 
     /** Hands over to another thread: waiting for the lock would delay the round trip by a time that depends on the calls. */
     private void onBranchKeysSent(Burst burst, FilledWave filled, Executor threads) {
-        if (filled.wave().shape().equals(Shape.PORTFOLIO.capacity)) {
+        if (Shape.PORTFOLIO.capacities.contains(filled.wave().shape())) {
             long now = clock.getAsLong();
             threads.execute(() -> change(() -> {
                 // Overlapping waves share the line, so the first may take longer than calls wait without a sign of
@@ -325,6 +329,9 @@ public final class BurstStream extends WaveStream {
         } else if (!burst.hasWrongSeal()) {
             wrongAnswers.forgetWrongSeal();
             waves.cacheResults(filled, proven);
+            burst.calls().stream()
+                    .filter(ScheduledCall::isExecuting)
+                    .forEach(call -> call.lack = readOf(call).lack(cache));
         }
         wrongAnswers.note(outcome, now);
         // This comes last, since an exception above counts as a refusal, and a wave has only one outcome.

@@ -13,6 +13,9 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
  * @param followUp the waves that must follow in the same burst, as {@link FollowUp} explains
  */
 record Demand(Shape shape, int waves, Optional<Demand> followUp) {
+    /** A small part grows by wide waves if its calls lack more slots than this. */
+    static final int MAX_NARROW_LACK = 16;
+
     private static final Demand ONE_SMALL_WAVE = new Demand(Shape.SMALL, 1, Optional.empty());
 
     /** Many public contracts get waves without code first, so that the shape with code need only fit the other targets. */
@@ -35,7 +38,7 @@ record Demand(Shape shape, int waves, Optional<Demand> followUp) {
         boolean areMany = (isPortfolio && listed > CallSize.MAX_ORDINARY) || (!needCode && needPortfolioWave(calls));
         Shape shape = areMany ? Shape.PORTFOLIO : Shape.of(isLarge, false);
         int minLength = calls.stream().anyMatch(call -> call.requiredBurst != RequiredBurst.NONE) ? shape.minLength : 1;
-        return new Demand(shape, Math.max(minLength, Math.ceilDiv(listed, shape.capacity.slots())), followUp);
+        return new Demand(shape, Math.max(minLength, Math.ceilDiv(listed, shape.slots())), followUp);
     }
 
     private static Demand withCode(Collection<ScheduledCall> calls, ToIntFunction<ScheduledCall> targets) {
@@ -64,15 +67,20 @@ record Demand(Shape shape, int waves, Optional<Demand> followUp) {
         return sum(calls, call -> call.listedNeeds) > CallSize.MAX_SMALL;
     }
 
+    static boolean needWideWaves(Collection<ScheduledCall> calls) {
+        return sum(calls, call -> call.lack) > MAX_NARROW_LACK;
+    }
+
     static int sum(Collection<ScheduledCall> calls, ToIntFunction<ScheduledCall> count) {
         return Math.clamp(calls.stream().mapToInt(count).asLongStream().sum(), 0, Integer.MAX_VALUE);
     }
 
     /**
      * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. {@code running} is
-     * the size of each batch in that series.
+     * the size of each batch in that series. Where waves alternate, a step takes two: with fewer, the burst would grow
+     * only if the call before was deep.
      */
     int wavesIn(Shape running) {
-        return shape.hasCode() ? running.minLength : waves;
+        return shape.hasCode() ? running.minLength : waves * running.capacities.size();
     }
 }

@@ -43,6 +43,6 @@ final class FollowUp {
     }
 
     static boolean fitsSmallWave(List<ScheduledCall> calls) {
-        return Demand.sum(calls, call -> call.roundSize) <= Shape.SMALL.capacity.slots();
+        return Demand.sum(calls, call -> call.roundSize) <= Shape.SMALL.slots();
     }
 }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -81,6 +83,18 @@ final class PendingRead {
             }
         }
         needs = missing;
+    }
+
+    /** Counts the slots among the needs and guesses that are not cached, up to the number that makes waves wide. */
+    int lack(StateCache cache) {
+        Predicate<Leaf> isSlot = leaf -> leaf.kind() == Leaf.Kind.SLOT;
+        Stream<Leaf> guessed = guesses.stream()
+                .filter(isSlot)
+                .filter(leaf -> cache.find(block, leaf).isEmpty());
+        return (int) Stream.concat(needs.stream().filter(isSlot), guessed)
+                .distinct()
+                .limit(Demand.MAX_NARROW_LACK + 1)
+                .count();
     }
 
     boolean isWaiting() {

@@ -26,6 +26,8 @@ final class ScheduledCall {
      * PIR).
      */
     int listedNeeds;
+    /** How many slots the cache lacks among the call's last needs and guesses, also while the call runs. */
+    int lack;
     /** The time at which the RPC call began to need PIR lookups, in milliseconds. */
     long since;
     /** Whether the RPC call runs in the EVM, and the wallet does not remember which state the same request read. */

@@ -1,12 +1,21 @@
 package org.morphogen.gateway.state;
 
 import com.google.common.collect.ImmutableSortedSet;
+import java.util.List;
 import org.morphogen.client.proof.WaveShape;
 
 /** The allowed padded sizes and timings of waves (batches of PIR lookups). The servers can see a wave's shape. */
 enum Shape {
-    SMALL(new WaveShape(8, 8, 0), 4, 2),
-    SMALL_WITH_CODE(new WaveShape(4, 4, 1), 8, 2),
+    SMALL(List.of(new WaveShape(8, 8, 0)), List.of(new WaveShape(16, 32, 0)), 4, 2),
+    /**
+     * A call needs a contract's account and code, and only then its slots, so each wave scans the tables for one of the
+     * two. If they were halves of one wave, a party could refuse second halves to give a call free steps.
+     */
+    SMALL_WITH_CODE(
+            List.of(new WaveShape(4, 0, 2), new WaveShape(0, 8, 0)),
+            List.of(new WaveShape(8, 0, 2), new WaveShape(0, 32, 0)),
+            8,
+            2),
     LARGE(new WaveShape(16, 32, 0), 1, 6),
     LARGE_WITH_CODE(new WaveShape(16, 32, 8), 4, 12),
     PORTFOLIO(new WaveShape(16, 256, 0), 1, 6);
@@ -20,8 +29,12 @@ enum Shape {
      */
     private static final ImmutableSortedSet<Integer> PORTFOLIO_LENGTHS = ImmutableSortedSet.of(1, 2, 4, 5, 6, 8);
 
-    @SuppressWarnings("ImmutableEnumChecker") // WaveShape is an immutable record.
-    final WaveShape capacity;
+    /** The capacities that the waves of a part take in turn. Any codes are in the first, and the slots in the last. */
+    @SuppressWarnings("ImmutableEnumChecker") // An immutable list of immutable records.
+    final List<WaveShape> capacities;
+    /** The same for wide waves, which differ only in small shapes. */
+    @SuppressWarnings("ImmutableEnumChecker") // An immutable list of immutable records.
+    final List<WaveShape> wide;
 
     /**
      * Minimum number of PIR batches for the user's first call to a contract function. The minimum hides from the
@@ -35,7 +48,12 @@ enum Shape {
     final int gap;
 
     Shape(WaveShape capacity, int minLength, int gap) {
-        this.capacity = capacity;
+        this(List.of(capacity), List.of(capacity), minLength, gap);
+    }
+
+    Shape(List<WaveShape> capacities, List<WaveShape> wide, int minLength, int gap) {
+        this.capacities = capacities;
+        this.wide = wide;
         this.minLength = minLength;
         this.gap = gap;
     }
@@ -45,7 +63,11 @@ enum Shape {
     }
 
     boolean hasCode() {
-        return capacity.codes() > 0;
+        return capacities.getFirst().codes() > 0;
+    }
+
+    int slots() {
+        return capacities.getLast().slots();
     }
 
     boolean isSmall() {

@@ -259,6 +259,16 @@ final class StateCache {
         }
     }
 
+    /** Records a failure for each of these slots whose account a wave has failed to prove. */
+    synchronized void failWithAccounts(Set<Leaf> slots, ProvenWave wave) {
+        for (Leaf slot : slots) {
+            MorphogenException failure = wave.failures().get(slot.account());
+            if (failure != null && !wave.accounts().containsKey(slot.account())) {
+                failures.add(new CacheKey(wave.asOf().block(), slot), failure);
+            }
+        }
+    }
+
     /** Returns an account or slot with its Merkle proof, if it was fetched at exactly this block. */
     synchronized Optional<Value> proof(BlockInfo block, Leaf leaf) {
         return proofs.find(new CacheKey(block, leaf));

@@ -32,6 +32,8 @@ final class WaveFiller {
     private final Map<Address, Set<Bytes32>> slots = new LinkedHashMap<>();
     private final Map<Address, ProvenAccount> known = new HashMap<>();
     private final Set<Address> codes = new LinkedHashSet<>();
+    private final Set<Leaf> awaitingRoot = new HashSet<>();
+    private final boolean usesListedRoots;
     private final long begin = System.nanoTime();
     private int slotCount;
 
@@ -40,6 +42,12 @@ final class WaveFiller {
         this.block = block;
         this.cache = cache;
         this.excluded = excluded;
+        // If the missing roots could not be read, alternating waves use none, so that dust singles out no contract.
+        boolean alternates = shape.accounts() == 0 || shape.slots() == 0;
+        this.usesListedRoots = !alternates
+                || cache.publicLeaves(block)
+                        .filter(all -> all.withoutRoot().isEmpty())
+                        .isPresent();
     }
 
     BlockInfo block() {
@@ -58,19 +66,39 @@ final class WaveFiller {
             // code is cached.
             Leaf leaf = wanted.kind() == Leaf.Kind.CODE && shape.codes() == 0 ? Leaf.account(wanted.account()) : wanted;
             boolean fits = switch (leaf.kind()) {
-                case ACCOUNT -> slots.size() - known.size() < shape.accounts();
-                case SLOT -> slotCount < shape.slots();
+                case ACCOUNT -> hasRoomForAccount();
+                case SLOT -> hasRoomForSlotOf(leaf.account());
                 case CODE -> true;
             };
             boolean mayTry = fits && (refusals < Misses.MAX_COUNTED || isOfPublicContract(leaf));
             if (!mayTry || excluded.test(leaf) || !isMissing(leaf, withProofs)) {
                 continue;
             }
-            if (tryReserveAccount(leaf)) {
+            if (leaf.kind() == Leaf.Kind.SLOT && shape.slots() == 0) {
+                reserveRoot(leaf);
+            } else if (tryReserveAccount(leaf)) {
                 add(leaf);
             } else {
                 refusals++;
             }
+        }
+    }
+
+    private boolean hasRoomForAccount() {
+        return slots.size() - known.size() < shape.accounts();
+    }
+
+    /** In a wave without slots, a slot needs a place for its account alone. */
+    private boolean hasRoomForSlotOf(Address account) {
+        return shape.slots() > 0 ? slotCount < shape.slots() : hasRoomForAccount() || slots.containsKey(account);
+    }
+
+    /** Looks up a slot's account if its storage root is unknown, so that the next wave can take the slot. */
+    private void reserveRoot(Leaf slot) {
+        boolean isReserved =
+                cachedAccountWithRoot(slot.account()).isEmpty() && tryReserveAccount(Leaf.account(slot.account()));
+        if (isReserved && awaitingRoot.size() < Misses.MAX_COUNTED) {
+            awaitingRoot.add(slot);
         }
     }
 
@@ -95,7 +123,7 @@ final class WaveFiller {
         }
         Optional<ProvenAccount> cached =
                 leaf.kind() == Leaf.Kind.ACCOUNT ? Optional.empty() : cachedAccountWithRoot(account);
-        if (cached.isEmpty() && slots.size() - known.size() == shape.accounts()) {
+        if (cached.isEmpty() && !hasRoomForAccount()) {
             return false;
         }
         cached.ifPresentOrElse(found -> known.put(account, found), () -> known.remove(account));
@@ -112,7 +140,7 @@ final class WaveFiller {
         return cache.proof(block, leaf)
                 .map(Value::provenAccount)
                 .or(() -> cache.listedAccount(block, leaf)
-                        .filter(Value::hasRoot)
+                        .filter(listed -> usesListedRoots && listed.hasRoot())
                         .map(listed -> new ProvenAccount(
                                 new StateVersion(Bytes32.ZERO, 0, block),
                                 ProofRoot.BOTH_PARTIES,
@@ -140,6 +168,11 @@ final class WaveFiller {
             wanted.forEach(slot -> leaves.add(Leaf.slot(account, slot)));
         });
         return leaves;
+    }
+
+    /** Returns the slots for whose storage root the wave looks up an account. */
+    Set<Leaf> slotsAwaitingRoot() {
+        return Set.copyOf(awaitingRoot);
     }
 
     Wave wave(int replica) {

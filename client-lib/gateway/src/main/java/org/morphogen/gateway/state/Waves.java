@@ -37,8 +37,9 @@ final class Waves {
      * A wave (batch of PIR lookups) that is ready to send.
      *
      * @param leaves all accounts and slots that it looks up, including those fetched only to audit the cache
+     * @param awaitingRoot the slots that fail with their account's proof. A call that waited on would cause another burst
      */
-    record FilledWave(BlockInfo block, Wave wave, Set<Leaf> leaves, Set<Leaf> spotChecked) {}
+    record FilledWave(BlockInfo block, Wave wave, Set<Leaf> leaves, Set<Leaf> spotChecked, Set<Leaf> awaitingRoot) {}
 
     Waves(Parties parties, StateDiffFollower stateDiffs, StateCache cache, ReadHistory remembered, LongSupplier clock) {
         this.parties = parties;
@@ -76,8 +77,9 @@ final class Waves {
         if (prefetches) {
             filler.offer(recent, false);
         }
+        Set<Leaf> awaitingRoot = filler.slotsAwaitingRoot();
         Set<Leaf> spotChecked = spotChecks.fill(filler, filler.block(), recent);
-        return new FilledWave(filler.block(), filler.wave(replica), filler.leaves(), spotChecked);
+        return new FilledWave(filler.block(), filler.wave(replica), filler.leaves(), spotChecked, awaitingRoot);
     }
 
     /** Sends a wave (batch of PIR lookups) to both servers. Throws MorphogenException if an answer is missing. */
@@ -101,6 +103,7 @@ final class Waves {
             stateDiffs.distrust();
         }
         cache.add(filled.wave(), proven, filled.spotChecked());
+        cache.failWithAccounts(filled.awaitingRoot(), proven);
     }
 
     /**

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.client.proof.WaveShape;
+import org.morphogen.gateway.WaveRuns;
 import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -98,7 +99,7 @@ class ScheduleTest {
         }
     }
 
-    private record Departure(Burst burst, Shape shape, long at) {}
+    private record Departure(Burst burst, Shape shape, WaveShape capacity, long at) {}
 
     private static final class Run {
         private final Schedule schedule = new Schedule(20, new Schedule.Listener() {});
@@ -146,7 +147,7 @@ class ScheduleTest {
                         step = schedule.poll(track, now);
                     }
                     if (step instanceof Schedule.Step.Send(Burst burst)) {
-                        departures.add(new Departure(burst, burst.shape(), now));
+                        departures.add(new Departure(burst, burst.shape(), burst.capacity(), now));
                         flying.add(departures.getLast());
                     }
                 }
@@ -160,17 +161,16 @@ class ScheduleTest {
 
         private static String text(List<Departure> waves) {
             Burst burst = waves.getFirst().burst();
-            WaveShape shape = waves.getFirst().shape().capacity;
-            List<Long> times = waves.stream().map(Departure::at).toList();
-            return "%d x %d,%d,%d at block %d, %d to %d"
+            List<String> capacities = waves.stream()
+                    .map(Departure::capacity)
+                    .map(one -> one.accounts() + "," + one.slots() + "," + one.codes())
+                    .toList();
+            return "%s at block %d, %d to %d"
                     .formatted(
-                            times.size(),
-                            shape.accounts(),
-                            shape.slots(),
-                            shape.codes(),
+                            String.join(" + ", WaveRuns.of(capacities)),
                             burst.block().number(),
-                            times.getFirst(),
-                            times.getLast());
+                            waves.getFirst().at(),
+                            waves.getLast().at());
         }
 
         private void act(Caller caller, long now) {
@@ -207,6 +207,8 @@ class ScheduleTest {
                 schedule.close(caller.call);
                 caller.endedAt = now;
             } else {
+                caller.call.lack =
+                        plan.path("lack").path(Integer.toString(caller.served)).asInt();
                 caller.call.beginRound(plan.path("lacks").path(caller.served).asInt(1));
                 caller.call.setWaiting(
                         true,
