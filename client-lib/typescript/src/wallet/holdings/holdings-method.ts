@@ -2,6 +2,7 @@ import type { Hex } from '../../hex.js';
 import { Turns } from '../../turns.js';
 import type { Clock } from '../clock.js';
 import { addressOf, type Method, quantity } from '../rpc/parameters.js';
+import { invalid } from '../rpc/rpc-error.js';
 import { type Token, tokenOf } from './token.js';
 import { decodeViewCalls, MAX_CONTRACTS, viewCalls, wordAt } from './view-calls.js';
 
@@ -68,7 +69,10 @@ export function holdingsMethod(
     };
   }
 
-  return async ([given], signal) => {
+  return async ([given, block], signal) => {
+    if ((block ?? 'latest') !== 'latest') {
+      throw invalid('Holdings are read at the latest block only. Leave the block out.');
+    }
     const holder = addressOf('address', given);
     return contracts.length === 0
       ? { balance: await oneOff.eth_getBalance([holder], signal), tokenCount: '0x0', tokens: [] }

@@ -21,6 +21,7 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
 
 /**
@@ -55,10 +56,15 @@ public final class HoldingsMethod implements RpcMethods {
 
     @Override
     public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
-        return method.equals("morphogen_getHoldings")
-                ? read(Parameters.address(parameters.at(0)), parameters.cancellation())
-                        .json()
-                : wallet.answer(method, parameters);
+        if (!method.equals("morphogen_getHoldings")) {
+            return wallet.answer(method, parameters);
+        }
+        JsonNode block = parameters.at(1);
+        if (!Parameters.isAbsent(block) && !block.asText().equals("latest")) {
+            throw RpcError.parameters("Holdings are read at the latest block only. Leave the block out.");
+        }
+        Address holder = Parameters.address(parameters.at(0));
+        return read(holder, parameters.cancellation()).json();
     }
 
     /** Reads at the latest block, for one caller at a time. */
