@@ -1,6 +1,6 @@
 import type { WaveShape } from '../../read/wave.js';
 import { type Demand, wavesIn } from './demand.js';
-import { covers, type Shape } from './shape.js';
+import { covers, isSmall, type Shape, SMALL_WITH_CODE } from './shape.js';
 
 /**
  * A run of waves (padded batches of PIR lookups) of one shape within a burst. Its length can grow but never shrinks,
@@ -22,6 +22,14 @@ export class BurstPart {
 
   get canGrow(): boolean {
     return this.length < this.maxLength;
+  }
+
+  /**
+   * Whether an unknown storage root can delay a slot, so that dust could show which public contract a call reads. That
+   * is so where small waves alternate or are wide.
+   */
+  get dependsOnRoots(): boolean {
+    return this.shape === SMALL_WITH_CODE || this.wideLengths.size > 0;
   }
 
   /** Returns the capacity of the wave with this number, counted from 0. */
@@ -49,7 +57,7 @@ export class BurstPart {
   grow(isWide: boolean): void {
     this.length = this.lengthAbove(this.length);
     this.reserved = this.length;
-    if (isWide) {
+    if (isWide && isSmall(this.shape)) {
       this.wideLengths.add(this.length);
     }
   }

@@ -198,9 +198,10 @@ export class BurstStream extends WaveStream {
   }
 
   private async loadStorageRoots(burst: Burst): Promise<void> {
-    // Only a portfolio is worth reading the whole list again. Without it, all roots are looked up alike.
-    const isWanted = burst.shape === PORTFOLIO || this.cache.publicLeaves(burst.block) !== undefined;
-    const wasFetched = isWanted && (await this.contracts.loadStorageRoots(burst.block).catch(() => false));
+    const { contracts } = this;
+    const { shape, block } = burst;
+    const loading = shape === PORTFOLIO ? contracts.loadStorageRoots(block) : contracts.loadMissingRoots(block);
+    const wasFetched = await loading.catch(() => false);
     burst.recordStorageRoots(wasFetched, this.clock.now());
     this.serveAll();
   }
@@ -211,6 +212,9 @@ export class BurstStream extends WaveStream {
       inFlight.has(leaf) || (burst.precedesCode && !this.contracts.has(accountOf(leaf)));
     // The filler comes first, since the pause that hides this work counts from its creation.
     const filler = this.waves.filler(burst.capacity, burst.block, { has });
+    if (burst.dependsOnRoots) {
+      filler.useAllListedRootsOrNone();
+    }
     [...this.flying]
       .filter(([, of]) => of === burst)
       .forEach(([{ leaves }]) => leaves.forEach((leaf) => inFlight.add(leaf)));

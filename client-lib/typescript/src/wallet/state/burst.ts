@@ -6,7 +6,7 @@ import { type Demand, needLargeWave, needPortfolioWave, needWideWaves } from './
 import { Flights } from './flights.js';
 import { fitsSmallWave, postponed, suffices } from './follow-up.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, PORTFOLIO, type Shape, SMALL, SMALL_WITH_CODE } from './shape.js';
+import { hasCode, PORTFOLIO, type Shape, SMALL } from './shape.js';
 
 const MAX_REFUSALS = 3;
 const RETRY_DELAY_MILLIS = 250;
@@ -117,6 +117,10 @@ export class Burst {
     return this.nextPart !== undefined && hasCode(this.nextPart.shape);
   }
 
+  get dependsOnRoots(): boolean {
+    return this.part.dependsOnRoots;
+  }
+
   get hasWrongSeal(): boolean {
     return this.faults.has('wrong seal');
   }
@@ -201,8 +205,7 @@ export class Burst {
     const next = this.nextPart;
     const hasWorkLeft = next === undefined || !suffices(next.shape, this.callsOfPart);
     if (hasWorkLeft && this.canGrow && this.hasMatchingDemand) {
-      this.part.grow(needWideWaves(this.callsOfPart));
-      this.paddingSince = now;
+      this.grow(now);
     } else if (next !== undefined && this.precedesCode) {
       this.begin(next);
     } else if (!hasWorkLeft) {
@@ -239,9 +242,9 @@ export class Burst {
   recordStorageRoots(wasFetched: boolean, now: number): void {
     this.flights.end();
     this.needsStorageRoots = false;
-    // Waves with code never wait for a run, whose time may be that of a contract that is not public.
+    // Small waves do not wait for a run, whose time may be that of a contract that is not public.
     this.awaitsRerun = wasFetched && this.shape === PORTFOLIO;
-    this.due = this.awaitsRerun ? now + this.gap : now;
+    this.due = wasFetched ? now + this.gap : now;
     this.idleGaps = 0;
   }
 
@@ -256,11 +259,17 @@ export class Burst {
     return true;
   }
 
+  private grow(now: number): void {
+    const hasReadRoots = this.dependsOnRoots;
+    this.part.grow(needWideWaves(this.callsOfPart));
+    this.needsStorageRoots = this.dependsOnRoots && !hasReadRoots;
+    this.paddingSince = now;
+  }
+
   private begin(part: BurstPart): void {
     this.part = part;
     this.sent = 0;
-    // Where waves alternate, an unknown root delays a slot by two. Dust could thus show which token a call reads.
-    this.needsStorageRoots = part.shape === PORTFOLIO || part.shape === SMALL_WITH_CODE;
+    this.needsStorageRoots = part.shape === PORTFOLIO || part.dependsOnRoots;
   }
 
   /**

@@ -123,6 +123,21 @@ export class PublicContracts {
   }
 
   /**
+   * The same for small waves, which can look all roots up instead. So the list is not read again where it is not
+   * carried, and a failure leaves it in use.
+   */
+  async loadMissingRoots(block: Block): Promise<boolean> {
+    return this.updating.run(async () => {
+      const known = this.cache.publicLeaves(block);
+      if (known === undefined || known.withoutRoot.length === 0) {
+        return false;
+      }
+      this.cache.setPublicLeaves(block, await this.withRoots(known, block).catch(() => known));
+      return true;
+    });
+  }
+
+  /**
    * Applies state diffs up to the latest block, and returns that block if it is time to preload the well-known
    * contracts again.
    */

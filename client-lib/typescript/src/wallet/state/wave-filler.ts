@@ -16,7 +16,7 @@ export class WaveFiller {
   private readonly known = new Map<Hex, Account>();
   private readonly codes = new Set<Hex>();
   private readonly awaitingRoot = new Set<Leaf>();
-  private readonly usesListedRoots: boolean;
+  private usesListedRoots = true;
   private slotCount = 0;
   private readonly begin = performance.now();
 
@@ -25,10 +25,11 @@ export class WaveFiller {
     readonly block: Block,
     private readonly cache: StateCache,
     private readonly excluded: Pick<ReadonlySet<Leaf>, 'has'>,
-  ) {
-    // If the missing roots could not be read, alternating waves use none, so that dust singles out no contract.
-    const alternates = shape.accounts === 0 || shape.slots === 0;
-    this.usesListedRoots = !alternates || cache.publicLeaves(block)?.withoutRoot.length === 0;
+  ) {}
+
+  /** If some public contracts' storage roots could not be read, uses none, so that dust singles out no contract. */
+  useAllListedRootsOrNone(): void {
+    this.usesListedRoots = this.cache.publicLeaves(this.block)?.withoutRoot.length === 0;
   }
 
   private get hasRoomForAccount(): boolean {
@@ -48,6 +49,7 @@ export class WaveFiller {
    */
   offer(leaves: readonly Leaf[], withProofs = false): void {
     const { shape, block, cache } = this;
+    const maxAwaiting = this.awaitingRoot.size + MAX_COUNTED_MISSES;
     let refusals = 0;
     for (const wanted of leaves) {
       // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the code is
@@ -62,7 +64,7 @@ export class WaveFiller {
         continue;
       }
       if (slot && shape.slots === 0) {
-        this.reserveRoot(leaf);
+        this.reserveRoot(leaf, maxAwaiting);
         continue;
       }
       const slots = this.tryReserveAccount(account, leaf === account);
@@ -105,10 +107,10 @@ export class WaveFiller {
   }
 
   /** Looks up a slot's account if its storage root is unknown, so that the next wave can take the slot. */
-  private reserveRoot(slot: Leaf): void {
+  private reserveRoot(slot: Leaf, maxAwaiting: number): void {
     const account = accountOf(slot);
     const isReserved = !this.cachedAccountWithRoot(account) && this.tryReserveAccount(account, true);
-    if (isReserved && this.awaitingRoot.size < MAX_COUNTED_MISSES) {
+    if (isReserved && this.awaitingRoot.size < maxAwaiting) {
       this.awaitingRoot.add(slot);
     }
   }

@@ -104,9 +104,9 @@ export const alone = {
 
   async 'first-calls-look-alike-while-blocks-come'(c) {
     const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
-    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 100ms\n`);
+    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 200ms\n`);
     for (const to of [TOKENS[1], BEHIND_BEACON]) {
-      const { url, waves, stop } = await c.another({ clientSettings, roundPause: 100 });
+      const { url, waves, stop } = await c.another({ clientSettings, roundPause: 200 });
       await rpc(url, 'eth_call', { data: '0x00' }, 'latest');
       const before = await waves();
       const stopBlocks = c.chain.tick(300);
@@ -125,10 +125,10 @@ export const alone = {
   async 'first-calls-look-alike'(c) {
     // Long gaps, so that calls run ahead in time on a busy machine too.
     const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
-    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 100ms\n`);
+    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 200ms\n`);
     const seen = [];
     for (const to of [ABSENT, TOKENS[1], TOKENS[3], BEHIND_BEACON]) {
-      const endpoint = await c.another({ clientSettings, roundPause: 100 });
+      const endpoint = await c.another({ clientSettings, roundPause: 200 });
       await c.settled(endpoint.url);
       await c.sameAt(endpoint.url, 'eth_call', { data: '0x00' }, 'latest');
       const before = await endpoint.waves();

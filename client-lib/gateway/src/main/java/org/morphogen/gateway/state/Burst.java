@@ -163,6 +163,10 @@ final class Burst {
         return Math.max(minGap, shape().gap * roundPause);
     }
 
+    boolean dependsOnRoots() {
+        return part.dependsOnRoots();
+    }
+
     boolean hasWrongSeal() {
         return faults.contains(Outcome.WRONG_SEAL);
     }
@@ -220,8 +224,7 @@ final class Burst {
         Optional<BurstPart> next = nextPart();
         boolean hasWorkLeft = next.isEmpty() || !FollowUp.suffices(next.get().shape(), callsOfPart());
         if (hasWorkLeft && canGrow() && hasMatchingDemand()) {
-            part.grow(Demand.needWideWaves(callsOfPart()));
-            paddingSince = now;
+            grow(now);
         } else if (precedesCode()) {
             begin(next.orElseThrow());
         } else if (!hasWorkLeft) {
@@ -281,9 +284,9 @@ final class Burst {
     void recordStorageRoots(boolean wasFetched, long now) {
         flights.end();
         needsStorageRoots = false;
-        // Waves with code never wait for a run, whose time may be that of a contract that is not public.
+        // Small waves do not wait for a run, whose time may be that of a contract that is not public.
         awaitsRerun = wasFetched && shape() == Shape.PORTFOLIO;
-        due = awaitsRerun ? now + gap() : now;
+        due = wasFetched ? now + gap() : now;
         idleGaps = 0;
     }
 
@@ -298,11 +301,17 @@ final class Burst {
         return true;
     }
 
+    private void grow(long now) {
+        boolean hasReadRoots = dependsOnRoots();
+        part.grow(Demand.needWideWaves(callsOfPart()));
+        needsStorageRoots = dependsOnRoots() && !hasReadRoots;
+        paddingSince = now;
+    }
+
     private void begin(BurstPart next) {
         part = next;
         sent = 0;
-        // Where waves alternate, an unknown root delays a slot by two. Dust could thus show which token a call reads.
-        needsStorageRoots = next.shape() == Shape.PORTFOLIO || next.shape() == Shape.SMALL_WITH_CODE;
+        needsStorageRoots = next.shape() == Shape.PORTFOLIO || next.dependsOnRoots();
     }
 
     private boolean hasExecutingCall() {

@@ -36,6 +36,14 @@ final class BurstPart {
         return length < maxLength;
     }
 
+    /**
+     * Returns whether an unknown storage root can delay a slot, so that dust could show which public contract a call
+     * reads. That is so where small waves alternate or are wide.
+     */
+    boolean dependsOnRoots() {
+        return shape == Shape.SMALL_WITH_CODE || !wideLengths.isEmpty();
+    }
+
     /** Returns the capacity of the wave with this number, counted from 0. */
     WaveShape capacityOf(int wave) {
         return (wideLengths.contains(lengthAbove(wave)) ? shape.wide : shape.capacities)
@@ -59,7 +67,7 @@ final class BurstPart {
     void grow(boolean isWide) {
         length = lengthAbove(length);
         reserved = length;
-        if (isWide) {
+        if (isWide && shape.isSmall()) {
             wideLengths.add(length);
         }
     }

@@ -254,10 +254,9 @@ public final class BurstStream extends WaveStream {
     }
 
     private void loadStorageRoots(Burst burst) {
-        // Only a portfolio is worth reading the whole list again. Without it, all roots are looked up alike.
-        boolean isWanted = burst.shape() == Shape.PORTFOLIO
-                || cache.publicLeaves(burst.block()).isPresent();
-        boolean wasFetched = isWanted && orFalse(() -> contracts.loadStorageRoots(burst.block()));
+        boolean wasFetched = orFalse(() -> burst.shape() == Shape.PORTFOLIO
+                ? contracts.loadStorageRoots(burst.block())
+                : contracts.loadMissingRoots(burst.block()));
         land(() -> burst.recordStorageRoots(wasFetched, clock.getAsLong()));
     }
 
@@ -267,8 +266,12 @@ public final class BurstStream extends WaveStream {
                 || flying.entrySet().stream()
                         .anyMatch(wave -> wave.getValue().equals(burst)
                                 && wave.getKey().leaves().contains(leaf));
+        WaveFiller filler = waves.filler(burst.capacity(), burst.block(), excluded);
+        if (burst.dependsOnRoots()) {
+            filler.useAllListedRootsOrNone();
+        }
         FilledWave filled = waves.fill(
-                waves.filler(burst.capacity(), burst.block(), excluded),
+                filler,
                 burst.nextCalls().stream().map(this::readOf).filter(read -> read.block.equals(burst.block())),
                 // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a
                 // contract, and prefetches would fill the room that this call leaves. From the lookups saved later, the

@@ -171,6 +171,24 @@ public final class PublicContracts {
         }
     }
 
+    /**
+     * The same for small waves, which can look all roots up instead. So the list is not read again where it is not
+     * carried, and a failure leaves it in use.
+     */
+    boolean loadMissingRoots(BlockInfo block) throws InterruptedException {
+        updating.lockInterruptibly();
+        try {
+            Optional<PublicLeaves> known = cache.publicLeaves(block)
+                    .filter(leaves -> !leaves.withoutRoot().isEmpty());
+            known.ifPresent(leaves -> cache.setPublicLeaves(block, withRoots(leaves, block)));
+            return known.isPresent();
+        } catch (MorphogenException | RpcError _) {
+            return true;
+        } finally {
+            updating.unlock();
+        }
+    }
+
     private PublicLeaves withRoots(PublicLeaves known, BlockInfo block) {
         Map<Leaf, Value> accounts = reading(block, Map.of())
                 .read(known.withoutRoot().stream().map(Leaf::account).toList());

@@ -33,8 +33,8 @@ final class WaveFiller {
     private final Map<Address, ProvenAccount> known = new HashMap<>();
     private final Set<Address> codes = new LinkedHashSet<>();
     private final Set<Leaf> awaitingRoot = new HashSet<>();
-    private final boolean usesListedRoots;
     private final long begin = System.nanoTime();
+    private boolean usesListedRoots = true;
     private int slotCount;
 
     WaveFiller(WaveShape shape, BlockInfo block, StateCache cache, Predicate<Leaf> excluded) {
@@ -42,12 +42,13 @@ final class WaveFiller {
         this.block = block;
         this.cache = cache;
         this.excluded = excluded;
-        // If the missing roots could not be read, alternating waves use none, so that dust singles out no contract.
-        boolean alternates = shape.accounts() == 0 || shape.slots() == 0;
-        this.usesListedRoots = !alternates
-                || cache.publicLeaves(block)
-                        .filter(all -> all.withoutRoot().isEmpty())
-                        .isPresent();
+    }
+
+    /** If some public contracts' storage roots could not be read, uses none, so that dust singles out no contract. */
+    void useAllListedRootsOrNone() {
+        usesListedRoots = cache.publicLeaves(block)
+                .filter(all -> all.withoutRoot().isEmpty())
+                .isPresent();
     }
 
     BlockInfo block() {
@@ -60,6 +61,7 @@ final class WaveFiller {
      * some refusals, only public contracts are tried.
      */
     void offer(List<Leaf> leaves, boolean withProofs) {
+        int maxAwaiting = awaitingRoot.size() + Misses.MAX_COUNTED;
         int refusals = 0;
         for (Leaf wanted : leaves) {
             // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the
@@ -75,7 +77,7 @@ final class WaveFiller {
                 continue;
             }
             if (leaf.kind() == Leaf.Kind.SLOT && shape.slots() == 0) {
-                reserveRoot(leaf);
+                reserveRoot(leaf, maxAwaiting);
             } else if (tryReserveAccount(leaf)) {
                 add(leaf);
             } else {
@@ -94,10 +96,10 @@ final class WaveFiller {
     }
 
     /** Looks up a slot's account if its storage root is unknown, so that the next wave can take the slot. */
-    private void reserveRoot(Leaf slot) {
+    private void reserveRoot(Leaf slot, int maxAwaiting) {
         boolean isReserved =
                 cachedAccountWithRoot(slot.account()).isEmpty() && tryReserveAccount(Leaf.account(slot.account()));
-        if (isReserved && awaitingRoot.size() < Misses.MAX_COUNTED) {
+        if (isReserved && awaitingRoot.size() < maxAwaiting) {
             awaitingRoot.add(slot);
         }
     }
