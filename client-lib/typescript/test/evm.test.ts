@@ -153,7 +153,8 @@ test('a call that is given up stops at its next slice, and is not done', async (
 });
 
 test('a contract that refuses a zero in one of its first slots has the others guessed', async () => {
-  const state = new State(`5f546008575f5ffd5b600454${RETURN_WORD}`, { 0: 1n, 4: 9n });
+  // The failing side reads a slot, so no jump is forced.
+  const state = new State(`5f546009575f545ffd5b600454${RETURN_WORD}`, { 0: 1n, 4: 9n });
 
   assert.equal(await call(evmWith(), state), 9n);
   assert.deepEqual(state.slotsAsked(), [[0, 1, 2, 3, 4, 5, 6, 7]]);

@@ -6,7 +6,7 @@ import { paramsVM, type VM } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type Fork, isAtLeast } from './forks.js';
-import { type Frame, type Opcode, optimizeMemoryOpcodes, runFrame, type StepHook } from './frame.js';
+import { type Frame, type JumpForcing, type Opcode, optimizeMemoryOpcodes, runFrame, type StepHook } from './frame.js';
 import type { Meter } from './meter.js';
 import { boundedPrecompiles, POINT_EVALUATION } from './precompiles.js';
 import { patchRevertedCreation } from './reverted-creation.js';
@@ -36,6 +36,8 @@ export interface EvmOptions {
   readonly meter: Meter;
   readonly hashOf: (number: number) => Hex;
   readonly watch?: StepHook | undefined;
+  /** Absent for a warm-up, whose reads the parties see. */
+  readonly forcing?: JumpForcing;
   readonly around?: FrameMiddleware;
 }
 
@@ -77,14 +79,14 @@ export class Engine {
     return new Engine(fork, evm, { unlimited: frozenRules(WITHOUT_GAS_LIMIT), limited: frozenRules(paramsTx) });
   }
 
-  newEvm({ state, meter, hashOf, watch, around = (_, run) => run() }: EvmOptions): EVM {
+  newEvm({ state, meter, hashOf, watch, forcing, around = (_, run) => run() }: EvmOptions): EVM {
     const { evm: template, opcodes } = this;
     const blockchain = new EVMMockBlockchain();
     blockchain.getBlock = async (number = 0) => {
       const hash = Uint8Array.from(hexToBytes(hashOf(number)));
       return { hash: () => hash };
     };
-    const context = { opcodes, meter, watch };
+    const context = { opcodes, meter, watch, forcing };
     // Replace ethereumjs's interpreter loop with the faster runFrame: every opcode maps to this handler, so the first
     // instruction that ethereumjs dispatches runs the whole call frame.
     const wholeFrame = {

@@ -3,6 +3,7 @@
 // ethereumjs.
 import type { Common } from '@ethereumjs/common';
 import { type EVM, EVMError, type EVMOpts } from '@ethereumjs/evm';
+import { onlyFails } from './failing-branch.js';
 import { endOfFrame } from './failures.js';
 import type { Meter } from './meter.js';
 
@@ -16,10 +17,18 @@ export type Opcode = EVM['_opcodeMap'][number];
  */
 export type StepHook = (frame: Frame) => void;
 
+/** Lets a speculative execution pass a check that fails on a guess, which would hide all later reads. */
+export interface JumpForcing {
+  /** Whether the running call frame may force a jump. It changes only by a read, a subcall or a forced jump. */
+  readonly mayForceJump: boolean;
+  countForcedJump(): void;
+}
+
 export interface FrameContext {
   readonly opcodes: readonly Opcode[];
   readonly meter: Meter;
   readonly watch: StepHook | undefined;
+  readonly forcing: JumpForcing | undefined;
 }
 
 const STOP = 0x00;
@@ -54,12 +63,13 @@ export async function runFrame(frame: Frame, common: Common, context: FrameConte
   }
 }
 
-async function runInstructions(frame: Frame, common: Common, { opcodes, meter, watch }: FrameContext): Promise<void> {
+async function runInstructions(frame: Frame, common: Common, context: FrameContext): Promise<void> {
+  const { opcodes, meter, watch } = context;
   // If the code starts with a jump, ethereumjs has already scanned the code for JUMPDESTs. Count that scan's CPU cost.
   meter.instructions += frame.shouldDoJumpAnalysis ? 0 : WORK.ofDecodedByte * frame.code.length;
   frame.programCounter = 0;
   while (frame.programCounter < frame.code.length) {
-    if (runFastPath(frame, common, opcodes, meter)) {
+    if (runFastPath(frame, common, context)) {
       const { opCode, gasLeft } = frame;
       const beginsFrame = opCode >= CREATE && opCode !== RETURN && opCode < REVERT;
       meter.instructions += beginsFrame ? WORK.ofFrame : WORK.ofStep;
@@ -80,9 +90,10 @@ async function runInstructions(frame: Frame, common: Common, { opcodes, meter, w
  * The interpreter's fast path: runs synchronous instructions with static gas. Returns true on reaching an instruction
  * that ethereumjs's own interpreter must run.
  */
-function runFastPath(frame: Frame, common: Common, opcodes: readonly Opcode[], meter: Meter): boolean {
+function runFastPath(frame: Frame, common: Common, { opcodes, meter, forcing }: FrameContext): boolean {
   const { code, stack } = frame;
   const paidBytes = Number(frame.memoryWordCount) * WORD;
+  const mayForceJump = forcing?.mayForceJump === true;
   let gas = Number(frame.gasLeft);
   let count = 0;
   try {
@@ -116,7 +127,12 @@ function runFastPath(frame: Frame, common: Common, opcodes: readonly Opcode[], m
         frame.programCounter += size;
       } else if (opCode === JUMP || opCode === JUMPI) {
         const destination = stack.pop();
-        if (opCode === JUMP || stack.pop() !== 0n) {
+        let jumps = opCode === JUMP || stack.pop() !== 0n;
+        if (mayForceJump && opCode === JUMPI && forcing.mayForceJump && failsAlone(frame, Number(destination), jumps)) {
+          forcing.countForcedJump();
+          jumps = !jumps;
+        }
+        if (jumps) {
           frame.programCounter = checkedDestination(code, Number(destination));
         }
       } else {
@@ -128,6 +144,11 @@ function runFastPath(frame: Frame, common: Common, opcodes: readonly Opcode[], m
     frame.gasLeft = BigInt(gas);
     meter.instructions += count;
   }
+}
+
+/** Whether the side of a JUMPI that its condition chose only fails, and the other does not. */
+function failsAlone({ code, programCounter: next }: Frame, destination: number, jumps: boolean): boolean {
+  return onlyFails(code, jumps ? destination : next) && !onlyFails(code, jumps ? next : destination);
 }
 
 const scratch = new Uint8Array(WORD);

@@ -103,6 +103,7 @@ export class Machine {
     const evm = engine.newEvm({
       state,
       meter,
+      forcing: reads,
       watch: (frame) => {
         if (!keepsLogs) {
           frame.interpreter._result.logs.length = 0;

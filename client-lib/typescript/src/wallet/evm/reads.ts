@@ -3,6 +3,7 @@ import type { Hex } from '../../hex.js';
 import { word } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 import { endOfFrame } from './failures.js';
+import type { JumpForcing } from './frame.js';
 import { MissingLeaves, RANK, type Rank } from './missing-leaves.js';
 import { type AccountLeaf, CODE_OF, type Leaf, type Leaves, type Value, type WarmUp } from './leaves.js';
 import type { RequestText } from './request-text.js';
@@ -12,6 +13,7 @@ import { type ChainState, hexOf } from './state.js';
 const MAX_LEAVES = 65_536;
 const MAX_CODE_BYTES = 64 << 20;
 const MAX_MISSING = 16_384;
+const MAX_FORCED_JUMPS = 64;
 /**
  * A speculative execution reads unfetched slots as zero. A call frame is stopped after this many such reads, or Uniswap
  * V3 would scan hundreds of seemingly empty tick bitmap words. If the frame has read a larger number of verified slots,
@@ -40,9 +42,9 @@ export class SpeculationStopped extends Error {}
 interface FrameSpeculation {
   /**
    * Whether the path to this call frame depended on placeholders for unfetched state, so that the real execution may
-   * never reach it.
+   * never reach it, or the frame has forced a jump.
    */
-  readonly isDoubtful: boolean;
+  isDoubtful: boolean;
   readonly isDelegated: boolean;
   readonly isCreation: boolean;
   /** The prefetched accounts and slots of the contracts on the call stack. Only well-known contracts have any. */
@@ -65,7 +67,7 @@ interface FrameSpeculation {
  * Serves state to one speculative execution, without ever waiting for a fetch. A read of an unfetched account, slot or
  * code is recorded as missing, and returns a placeholder or a value cached at another block. Must not be logged.
  */
-export class Reads implements ChainState {
+export class Reads implements ChainState, JumpForcing {
   /** All state read so far. Omits accounts and slots that were served from a well-known contract's prefetched state. */
   readonly all = new Set<Leaf>();
   readonly missing = new MissingLeaves();
@@ -79,6 +81,7 @@ export class Reads implements ChainState {
   private readonly codes = new Set<Uint8Array>();
   private codeBytes = 0;
   private provenUntil = 0;
+  private forcedJumps = 0;
 
   constructor(
     private readonly leaves: Leaves,
@@ -87,6 +90,20 @@ export class Reads implements ChainState {
 
   get isProven(): boolean {
     return this.missing.size === 0;
+  }
+
+  /** A run that lacks a leaf gives neither a result nor an error, so a forced jump can only change what is fetched. */
+  get mayForceJump(): boolean {
+    const { isDoubtful, guessedSlots, hasGuessedResult } = this.path;
+    return (
+      (isDoubtful || guessedSlots > 0 || hasGuessedResult) && !this.isProven && this.forcedJumps < MAX_FORCED_JUMPS
+    );
+  }
+
+  countForcedJump(): void {
+    this.forcedJumps++;
+    this.path.isDoubtful = true;
+    this.path.guessedSlots ||= 1;
   }
 
   account(address: Hex): AccountLeaf | null {
