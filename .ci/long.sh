@@ -77,9 +77,9 @@ run_its() {
     run -pl '!bench' -Dtest=None "-Dit.groups=$full_forms" "-Dit.test=$classes" "$@"
 }
 
-# The provider's twin of TwoWorldsTest, at the same size, and the light client's public test sets. A failure names its seed.
+# The provider's twin of TwoWorldsTest, at the same size, and the public test sets. A failure names its seed.
 units_in_typescript() {
-    SEED=${SEED:-$(date +%s)} TIMES=10 npm test --silent --prefix client-lib/typescript -- two-worlds light-client-sets
+    SEED=${SEED:-$(date +%s)} TIMES=10 npm test --silent --prefix client-lib/typescript -- two-worlds light-client-sets evm-mainnet
 }
 
 # The parts units and parties take whatever no other part names, so that a new test cannot be left out.

@@ -23,7 +23,7 @@ const SLOW = [
 /** These depend on the platform's sockets, streams, timers or test runner. */
 const PLATFORM = ['client', 'earlier-release', 'light-client', 'node-requests', 'provider', 'runner', 'upstream'];
 /** These run only when they are named, as .ci/long.sh does. */
-const LONG = ['light-client-sets'];
+const LONG = ['evm-mainnet', 'light-client-sets'];
 const SUBSETS = {
   all: (name) => !LONG.includes(name),
   quick: (name) => !LONG.includes(name) && !SLOW.includes(name),
