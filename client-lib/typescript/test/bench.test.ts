@@ -43,3 +43,9 @@ test("the light client's benchmark gives a ratio for each kind of poll", async (
 
   assert.equal(stdout.match(/^\| [a-z ]+ \| (512|342) \| \d+ \| \d+\.\d \|$/gm)?.length, 8, stdout);
 });
+
+test("the warm-ups' benchmark gives a ratio", async () => {
+  const { stdout } = await promisify(execFile)(process.execPath, ['bench/warm-ups.mjs', '8', '1']);
+
+  assert.match(stdout, /^\| \d+ \| \d+ \| \d+\.\d\d \| \d{4} \|$/m);
+});

@@ -64,7 +64,9 @@ test('a Worker passes on results, reads and errors, and is replaced after a cras
   assert.equal(await call([{ to: TO }], { done: (all: string[]) => read.push(...all) }), '0x');
   assert.ok(read.includes(TO));
   await assert.rejects(call([{ to: TO }, 'latest', { [TO]: { code: '0x60015ffd' } }]), { code: 3, data: '0x00' });
-  assert.deepEqual(Object.keys(await evm.warmUp([TO], BLOCK, (lacks) => NO_ACCOUNTS.read(lacks, 1))), [TO]);
+  const traces = {};
+  assert.deepEqual(Object.keys(await evm.warmUp([TO], BLOCK, (lacks) => NO_ACCOUNTS.read(lacks, 1), traces)), [TO]);
+  assert.deepEqual(Object.keys(traces), [TO]);
 });
 
 test('calls run on this thread, with its limit and a warning, if a Worker cannot be made, fails or is silent', async (t) => {

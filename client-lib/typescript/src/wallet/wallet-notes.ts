@@ -19,7 +19,8 @@ export class WalletNotes {
   async load(keys: readonly string[]): Promise<void> {
     const { value, configured } = this.chainId;
     const sent = [...new Set([value, configured, ...this.chainId.unconfirmed()])].map((id) => `sent-${id}`);
-    const names = ['code', 'public-code', 'pause', `reads-${configured}`, `values-${configured}`, ...sent];
+    const ofChain = ['reads', 'values', 'warm-ups'].map((name) => `${name}-${configured}`);
+    const names = ['code', 'public-code', 'pause', ...ofChain, ...sent];
     await this.cache?.load([...names.map((name) => `morphogen-${name}`), ...keys]);
   }
 

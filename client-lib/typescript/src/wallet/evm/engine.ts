@@ -12,6 +12,7 @@ import { boundedPrecompiles, POINT_EVALUATION } from './precompiles.js';
 import { patchRevertedCreation } from './reverted-creation.js';
 import { patchStateGas } from './state-gas.js';
 import type { RunState } from './state.js';
+import { BLOCK_OPCODES } from './warm-up-trace.js';
 
 const MAX_TRANSIENT_WRITES = 65_536;
 const WITHOUT_GAS_LIMIT = { ...paramsTx, 7825: { maxTransactionGasLimit: Number.MAX_SAFE_INTEGER } };
@@ -58,6 +59,11 @@ export class Engine {
     this.precompiles = [...evm.precompiles.keys()].map((digits): Hex => `0x${digits}`);
     this.opcodes = evm['_opcodeMap'];
     optimizeMemoryOpcodes(this.opcodes);
+    // A warm-up must see these in its StepHook, which synchronous instructions skip.
+    for (const opCode of BLOCK_OPCODES) {
+      const opcode = this.opcodes[opCode];
+      this.opcodes[opCode] = { ...opcode, opcodeInfo: copyOf(opcode.opcodeInfo, { isAsync: true }) };
+    }
     patchRevertedCreation(evm);
     if (isAtLeast(fork, 'amsterdam')) {
       patchStateGas(this.opcodes);

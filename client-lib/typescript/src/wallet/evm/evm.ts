@@ -21,6 +21,7 @@ import { Simulation } from './simulate.js';
 import { readSimulation } from './simulation-request.js';
 import type { RunState } from './state.js';
 import { TimeSlices, Turns } from './time-slices.js';
+import type { EncodedTraces } from './warm-up-trace.js';
 import { WarmUps } from './warm-up.js';
 
 /**
@@ -193,18 +194,20 @@ export class Evm {
    * contract, the state that those calls read, starting with the contract's account. Caches the fetched code.
    *
    * @param read must fetch all of `missing`. It needs no PIR, since `missing` never depends on the user's calls.
+   * @param traces those of earlier warm-ups, which save time and change no read. They are updated in place.
    */
   async warmUp(
     contracts: readonly Hex[],
     { header }: CallBlock,
     read: (missing: readonly Leaf[]) => Promise<Found>,
+    traces: EncodedTraces = {},
   ): Promise<Record<Hex, Leaf[]>> {
     const fork = forkOf(header, this.settings.chainId, this.settings.fork);
     // Pass no ancestor hashes: the user's activity determines which ones are cached. They could change what this
     // prefetch reads, and the servers see those reads.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
     const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns().first());
-    const leaves = await warmUps.run(contracts, read);
+    const leaves = await warmUps.run(contracts, read, traces);
     warmUps.codes.forEach((code, hash) => this.remembered.publicCodes.set(hash, code));
     return leaves;
   }

@@ -5,10 +5,21 @@ import { createAddressFromString, hexToBytes, KECCAK256_NULL_S } from '@ethereum
 import type { Hex } from '../../hex.js';
 import type { Engine } from './engine.js';
 import type { Environment } from './environment.js';
-import { type AccountLeaf, CODE_OF, type Found, isValue, type Leaf, type Value, valueOf } from './leaves.js';
+import { type AccountLeaf, CODE_OF, type Found, isValue, kindOf, type Leaf, type Value, valueOf } from './leaves.js';
 import { Meter } from './meter.js';
 import { type ChainState, RunState } from './state.js';
 import type { Turns } from './time-slices.js';
+import {
+  decodeTraces,
+  type EncodedTraces,
+  encodeTraces,
+  fingerprintOf,
+  isVolatile,
+  type Trace,
+} from './warm-up-trace.js';
+
+/** Traces of another release are not followed, since its calls or its EVM may differ. */
+export const RELEASE = '0.7.0';
 
 const MAX_GAS = 200_000n;
 /** This also bounds the rounds, since each round adds a leaf to every unfinished warm-up. */
@@ -36,11 +47,10 @@ interface Call {
   readonly data: Uint8Array;
   /** The accounts, slots and code read so far; shared by all calls to one contract. */
   readonly leaves: Set<Leaf>;
-  /**
-   * Set if the call ran to its end by assuming that an unfetched slot is zero: the key of that slot. If the fetched
-   * value is zero too, the call need not run again.
-   */
-  endsWithZeroAt?: Leaf | undefined;
+  /** The trace of the last run that reached its end, perhaps at an earlier start, or with zero for an unfetched slot. */
+  trace: Trace | undefined;
+  /** Whether the trace holds at this block only. */
+  isVolatile: boolean;
 }
 
 /**
@@ -59,13 +69,20 @@ export class WarmUps {
     private readonly turns: Turns,
   ) {}
 
-  /** Returns, by contract, the accounts, slots and code that those calls read. */
+  /** Returns, by contract, the accounts, slots and code that those calls read. Updates `traces`. */
   async run(
     contracts: readonly Hex[],
     read: (missing: readonly Leaf[]) => Promise<Found>,
+    traces: EncodedTraces,
   ): Promise<Record<Hex, Leaf[]>> {
-    const all = [...new Set(contracts)].map((contract) => ({ contract, leaves: new Set<Leaf>([contract]) }));
-    let open: Call[] = all.flatMap((one) => CALLS.map((data) => ({ ...one, data })));
+    const rules = `${RELEASE} ${this.environment.fork}`;
+    const all = [...new Set(contracts)].map((contract) => {
+      const leaves = new Set<Leaf>([contract]);
+      const kept = decodeTraces(contract, traces[contract] ?? '', rules);
+      const calls = CALLS.map((data, i): Call => ({ contract, data, leaves, trace: kept[i], isVolatile: false }));
+      return { contract, leaves, calls };
+    });
+    let open = all.flatMap(({ calls }) => calls);
     all.forEach(({ contract }) => this.addMissingAccount(contract));
     while (this.missing.size > 0 && this.codeBytes <= MAX_CODE_BYTES) {
       const found = await read([...this.missing]);
@@ -79,6 +96,10 @@ export class WarmUps {
         }
         open = unfinished;
       });
+    }
+    for (const { contract, calls } of all) {
+      const lasting = calls.map((call) => (call.isVolatile ? undefined : call.trace));
+      traces[contract] = encodeTraces(contract, lasting, rules);
     }
     return Object.fromEntries(all.map(({ contract, leaves }) => [contract, [...leaves]]));
   }
@@ -103,35 +124,35 @@ export class WarmUps {
 
   /** Executes a call on the state fetched so far. Returns true if the call needs more state and must run again. */
   private async advance(call: Call): Promise<boolean> {
-    const { contract, data, leaves, endsWithZeroAt } = call;
-    // The previous execution assumed that an unfetched slot was zero. If the fetched value is zero, skip re-execution.
-    // The value usually is zero, since `balanceOf` is called for a dummy address.
-    if (endsWithZeroAt !== undefined && this.values.get(endsWithZeroAt) === 0n) {
-      if (leaves.size < MAX_LEAVES) {
-        leaves.add(endsWithZeroAt);
-      }
-      return false;
-    }
-    const chain = new PublicReads(this.values, this.codes, leaves);
-    const evm = this.engine.newEvm({
-      state: new RunState(chain),
-      meter: new Meter(() => this.turns.pace()),
-      hashOf: (number) => this.environment.hashOf(number, chain),
-    });
-    const block = this.environment.blockFor({ feeCap: 0n });
-    const to = createAddressFromString(contract);
     await this.turns.pace();
-    const [{ status }] = await Promise.allSettled([
-      evm.runCall({ to, caller: SENDER, data, block, gasLimit: MAX_GAS, skipNonceIncrement: true }),
-    ]);
+    const chain = new PublicReads(this.values, this.codes, call.leaves);
+    if (call.trace === undefined || !chain.follow(call.trace)) {
+      await this.execute(call, chain);
+    }
     const { missing } = chain;
     if (missing?.length === HOLDER.length) {
       this.addMissingAccount(missing as Hex);
     } else if (missing !== undefined) {
       this.missing.add(missing);
     }
-    call.endsWithZeroAt = status === 'fulfilled' ? missing : undefined;
     return missing !== undefined;
+  }
+
+  private async execute(call: Call, chain: PublicReads): Promise<void> {
+    const { contract, data } = call;
+    call.isVolatile = false;
+    const evm = this.engine.newEvm({
+      state: new RunState(chain),
+      meter: new Meter(() => this.turns.pace()),
+      hashOf: (number) => this.environment.hashOf(number, chain),
+      watch: (frame) => (call.isVolatile ||= isVolatile(frame)),
+    });
+    const block = this.environment.blockFor({ feeCap: 0n });
+    const to = createAddressFromString(contract);
+    const [{ status }] = await Promise.allSettled([
+      evm.runCall({ to, caller: SENDER, data, block, gasLimit: MAX_GAS, skipNonceIncrement: true }),
+    ]);
+    call.trace = status === 'fulfilled' ? chain.trace : undefined;
   }
 
   private addMissingAccount(address: Hex): void {
@@ -145,6 +166,7 @@ export class WarmUps {
  */
 class PublicReads implements ChainState {
   missing: Leaf | undefined;
+  readonly trace = new Map<Leaf, string>();
 
   constructor(
     private readonly values: ReadonlyMap<Leaf, Value>,
@@ -163,6 +185,7 @@ class PublicReads implements ChainState {
   slot(address: Hex, slot: Hex): bigint {
     const leaf = address + slot;
     if (!this.values.has(leaf) && this.leaves.size < MAX_LEAVES && (this.missing ??= leaf) === leaf) {
+      this.trace.set(leaf, fingerprintOf(0n));
       return 0n;
     }
     return this.take(leaf, this.values.get(leaf)) as bigint;
@@ -173,7 +196,26 @@ class PublicReads implements ChainState {
     return this.take(CODE_OF + address, this.codes.get(hash));
   }
 
-  private take<T>(leaf: Leaf, value: T | undefined): T {
+  /** Reads what the traced call would. Returns false at a value that has changed: the call must then be executed. */
+  follow(trace: Trace): boolean {
+    for (const [leaf, fingerprint] of trace) {
+      if (!this.leaves.has(leaf) && this.leaves.size === MAX_LEAVES) {
+        break;
+      }
+      const value = kindOf(leaf) === 'code' ? null : this.values.get(leaf);
+      if (value === undefined) {
+        this.missing = leaf;
+        break;
+      }
+      this.leaves.add(leaf);
+      if (fingerprintOf(value) !== fingerprint) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private take<T extends Value | Uint8Array>(leaf: Leaf, value: T | undefined): T {
     if (!this.leaves.has(leaf) && (!this.isProven || this.leaves.size === MAX_LEAVES)) {
       throw STOPPED;
     }
@@ -182,6 +224,9 @@ class PublicReads implements ChainState {
       throw STOPPED;
     }
     this.leaves.add(leaf);
+    if (!this.trace.has(leaf)) {
+      this.trace.set(leaf, fingerprintOf(value));
+    }
     return value;
   }
 }

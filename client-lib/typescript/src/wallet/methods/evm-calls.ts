@@ -38,10 +38,10 @@ export class EvmCalls implements WarmUpRunner {
    * see which state these calls read, so the calls must not depend on the user's activity. The EVM therefore gets no
    * ancestor headers: the user's activity determines which headers are cached.
    */
-  async warmUp(...[contracts, block, read]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
+  async warmUp(...[contracts, block, read, traces]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
     const header = await this.names.header(block);
     const ancestors = [header.parentHash];
-    return this.evm.warmUp(contracts, { header, ancestors }, async (missing) => foundOf(await read(missing)));
+    return this.evm.warmUp(contracts, { header, ancestors }, async (missing) => foundOf(await read(missing)), traces);
   }
 }
 

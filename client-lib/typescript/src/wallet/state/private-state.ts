@@ -23,6 +23,7 @@ import { ReadHistory } from './read-history.js';
 import { StateCache } from './state-cache.js';
 import { StoredValues } from './stored-values.js';
 import type { SuspectContracts } from './suspect-contracts.js';
+import { WarmUpTraces } from './warm-up-traces.js';
 import { Waves } from './waves.js';
 
 /**
@@ -108,7 +109,8 @@ export class PrivateState {
       this.storedValues,
       ({ hash }) => head.isFresh && head.last?.hash === hash,
     );
-    const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
+    const traces = new WarmUpTraces(secret(`morphogen-warm-ups-${chainId}`), list.contracts);
+    const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage, traces);
     const waves = new Waves(parties, stateDiffs, cache, this.remembered, clock);
     this.stream =
       coverSeconds === undefined

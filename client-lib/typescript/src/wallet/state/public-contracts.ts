@@ -13,6 +13,7 @@ import { PublicLeaves, type WarmUp } from './public-leaves.js';
 import type { StateCache } from './state-cache.js';
 import type { Value } from './value.js';
 import type { WarmUpRunner } from './warm-up-runner.js';
+import type { WarmUpTraces } from './warm-up-traces.js';
 
 /** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
 const BATCH_SIZE = 512;
@@ -75,6 +76,7 @@ export class PublicContracts {
     private readonly stateDiffs: StateDiffFollower,
     private readonly cache: StateCache,
     private readonly usage: Usage,
+    private readonly traces: WarmUpTraces,
   ) {
     this.listed = new Set(setup.contracts);
   }
@@ -209,7 +211,9 @@ export class PublicContracts {
   }
 
   private async warmUps(contracts: readonly Hex[], block: Block, reading: PlainReading): Promise<WarmUp[]> {
-    const read = await this.setup.runner.warmUp(contracts, block, (leaves) => reading.read(leaves));
+    const traces = this.traces.of(contracts);
+    const read = await this.setup.runner.warmUp(contracts, block, (leaves) => reading.read(leaves), traces);
+    this.traces.keep(traces);
     const warmUps: WarmUp[] = [];
     for (const contract of contracts) {
       const leaves = [contract, ...(read[contract] ?? [])].filter((leaf) => !isCode(leaf));

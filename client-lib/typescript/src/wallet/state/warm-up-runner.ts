@@ -1,6 +1,7 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
+import type { EncodedTraces } from '../evm/warm-up-trace.js';
 import type { Value } from './value.js';
 
 /**
@@ -13,10 +14,12 @@ export interface WarmUpRunner {
    * read.
    *
    * @param read fetches the values of the given state, without PIR
+   * @param traces those of earlier warm-ups, which save time and change no read. They are updated in place.
    */
   warmUp(
     contracts: readonly Hex[],
     block: Block,
     read: (leaves: readonly Leaf[]) => Promise<ReadonlyMap<Leaf, Value>>,
+    traces: EncodedTraces,
   ): Promise<Record<Hex, readonly Leaf[]>>;
 }

@@ -18,7 +18,7 @@ export interface EvmWorker {
 }
 
 interface OpenCall {
-  readonly state: CallState;
+  readonly state: CallState & Pick<EvmRequest, 'traces'>;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -56,7 +56,7 @@ export class EvmClient {
     method: EvmRequest['method'],
     params: readonly unknown[],
     { header, ancestors }: CallBlock,
-    state: CallState,
+    state: OpenCall['state'],
   ): Promise<unknown> {
     if (this.isClosed || state.signal?.aborted) {
       throw givenUp();
@@ -72,6 +72,7 @@ export class EvmClient {
         ancestors,
         found: state.first,
         earlier: state.earlier,
+        traces: state.traces,
       } satisfies EvmRequest);
     } catch {
       throw invalid('params: must be JSON. Write quantities as hex strings.');
@@ -85,8 +86,9 @@ export class EvmClient {
     }
   }
 
-  async warmUp(...[contracts, block, read]: Parameters<Evm['warmUp']>): Promise<Record<Hex, Leaf[]>> {
-    return (await this.answer('warmUp', contracts, block, { first: {}, read, done: () => {} })) as Record<Hex, Leaf[]>;
+  async warmUp(...[contracts, block, read, traces]: Parameters<Evm['warmUp']>): Promise<Record<Hex, Leaf[]>> {
+    const state = { first: {}, read, done: () => {}, traces };
+    return (await this.answer('warmUp', contracts, block, state)) as Record<Hex, Leaf[]>;
   }
 
   close(): void {
@@ -96,7 +98,7 @@ export class EvmClient {
     this.calls.forEach(({ reject }) => reject(failed("The EVM's Worker has ended.")));
   }
 
-  private receive({ ready, id, lacks, needed, read, result, error }: EvmReply): void {
+  private receive({ ready, id, lacks, needed, read, result, traces, error }: EvmReply): void {
     const call = this.calls.get(id);
     if (ready) {
       this.endStart(true);
@@ -110,6 +112,7 @@ export class EvmClient {
         call?.state.done(read);
       }
       if (error === undefined) {
+        Object.assign(call?.state.traces ?? {}, traces);
         call?.resolve(result);
       } else {
         call?.reject(new ProviderError(error.code, error.message, error.data));

@@ -6,10 +6,12 @@
 //   in    {"id"}                                               aborts a request, at any time; it ends with an error
 //   out   {"id"}                                               heartbeat of a running or queued request
 //   out   {"id", "read", "result"} or {"id", "read", "error"}  the response; no "read" if execution did not finish
+// The request and the result of "warmUp" also have "traces".
 import type { Hex } from '../../hex.js';
 import { readHeader } from '../../view/block-header.js';
 import { type CallState, Evm, type EvmMethod, type EvmSettings } from '../evm/evm.js';
 import type { Found, Leaf } from '../evm/leaves.js';
+import type { EncodedTraces } from '../evm/warm-up-trace.js';
 import { failed, ProviderError } from '../rpc/rpc-error.js';
 
 export interface EvmRequest {
@@ -20,6 +22,7 @@ export interface EvmRequest {
   readonly ancestors: readonly Hex[];
   readonly found: Found;
   readonly earlier?: CallState['earlier'];
+  readonly traces?: EncodedTraces | undefined;
 }
 
 export interface EvmReply {
@@ -28,6 +31,7 @@ export interface EvmReply {
   readonly lacks?: readonly Leaf[];
   readonly needed?: number;
   readonly read?: readonly Leaf[] | undefined;
+  readonly traces?: EncodedTraces | undefined;
   readonly result?: unknown;
   readonly error?: Pick<ProviderError, 'code' | 'message' | 'data'>;
 }
@@ -91,7 +95,8 @@ export class EvmServer {
     return found;
   }
 
-  private async answer(evm: Evm, { id, method, params, header, ancestors, found, earlier }: EvmRequest): Promise<void> {
+  private async answer(evm: Evm, request: EvmRequest): Promise<void> {
+    const { id, method, params, header, ancestors, found, earlier, traces } = request;
     let read: readonly Leaf[] | undefined;
     const controller = new AbortController();
     const state: CallState = {
@@ -105,9 +110,9 @@ export class EvmServer {
     try {
       const block = { header: readHeader(header)!, ancestors };
       const result = await (method === 'warmUp'
-        ? evm.warmUp(params as Hex[], block, (lacks) => this.ask(id, lacks, lacks.length))
+        ? evm.warmUp(params as Hex[], block, (lacks) => this.ask(id, lacks, lacks.length), traces)
         : evm.answer(method, params, block, state));
-      this.send({ id, read, result });
+      this.send({ id, read, result, traces });
     } catch (error) {
       const { code, message, data } = error instanceof ProviderError ? error : failed('The EVM cannot run this call.');
       this.send({ id, read, error: { code, message, data } });

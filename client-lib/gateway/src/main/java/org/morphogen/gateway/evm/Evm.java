@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.rpc.Cancellation;
 
@@ -28,6 +29,11 @@ public interface Evm {
         /** Returns the sender's own transactions that the block may lack, in the order of their nonces. */
         default List<JsonNode> earlier() {
             return List.of();
+        }
+
+        /** For a warm-up, returns the traces of earlier ones by contract. The EVM updates them in place. */
+        default Optional<ObjectNode> traces() {
+            return Optional.empty();
         }
 
         /** Called when execution has finished, with the accounts, slots and code that it read. */

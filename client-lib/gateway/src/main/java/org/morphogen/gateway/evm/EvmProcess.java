@@ -59,6 +59,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
         request.set("params", parameters);
         request.set("found", state.first());
         request.putArray("earlier").addAll(state.earlier());
+        state.traces().ifPresent(traces -> request.set("traces", traces));
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));
         try (NodeScript.Exchange exchange = script.ask(request)) {
@@ -75,6 +76,9 @@ public final class EvmProcess implements Evm, AutoCloseable {
             }
             if (message.has("error")) {
                 throw RpcError.of(message.path("error"));
+            }
+            if (message.path("traces") instanceof ObjectNode newer) {
+                state.traces().ifPresent(traces -> traces.setAll(newer));
             }
             return message.path("result");
         }

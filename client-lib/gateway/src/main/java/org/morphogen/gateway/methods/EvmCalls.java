@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -59,15 +60,26 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
      */
     @Override
     public Map<Address, List<Leaf>> warmUp(
-            List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read)
+            List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read, ObjectNode traces)
             throws InterruptedException {
         ArrayNode addresses = JSON.arrayNode();
         contracts.forEach(contract -> addresses.add(Hex.of(contract)));
-        JsonNode result = evm.answer(
-                "warmUp", addresses, List.of(names.header(block)), (missing, _) -> json(read.apply(leaves(missing))));
+        JsonNode result = evm.answer("warmUp", addresses, List.of(names.header(block)), new WarmUpState(read, traces));
         Map<Address, List<Leaf>> byContract = new HashMap<>();
         result.forEachEntry((contract, leaves) -> byContract.put(Address.parse(contract), leaves(leaves)));
         return byContract;
+    }
+
+    private record WarmUpState(Function<List<Leaf>, Map<Leaf, Value>> reader, ObjectNode kept) implements Evm.State {
+        @Override
+        public ObjectNode read(JsonNode missing, int needed) {
+            return json(reader.apply(leaves(missing)));
+        }
+
+        @Override
+        public Optional<ObjectNode> traces() {
+            return Optional.of(kept);
+        }
     }
 
     private static final class CallState implements Evm.State {

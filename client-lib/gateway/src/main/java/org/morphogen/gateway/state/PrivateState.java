@@ -85,7 +85,8 @@ public final class PrivateState implements AutoCloseable {
                 trustsChangeLists,
                 storedValues,
                 block -> head.isFresh() && head.last().equals(Optional.of(block)));
-        this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
+        WarmUpTraces traces = new WarmUpTraces(files.openWarmUps(), list.contracts());
+        this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage, traces);
         Waves waves = new Waves(parties, stateDiffs, cache, remembered, clock);
         this.stream = cover.isPresent()
                 ? new CoverStream(

@@ -1,5 +1,6 @@
 package org.morphogen.gateway.state;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class PublicContracts {
     private final StateDiffFollower stateDiffs;
     private final StateCache cache;
     private final Usage usage;
+    private final WarmUpTraces traces;
     private final ReentrantLock updating = new ReentrantLock();
 
     private volatile Optional<Attempt> last = Optional.empty();
@@ -68,7 +70,13 @@ public final class PublicContracts {
     }
 
     PublicContracts(
-            Setup setup, Parties parties, ChainHead head, StateDiffFollower stateDiffs, StateCache cache, Usage usage) {
+            Setup setup,
+            Parties parties,
+            ChainHead head,
+            StateDiffFollower stateDiffs,
+            StateCache cache,
+            Usage usage,
+            WarmUpTraces traces) {
         this.setup = setup;
         this.listed = Set.copyOf(setup.contracts());
         this.parties = parties;
@@ -76,6 +84,7 @@ public final class PublicContracts {
         this.stateDiffs = stateDiffs;
         this.cache = cache;
         this.usage = usage;
+        this.traces = traces;
     }
 
     boolean has(Address address) {
@@ -246,7 +255,9 @@ public final class PublicContracts {
 
     private List<WarmUp> warmUps(List<Address> contracts, BlockInfo block, PlainReading reading)
             throws InterruptedException {
-        Map<Address, List<Leaf>> read = setup.runner().warmUp(contracts, block, reading::read);
+        ObjectNode traced = traces.of(contracts);
+        Map<Address, List<Leaf>> read = setup.runner().warmUp(contracts, block, reading::read, traced);
+        traces.keep(traced);
         return contracts.stream()
                 .map(contract -> {
                     List<Leaf> leaves = Stream.concat(

@@ -44,6 +44,16 @@ public record StateFiles(Path folder, long chainId, Remembered remembered, int s
         return Optional.of(publicCodeFolder()).filter(_ -> remembers());
     }
 
+    /** Returns the store for the traces of warm-ups; or deletes those of an earlier run, if nothing is remembered. */
+    PersistedJson openWarmUps() {
+        PersistedJson store = new PersistedJson(Optional.of(folder.resolve("private/warm-ups-" + chainId + ".json")));
+        if (!remembers()) {
+            store.erase();
+            return new PersistedJson(Optional.empty());
+        }
+        return store;
+    }
+
     PersistedJson reads() {
         return new PersistedJson(Optional.of(readsFile()).filter(_ -> remembers()));
     }

@@ -1,5 +1,6 @@
 package org.morphogen.gateway.state;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -12,7 +13,7 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public interface WarmUpRunner {
     /** Preloads only each contract's account and code: without a local EVM, no call could use preloaded storage. */
-    WarmUpRunner WITHOUT_EVM = (contracts, _, read) -> {
+    WarmUpRunner WITHOUT_EVM = (contracts, _, read, _) -> {
         var _ = read.apply(contracts.stream().map(Leaf::code).toList());
         return Map.of();
     };
@@ -22,8 +23,9 @@ public interface WarmUpRunner {
      * the calls read.
      *
      * @param read fetches the values of the given state, without PIR
+     * @param traces those of earlier warm-ups, which save time and change no read. They are updated in place.
      */
     Map<Address, List<Leaf>> warmUp(
-            List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read)
+            List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read, ObjectNode traces)
             throws InterruptedException;
 }
