@@ -22,7 +22,7 @@ export const UNKNOWN_CODE = new Uint8Array(1);
  */
 const VIEWS = new Set([0x70a08231, 0x00fdd58e, 0xdd62ed3e, 0x313ce567, 0x18160ddd, 0x6352211e, 0xe985e9c5]);
 /** Selectors of ERC-20's transfer, transferFrom and approve. */
-const ACTIONS = new Set([0xa9059cbb, 0x23b872dd, 0x095ea7b3]);
+export const ACTIONS: ReadonlySet<number> = new Set([0xa9059cbb, 0x23b872dd, 0x095ea7b3]);
 
 function selectorOf(data: Uint8Array): number {
   return ((data[0] << 24) | (data[1] << 16) | (data[2] << 8) | data[3]) >>> 0;
