@@ -14,7 +14,7 @@ test('logs do not pile up in a run that has no use for them', async () => {
   const [to, block] = [addressOf('logger'), blockOf(5)];
   const request = readRequest([{ to }, 'latest', { [to]: { code: `0x${'5f5fa0'.repeat(100)}00` } }], 1n);
   const attempt = {
-    engine: await Engine.of('osaka', 1),
+    engine: Engine.of('osaka', 1),
     reads: new Reads(new Leaves(new LeafCache(), block.header.hash), new RequestText([])),
     meter: new Meter(() => undefined),
   };

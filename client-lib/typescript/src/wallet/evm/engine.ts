@@ -1,5 +1,5 @@
 import { type Common, createCustomCommon, Mainnet } from '@ethereumjs/common';
-import { createEVM, type EVM, EVMMockBlockchain, type EVMResult, type EVMRunCallOpts } from '@ethereumjs/evm';
+import { EVM, EVMMockBlockchain, type EVMResult, type EVMRunCallOpts, NobleBN254 } from '@ethereumjs/evm';
 import { paramsTx } from '@ethereumjs/tx';
 import { hexToBytes } from '@ethereumjs/util';
 import { paramsVM, type VM } from '@ethereumjs/vm';
@@ -70,10 +70,11 @@ export class Engine {
     }
   }
 
-  static async of(fork: Fork, chainId: number): Promise<Engine> {
+  static of(fork: Fork, chainId: number): Engine {
     const common = rulesOf(fork, chainId);
     common.updateParams(paramsTx);
-    const evm = await createEVM({ common });
+    // Each copy gets its own state. createEVM would bring an unused state manager into every bundle.
+    const evm = new EVM({ common, bn254: new NobleBN254() });
     common.updateParams(paramsVM);
     // Disable copy() and updateParams(): ethereumjs would otherwise copy and rebuild the chain configuration (Common)
     // for every transaction.

@@ -123,7 +123,7 @@ export class Evm {
   private readonly remembered = new LeafCache();
   private readonly budget = new MemoryBudget();
   private readonly slices = new TimeSlices();
-  private readonly engines = new Map<Fork, Promise<Engine>>();
+  private readonly engines = new Map<Fork, Engine>();
 
   constructor(private readonly settings: EvmSettings) {
     if (settings.fork !== undefined && !FORKS.includes(settings.fork)) {
@@ -158,7 +158,7 @@ export class Evm {
     memory.countRequest(text.length);
     const attemptAt = METHODS[method](parameters, this.settings.chainId, earlier);
     const fork = forkOf(block.header, this.settings.chainId, this.settings.fork);
-    const engine = await this.engineOf(fork);
+    const engine = this.engineOf(fork);
     const leaves = new Leaves(this.remembered, block.header.hash);
     const turns = this.newTurns(state.signal);
     const { sendsCover = false } = this.settings;
@@ -212,13 +212,13 @@ export class Evm {
     // Pass no ancestor hashes: the user's activity determines which ones are cached. They could change what this
     // prefetch reads, and the servers see those reads.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
-    const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns().first());
+    const warmUps = new WarmUps(this.engineOf(fork), environment, this.newTurns().first());
     const leaves = await warmUps.run(contracts, read, traces);
     warmUps.codes.forEach((code, hash) => this.remembered.publicCodes.set(hash, code));
     return leaves;
   }
 
-  private engineOf(fork: Fork): Promise<Engine> {
+  private engineOf(fork: Fork): Engine {
     const engine = this.engines.get(fork) ?? Engine.of(fork, this.settings.chainId);
     this.engines.set(fork, engine);
     return engine;

@@ -1,5 +1,5 @@
 import type { EVM, Log } from '@ethereumjs/evm';
-import { createBlob4844Tx, createEOACode7702Tx, createFeeMarket1559Tx, type TypedTransaction } from '@ethereumjs/tx';
+import { Blob4844Tx, createEOACode7702Tx, createFeeMarket1559Tx, type TypedTransaction } from '@ethereumjs/tx';
 import { createAddressFromString } from '@ethereumjs/util';
 import { runTx } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
@@ -152,7 +152,7 @@ export class Machine {
     const transaction = authorizations
       ? createEOACode7702Tx({ ...fields, authorizationList: authorizations }, options)
       : blobHashes
-        ? createBlob4844Tx({ ...fields, blobVersionedHashes: blobHashes, maxFeePerBlobGas: blobFeeCap }, options)
+        ? new Blob4844Tx({ ...fields, blobVersionedHashes: blobHashes, maxFeePerBlobGas: blobFeeCap }, options)
         : createFeeMarket1559Tx(fields, options);
     const sender = createAddressFromString(message.from);
     return Object.assign(transaction, { getSenderAddress: () => sender, isSigned: () => true });
