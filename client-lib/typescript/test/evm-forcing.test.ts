@@ -74,6 +74,18 @@ test('a loop around a failing check stops after 64 forced jumps', async () => {
   assert.equal(wallet.asked[0].lacks.length, 1 + 64);
 });
 
+test('a frame ends soon if a forced jump leads it into a long loop', async () => {
+  // It counts a slot down in 16 bits, so a guessed zero takes 65,536 turns.
+  const chain = chainWith(`60105480${REQUIRE}` + '5b6001900361ffff1680601257' + '601154', { [word(16n)]: word(3n) });
+  const { outcome, wallet } = await run(chain);
+
+  assert.equal(outcome, '0x');
+  assert.deepEqual(wallet.asked, [
+    { lacks: [slot(16n)], needed: 1 },
+    { lacks: [slot(17n)], needed: 1 },
+  ]);
+});
+
 test('a call waits for nothing that a frame or its subcalls read after a forced jump', async () => {
   const oracle = addressOf('oracle');
   // The request names the payee, so the call would otherwise wait for its leaves in spite of a guessed result.

@@ -14,6 +14,8 @@ const MAX_LEAVES = 65_536;
 const MAX_CODE_BYTES = 64 << 20;
 const MAX_MISSING = 16_384;
 const MAX_FORCED_JUMPS = 64;
+/** Past a forced check, a guessed zero can underflow into a loop of seconds. A frame gets this much between new reads. */
+const MAX_FORCED_INSTRUCTIONS = 200_000;
 /**
  * A speculative execution reads unfetched slots as zero. A call frame is stopped after this many such reads, or Uniswap
  * V3 would scan hundreds of seemingly empty tick bitmap words. If the frame has read a larger number of verified slots,
@@ -82,6 +84,7 @@ export class Reads implements ChainState, JumpForcing {
   private codeBytes = 0;
   private provenUntil = 0;
   private forcedJumps = 0;
+  private progress = { size: 0, instructions: 0 };
 
   constructor(
     private readonly leaves: Leaves,
@@ -208,6 +211,12 @@ export class Reads implements ChainState, JumpForcing {
       SPECULATION_BUDGET.base + SPECULATION_BUDGET.perMissing * this.missing.size
     ) {
       throw new SpeculationStopped();
+    }
+    const { size } = this.all;
+    if (this.forcedJumps === 0 || !this.path.isDoubtful || size > this.progress.size) {
+      this.progress = { size, instructions };
+    } else if (instructions - this.progress.instructions > MAX_FORCED_INSTRUCTIONS) {
+      throw endOfFrame(EVMError.errorMessages.REVERT);
     }
   }
 
