@@ -8,11 +8,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.morphogen.bench.crowd.Script.Action;
 import org.morphogen.bench.crowd.Script.Wave;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.coordinator.building.state.StateTables;
 
 /**
  * What honest wallets get beside {@link GreedyCallers}. Times are in milliseconds.
  *
- * @param idle the smallest wave of the script on the idle party
+ * @param idle the smallest wave of the script that reads accounts and slots, on the idle party
  * @param busy the same beside them, each time by another wallet
  * @param burstIdle the script's first burst, without its plain reads and pauses
  * @param burstBusy the same beside them
@@ -34,14 +35,14 @@ public record BesideGreedy(
     private static final Duration LEAD_IN = Duration.ofSeconds(20);
 
     static BesideGreedy measure(Target target, Script script, Wave portfolio) throws InterruptedException {
-        Wave smallest = script.actions().stream()
-                .flatMap(action -> action.waves().stream())
+        Wave smallest = script.waves().stream()
+                .filter(wave -> wave.reads(StateTables.ACCOUNT_GROUPS) && wave.reads(StateTables.SLOT_GROUPS))
                 .min(Comparator.comparingLong(Wave::keys))
                 .orElseThrow();
         List<Wave> burst = script.actions().getFirst().waves();
         Tally all = new Tally();
         // A node remembers what the crowds' addresses have asked for, so each wallet here takes an unused one.
-        AtomicInteger unused = new AtomicInteger(CapacitySearch.MAX_WALLETS);
+        AtomicInteger unused = new AtomicInteger(CrowdBench.MAX_WALLETS);
         Spread idle = each(WAVES, unused, target, List.of(smallest), all);
         double burstIdle = millis(unused.getAndIncrement(), target, burst, all);
         Spread portfolioIdle = each(PORTFOLIOS, unused, target, List.of(portfolio), all);
@@ -74,7 +75,7 @@ public record BesideGreedy(
     private static double millis(int number, Target target, List<Wave> waves, Tally all) throws InterruptedException {
         int before = all.waves().size();
         try (ReplayingWallet wallet = new ReplayingWallet(number, target, all)) {
-            wallet.play(new Action(Duration.ZERO, List.of(), waves), () -> true);
+            wallet.play(new Action(List.of(), waves), () -> true);
         }
         return all.waves().stream()
                         .skip(before)

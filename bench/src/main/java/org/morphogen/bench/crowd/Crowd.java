@@ -2,18 +2,16 @@ package org.morphogen.bench.crowd;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.morphogen.bench.crowd.Script.Action;
 
-/** Wallets that are at all points of a script. One thread uses it. */
+/** Wallets that replay a script in a closed loop. One thread uses it. */
 final class Crowd implements AutoCloseable {
     private final List<ReplayingWallet> wallets;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -32,34 +30,20 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns a wallet's actions within some time, each at a random time from now. Actions are spread evenly over the
-     * wallets, so that a short trial has the load of its crowd, and not by chance a tenth less. A wallet has the same
-     * in every crowd.
-     */
-    static List<Action> actionsOf(int wallet, Script script, Duration length) {
-        long period = Script.LENGTH.toNanos();
-        SplittableRandom random = new SplittableRandom(wallet);
-        return script.actions().stream()
-                .filter(one -> (one.at().toNanos() + wallet * length.toNanos()) % period < length.toNanos())
-                .map(one ->
-                        new Action(Duration.ofNanos(random.nextLong(length.toNanos())), one.plainReads(), one.waves()))
-                .sorted(Comparator.comparing(Action::at))
-                .toList();
-    }
-
-    /** Lets the wallets play for some time, whether or not the party keeps up. */
+    /** The wallets begin at evenly spaced waves, so that even a short trial has the whole script's mix. */
     void start(Script script, Duration length) {
-        long begin = System.nanoTime();
+        long end = System.nanoTime() + length.toNanos();
+        BooleanSupplier goesOn = () -> System.nanoTime() - end < 0;
         for (int number = 0; number < wallets.size(); number++) {
             ReplayingWallet wallet = wallets.get(number);
-            List<Action> actions = actionsOf(number, script, length);
+            List<Action> first = script.from(number * script.waves().size() / wallets.size());
             playing.add(threads.submit(() -> {
-                for (Action action : actions) {
-                    TimeUnit.NANOSECONDS.sleep(begin + action.at().toNanos() - System.nanoTime());
-                    wallet.play(action, () -> System.nanoTime() - begin < length.toNanos());
+                for (List<Action> actions = first; goesOn.getAsBoolean(); actions = script.actions()) {
+                    for (Action action : actions) {
+                        wallet.play(action, goesOn);
+                    }
                 }
-                return actions;
+                return wallet;
             }));
         }
     }

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,11 +28,13 @@ import org.morphogen.bench.wallet.WalletBench;
 import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.transport.Endpoint;
 
 /** Records a real gateway's half hour at two parties, stops party 1, and has crowds replay it at party 0. Not thread-safe. */
 public final class CrowdBench implements AutoCloseable {
+    /** Each has some connections, and a coordinator with the default heap takes 16,384. */
+    public static final int MAX_WALLETS = 12_000;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** A block changes as much as one of mainnet. */
     private static final int CHANGED_ACCOUNTS = 500;
@@ -106,10 +107,7 @@ public final class CrowdBench implements AutoCloseable {
     private Script record() throws IOException, InterruptedException {
         Costs costs = new Costs((_, _) -> {});
         parties.session(
-                GatewayBuild.of(ClusterPlan.ownLauncher()),
-                RECORDED_MINUTES,
-                minute -> recorder.beginAt(Script.LENGTH.multipliedBy(minute).dividedBy(RECORDED_MINUTES)),
-                costs);
+                GatewayBuild.of(ClusterPlan.ownLauncher()), RECORDED_MINUTES, _ -> recorder.beginAction(), costs);
         costs.of(Journey.SESSION).getFirst().problem().ifPresent(why -> {
             throw new IllegalStateException("the recorded wallet has failed: " + why);
         });
@@ -118,7 +116,7 @@ public final class CrowdBench implements AutoCloseable {
                     "a refresh took a lookup, so a short session does not stand for half an hour");
         }
         Script recorded = recorder.script();
-        recorder.beginAt(Script.LENGTH);
+        recorder.beginAction();
         return recorded;
     }
 
@@ -129,7 +127,7 @@ public final class CrowdBench implements AutoCloseable {
                     throw new IllegalStateException("the recorded portfolio has failed: " + why);
                 });
         List<Script.Wave> waves = recorder.script().actions().getLast().waves();
-        recorder.beginAt(Script.LENGTH);
+        recorder.beginAction();
         return Collections.max(waves, Comparator.comparingLong(Script.Wave::keys));
     }
 
@@ -159,9 +157,7 @@ public final class CrowdBench implements AutoCloseable {
     public String describeScript() {
         return "a wallet sends %d waves, with %s keys a row; lone ones take %s ms"
                 .formatted(
-                        script.actions().stream()
-                                .mapToInt(one -> one.waves().size())
-                                .sum(),
+                        script.waves().size(),
                         script.keysPerRow(),
                         loneNanos().values().stream()
                                 .map(nanos -> Math.round(nanos / 1e6))
@@ -197,7 +193,7 @@ public final class CrowdBench implements AutoCloseable {
             double seconds = (last.nanos() - first.nanos()) / 1e9;
             return new Trial(
                     wallets,
-                    slowdowns(tally, first.nanos()),
+                    Throughput.of(tally.waves(), first.nanos(), last.nanos(), script, loneNanos()),
                     IntStream.range(0, nodes.size())
                             .mapToObj(i -> (last.work().get(i) - first.work().get(i)) / seconds)
                             .toList(),
@@ -258,20 +254,6 @@ public final class CrowdBench implements AutoCloseable {
             TimeUnit.NANOSECONDS.sleep(Math.min(end - now, begin + Trial.BLOCK_TIME.toNanos() - now));
         }
         return Duration.ofNanos(longest);
-    }
-
-    private List<Double> slowdowns(Tally tally, long from) {
-        Map<String, Double> loneNanos = loneNanos();
-        List<Double> slowdowns = tally.waves().stream()
-                .filter(wave -> wave.begin() - from >= 0)
-                .map(wave -> wave.nanos() / Objects.requireNonNull(loneNanos.get(wave.shape())))
-                .sorted()
-                .toList();
-        if (slowdowns.isEmpty()) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    "No wallet sent a wave in that time. Raise --seconds or --wallets.");
-        }
-        return slowdowns;
     }
 
     /** One party's answer proves nothing, but it must not depend on who shared its pass. */

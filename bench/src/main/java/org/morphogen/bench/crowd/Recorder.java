@@ -22,12 +22,12 @@ final class Recorder {
 
     Recorder(LongSupplier nanos) {
         this.nanos = nanos;
-        beginAt(Duration.ZERO);
+        beginAction();
     }
 
-    /** Says at which time of the half hour the next requests belong. */
-    synchronized void beginAt(Duration at) {
-        actions.add(new Action(at, new ArrayList<>(), new ArrayList<>()));
+    /** Separates the next requests from those before. */
+    synchronized void beginAction() {
+        actions.add(new Action(new ArrayList<>(), new ArrayList<>()));
         lastKind = "";
     }
 
@@ -40,8 +40,10 @@ final class Recorder {
         String kind = request.getTable().substring(request.getTable().indexOf('-') + 1);
         List<Wave> waves = actions.getLast().waves();
         if (!kind.equals(lastKind)) {
-            Duration pause = waves.isEmpty() ? Duration.ZERO : Duration.ofNanos(nanos.getAsLong() - answeredAt);
-            if (waves.isEmpty() || kind.equals(BRANCHES)) {
+            boolean beginsWave = waves.isEmpty() || kind.equals(BRANCHES);
+            // The time before a wave may be the user's idleness, which a closed loop leaves out.
+            Duration pause = beginsWave ? Duration.ZERO : Duration.ofNanos(nanos.getAsLong() - answeredAt);
+            if (beginsWave) {
                 waves.add(new Wave(new ArrayList<>()));
             }
             waves.getLast().roundTrips().add(new RoundTrip(pause, new ArrayList<>()));

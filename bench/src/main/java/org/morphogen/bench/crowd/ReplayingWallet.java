@@ -28,6 +28,9 @@ import org.morphogen.protocol.v1.QueryRequest;
 final class ReplayingWallet implements AutoCloseable {
     private static final int MAX_TRIES = 3;
 
+    /** Without it, a closed loop would flood a node that fails at once. */
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
+
     /** Both real wallets keep at most this many queries of a wave open at a node. */
     private static final int MAX_OPEN_QUERIES = 4;
 
@@ -52,6 +55,9 @@ final class ReplayingWallet implements AutoCloseable {
         EpochBinding at = blocks.head();
         ByteString mark = at.getDigest().substring(0, Epoch.MARK_BYTES);
         for (Sent<PlainRequest> read : action.plainReads()) {
+            if (!goesOn.getAsBoolean()) {
+                return;
+            }
             try {
                 nodes.get(read.node())
                         .readPlain(read.request().toBuilder()
@@ -73,7 +79,6 @@ final class ReplayingWallet implements AutoCloseable {
 
     /** The wave's time is without the client's own pauses, which would flatter every ratio. */
     private void play(Wave wave, EpochBinding epoch) throws InterruptedException {
-        long begin = System.nanoTime();
         long nanos = 0;
         for (RoundTrip trip : wave.roundTrips()) {
             Thread.sleep(trip.pause());
@@ -82,12 +87,13 @@ final class ReplayingWallet implements AutoCloseable {
                     ask(trip.queries().stream().map(one -> at(epoch, one)).toList());
             if (failure.isPresent()) {
                 tally.failed(failure.get().getMessage());
-                tally.wave(wave.shape(), begin, Double.POSITIVE_INFINITY);
+                tally.wave(wave.shape(), System.nanoTime(), Double.POSITIVE_INFINITY);
+                Thread.sleep(AFTER_FAILURE);
                 return;
             }
             nanos += System.nanoTime() - sent;
         }
-        tally.wave(wave.shape(), begin, (double) nanos);
+        tally.wave(wave.shape(), System.nanoTime(), (double) nanos);
     }
 
     /** Sends queries, and those that a busy node refuses again when it says. Returns why one has no rows. */

@@ -1,6 +1,7 @@
 package org.morphogen.bench.crowd;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,12 +14,16 @@ import org.morphogen.protocol.v1.WayKeys;
 record Script(List<Action> actions) {
     static final Duration LENGTH = Duration.ofMinutes(30);
 
-    /** What it sends in one go, at a time of the half hour. */
-    record Action(Duration at, List<Sent<PlainRequest>> plainReads, List<Wave> waves) {}
+    /** What it sends in one go. */
+    record Action(List<Sent<PlainRequest>> plainReads, List<Wave> waves) {}
 
     record Wave(List<RoundTrip> roundTrips) {
         Stream<Sent<QueryRequest>> queries() {
             return roundTrips.stream().flatMap(trip -> trip.queries().stream());
+        }
+
+        boolean reads(String table) {
+            return queries().anyMatch(query -> query.request().getTable().equals(table));
         }
 
         long keys() {
@@ -50,11 +55,28 @@ record Script(List<Action> actions) {
         }
     }
 
+    List<Wave> waves() {
+        return actions.stream().flatMap(action -> action.waves().stream()).toList();
+    }
+
+    /** Returns the rest of the half hour from a wave on, counted from 0. Plain reads go with their action's first wave. */
+    List<Action> from(int wave) {
+        List<Action> rest = new ArrayList<>();
+        int toSkip = wave;
+        for (Action action : actions) {
+            List<Wave> waves = action.waves();
+            if (toSkip <= 0) {
+                rest.add(action);
+            } else if (toSkip < waves.size()) {
+                rest.add(new Action(List.of(), waves.subList(toSkip, waves.size())));
+            }
+            toSkip -= waves.size();
+        }
+        return rest;
+    }
+
     List<Sent<QueryRequest>> queries() {
-        return actions.stream()
-                .flatMap(action -> action.waves().stream())
-                .flatMap(Wave::queries)
-                .toList();
+        return waves().stream().flatMap(Wave::queries).toList();
     }
 
     /** Returns for each table with how many keys its first row is scanned in all. */

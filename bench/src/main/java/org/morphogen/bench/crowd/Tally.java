@@ -23,15 +23,15 @@ final class Tally {
     /**
      * A wave that has ended.
      *
-     * @param begin as {@link System#nanoTime} tells it
+     * @param end as {@link System#nanoTime} tells it
      * @param nanos infinite if it has failed
      */
-    record TimedWave(String shape, long begin, double nanos) {}
+    record TimedWave(String shape, long end, double nanos) {}
 
     record Sample(Sent<QueryRequest> query, AnswerRows rows) {}
 
-    synchronized void wave(String shape, long begin, double nanos) {
-        waves.add(new TimedWave(shape, begin, nanos));
+    synchronized void wave(String shape, long end, double nanos) {
+        waves.add(new TimedWave(shape, end, nanos));
     }
 
     /** Keeps each answer with the same chance (reservoir sampling). */

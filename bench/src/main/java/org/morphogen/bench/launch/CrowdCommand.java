@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.morphogen.bench.crowd.CapacitySearch;
 import org.morphogen.bench.crowd.CrowdBench;
 import org.morphogen.bench.crowd.Trial;
 import org.morphogen.failure.FailureReason;
@@ -23,21 +22,23 @@ import picocli.CommandLine.Option;
         name = "crowd",
         description = {
             "Many wallets at one party of real processes, each from a loopback address of its own, while blocks arrive.",
-            "They replay what a real gateway sends in the half hour of 'bench wallet --fork osaka'. Each iteration tries one crowd, in a search",
-            "for the largest at which the p99 of a wave is within three times a lone wave's time.",
-            "With one shard follow: a crowd that saturates the node, twice that crowd, greedy addresses, idle connections, and a",
-            "silent replica and coordinator.",
+            "They replay what a real gateway sends in the half hour of 'bench wallet --fork osaka', in a closed loop. The half",
+            "hours that they complete in a second, times 1,800, are the wallets that the party carries at that mean wave.",
+            "With one shard follow: greedy addresses, idle connections, a silent replica and coordinator, and an overload.",
             "Needs Linux, and what 'bench wallet' needs."
         },
         mixinStandardHelpOptions = true)
 final class CrowdCommand implements Callable<Integer> {
-    /** A small state would call for more wallets than a server with 20,000 file descriptors takes connections. */
-    private static final int MAX_OVERLOAD_WALLETS = 8_000;
+    /** The overload has this many times the wallets of the busiest crowd. */
+    private static final int OVERLOAD_FACTOR = 8;
+
+    /** Each keeps queries open, so more would only be refused. */
+    private static final int MAX_OVERLOAD_WALLETS = 2_048;
 
     /** Answers are checked at their epoch afterwards, so that must still be in the window. */
     private static final int MAX_SECONDS = 600;
 
-    private static final int MAX_WARM_UP_SECONDS = 40;
+    private static final int MAX_WARM_UP_SECONDS = 20;
     private static final int MAX_SHARDS = 8;
     private static final long MAX_BASELINE_BYTES = 2L << 30;
     private static final long BYTES_PER_LEAF = 50;
@@ -54,37 +55,36 @@ final class CrowdCommand implements Callable<Integer> {
             names = "--wallets",
             paramLabel = "N",
             split = ",",
-            defaultValue = "200",
-            description = "The first crowds to try (${DEFAULT-VALUE}).")
+            defaultValue = "8,32",
+            description = "How many wallets replay at once, in each crowd (${DEFAULT-VALUE}).")
     private List<Integer> crowds = List.of();
 
-    @Option(names = "--seconds", defaultValue = "180", description = "How long each crowd stays (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "96", description = "How long each crowd stays (${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--overload-seconds",
             defaultValue = "300",
-            description =
-                    "How long the largest crowd stays (${DEFAULT-VALUE}); 0 leaves out all that follows the search.")
+            description = "How long the overload lasts (${DEFAULT-VALUE}); 0 leaves out all that follows the crowds.")
     private int overloadSeconds;
 
     @Mixin
     private StateOptions state = new StateOptions();
 
     @Mixin
-    private ReportOptions report = new ReportOptions(5);
+    private ReportOptions report = new ReportOptions(3);
 
     @Override
     public Integer call() throws Exception {
         if (crowds.isEmpty()
-                || crowds.stream().anyMatch(wallets -> wallets < 1 || wallets > CapacitySearch.MAX_WALLETS)
+                || crowds.stream().anyMatch(wallets -> wallets < 1 || wallets > CrowdBench.MAX_WALLETS)
                 || seconds < 1
                 || seconds > MAX_SECONDS
                 || overloadSeconds < 0
                 || overloadSeconds > MAX_SECONDS
                 || shards.stream().anyMatch(count -> count < 1 || count > MAX_SHARDS)) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "--wallets must be 1 to " + CapacitySearch.MAX_WALLETS + ", --seconds 1 to " + MAX_SECONDS
+                    "--wallets must be 1 to " + CrowdBench.MAX_WALLETS + ", --seconds 1 to " + MAX_SECONDS
                             + ", --overload-seconds 0 to " + MAX_SECONDS + ", and --shards 1 to " + MAX_SHARDS + ".");
         }
         double baseline = LanesCommand.saturatedWork(Math.min(MAX_BASELINE_BYTES, BYTES_PER_LEAF * state.leaves()));
@@ -95,9 +95,9 @@ final class CrowdCommand implements Callable<Integer> {
                 boolean inFull = count == 1 && overloadSeconds > 0;
                 try (CrowdBench bench =
                         new CrowdBench(own, state.keep().orElse(work.path()), state.leaves(), count, inFull)) {
-                    List<Trial> trials = search(bench, count, results);
+                    List<Trial> trials = closedLoops(bench, count, results);
                     if (inFull) {
-                        beyondCapacity(bench, trials, baseline, results);
+                        beyondCapacity(bench, busiest(trials), results);
                     }
                 }
                 WorkFolder.remove(own);
@@ -116,41 +116,32 @@ final class CrowdCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<Trial> search(CrowdBench bench, int count, CrowdResults results) throws Exception {
+    private List<Trial> closedLoops(CrowdBench bench, int count, CrowdResults results) throws Exception {
         String name = count + (count == 1 ? " shard" : " shards");
         bench.trial(crowds.getFirst(), Duration.ofSeconds(Math.min(seconds, MAX_WARM_UP_SECONDS)));
-        report.progress(name + ": the party is ready");
+        report.progress(name + ": the party is ready; " + bench.describeScript());
         List<Trial> trials = new ArrayList<>();
         for (int wallets : crowds) {
-            trials.add(trial(bench, wallets, seconds));
+            List<Trial> ofCrowd = new ArrayList<>();
+            while (ofCrowd.size() < report.rounds()) {
+                ofCrowd.add(trial(bench, wallets, seconds));
+            }
+            results.crowd(name, ofCrowd);
+            trials.addAll(ofCrowd);
         }
-        while (trials.size() < report.rounds()) {
-            trials.add(trial(bench, new CapacitySearch(trials).next(), seconds));
-        }
-        results.capacity(name, new CapacitySearch(List.copyOf(trials)), bench.describeScript());
         if (count > 1) {
             results.balance(busiest(trials));
         }
         return trials;
     }
 
-    private void beyondCapacity(CrowdBench bench, List<Trial> searched, double baseline, CrowdResults results)
-            throws Exception {
+    private void beyondCapacity(CrowdBench bench, Trial before, CrowdResults results) throws Exception {
         bench.failover().ifPresent(results::failover);
         results.greedy(bench.besideGreedy());
         results.newcomers(bench.newcomers());
-        // Twice the capacity may not even saturate the node. This crowd asks for all the arithmetic that it has.
-        Trial smallest = Collections.min(searched, Comparator.comparingInt(Trial::wallets));
-        int saturating = (int) Math.min(MAX_OVERLOAD_WALLETS / 2, baseline * smallest.wallets() / smallest.totalWork());
-        int capacity =
-                new CapacitySearch(searched).carried().map(Trial::wallets).orElse(0);
-        List<Trial> trials = new ArrayList<>(searched);
-        trials.add(trial(bench, Math.max(1, saturating), seconds));
-        Trial before = busiest(trials);
-        Trial overload =
-                trial(bench, Math.min(MAX_OVERLOAD_WALLETS, 2 * Math.max(capacity, saturating)), overloadSeconds);
-        trials.add(overload);
-        results.peak(busiest(trials));
+        int wallets = Math.max(before.wallets(), Math.min(MAX_OVERLOAD_WALLETS, OVERLOAD_FACTOR * before.wallets()));
+        Trial overload = trial(bench, wallets, overloadSeconds);
+        results.peak(busiest(List.of(before, overload)));
         results.overload(overload, before);
     }
 

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import org.morphogen.bench.crowd.BesideGreedy;
-import org.morphogen.bench.crowd.CapacitySearch;
 import org.morphogen.bench.crowd.Failover;
 import org.morphogen.bench.crowd.Newcomers;
 import org.morphogen.bench.crowd.Trial;
@@ -29,16 +29,35 @@ final class CrowdResults {
         return List.copyOf(rows);
     }
 
-    void capacity(String name, CapacitySearch search, String script) {
-        String bound = search.tooLarge()
-                .map(trial -> "too many: " + text(trial))
-                .orElse("no crowd was too large; raise --wallets or --iterations");
-        int wallets = search.carried().map(Trial::wallets).orElse(0);
+    /** Adds the iterations of one crowd. */
+    void crowd(String party, List<Trial> trials) {
         rows.add(new Result(
-                name + ": wallets carried", one(wallets), Unit.COUNT, Optional.empty(), script + "; " + bound));
-        search.carried()
-                .ifPresent(trial -> rows.add(Result.ratio(
-                        "  their p99 over a lone wave", one(trial.slowdown(0.99)), Optional.empty(), text(trial))));
+                party + ": wallets carried, with " + trials.getFirst().wallets() + " at once",
+                spread(trials, trial -> Math.rint(trial.throughput().wallets())),
+                Unit.COUNT,
+                Optional.empty(),
+                "the last iteration: " + text(trials.getLast())));
+        Spread seconds = spread(trials, trial -> trial.throughput().meanWaveSeconds());
+        rows.add(Result.ratio(
+                "  their mean wave over a lone one",
+                spread(trials, trial -> trial.throughput().slowdown()),
+                Optional.empty(),
+                format("%.2f s", seconds.median())));
+        rows.add(Result.ratio(
+                "  a block's time to the head, over 12 s",
+                one(spread(trials, CrowdResults::headDelayInBlocks).most()),
+                Optional.of(Goal.atMost(1)),
+                "the longest"));
+        List<Trial.Troubles> troubles = trials.stream().map(Trial::troubles).toList();
+        rows.add(new Result(
+                "  their failures",
+                one(troubles.stream().mapToInt(Trial.Troubles::failures).sum()),
+                Unit.COUNT,
+                Optional.of(Goal.atMost(0)),
+                troubles.stream()
+                        .flatMap(one -> one.firstFailure().stream())
+                        .findFirst()
+                        .orElse("")));
     }
 
     void balance(Trial trial) {
@@ -65,7 +84,7 @@ final class CrowdResults {
                 text(trial)));
         rows.add(Result.ratio(
                 "  overloaded: a block's time to the head, over 12 s",
-                one(trial.headDelay().toMillis() / 12e3),
+                one(headDelayInBlocks(trial)),
                 Optional.of(Goal.atMost(1)),
                 "the longest"));
         rows.add(Result.ratio(
@@ -132,12 +151,12 @@ final class CrowdResults {
 
     static String text(Trial trial) {
         return format(
-                "%d wallets, %d waves, median %.2f, p99 %.2f, %.0f GB times keys a second, scans busy %.2f, head within %.1f s,"
+                "%d at once stand for %.0f, %d waves of %.2f s, %.0f GB times keys a second, scans busy %.2f, head within %.1f s,"
                         + " clients %.2f cores, %d answers checked, %d refused, %d failed%s",
                 trial.wallets(),
-                trial.slowdowns().size(),
-                trial.slowdown(0.5),
-                trial.slowdown(0.99),
+                trial.throughput().wallets(),
+                trial.throughput().waves(),
+                trial.throughput().meanWaveSeconds(),
                 trial.totalWork() / 1e9,
                 trial.load().busy(),
                 trial.headDelay().toMillis() / 1e3,
@@ -146,6 +165,14 @@ final class CrowdResults {
                 trial.troubles().refusals(),
                 trial.troubles().failures(),
                 trial.troubles().firstFailure().map(why -> " (" + why + ")").orElse(""));
+    }
+
+    private static double headDelayInBlocks(Trial trial) {
+        return (double) trial.headDelay().toMillis() / Trial.BLOCK_TIME.toMillis();
+    }
+
+    private static Spread spread(List<Trial> trials, ToDoubleFunction<Trial> figure) {
+        return Spread.of(trials.stream().map(figure::applyAsDouble).toList());
     }
 
     private static Spread one(double value) {

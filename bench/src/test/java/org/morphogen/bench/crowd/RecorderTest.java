@@ -2,10 +2,8 @@ package org.morphogen.bench.crowd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.morphogen.bench.crowd.Script.Action;
 import org.morphogen.bench.crowd.Script.Wave;
 import org.morphogen.protocol.v1.PlainRequest;
 import org.morphogen.protocol.v1.QueryRequest;
@@ -40,18 +38,30 @@ class RecorderTest {
 
         assertThat(recorder.script().actions().getFirst().waves())
                 .extracting(RecorderTest::roundTrips)
-                .containsExactly(List.of("3 after 0", "2 after 20", "1 after 30"), List.of("1 after 40", "1 after 20"));
+                .containsExactly(List.of("3 after 0", "2 after 20", "1 after 30"), List.of("1 after 0", "1 after 20"));
+    }
+
+    @Test
+    void alternatingWavesStaySeparate() {
+        for (int pair = 0; pair < 2; pair++) {
+            ask(40, "account-branches", "account-groups", "code");
+            ask(40, "slot-branches", "slot-groups");
+        }
+
+        assertThat(recorder.script().waves())
+                .extracting(wave -> wave.roundTrips().size() + " " + wave.reads("account-groups"))
+                .containsExactly("3 true", "2 false", "3 true", "2 false");
     }
 
     @Test
     void aTimeWithoutRequestsIsNoAction() {
         recorder.plainRead(0, PlainRequest.getDefaultInstance());
-        recorder.beginAt(Duration.ofMinutes(1));
-        recorder.beginAt(Duration.ofMinutes(2));
+        recorder.beginAction();
+        recorder.beginAction();
         ask(0, "account-branches");
 
         assertThat(recorder.script().actions())
-                .extracting(Action::at)
-                .containsExactly(Duration.ZERO, Duration.ofMinutes(2));
+                .extracting(action -> action.waves().size())
+                .containsExactly(0, 1);
     }
 }
