@@ -7,11 +7,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.measure.Unit;
+import org.morphogen.bench.sizing.Capacity;
+import org.morphogen.bench.sizing.HalfHour;
 import org.morphogen.bench.sizing.SimulatedCrowd;
 import org.morphogen.bench.sizing.SimulatedServer;
 import org.morphogen.bench.sizing.SimulatedState;
+import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,6 +27,7 @@ import picocli.CommandLine.Option;
         name = "sizing",
         description = {
             "Simulates wallets at one node, with its real scheduler on a virtual clock. Measures nothing.",
+            "Finds how many the node carries, and compares that with wallets of release 0.6.0.",
             "Each iteration is one small wave. The defaults are mainnet, and a guess at a server with 96 cores and GFNI."
         },
         mixinStandardHelpOptions = true)
@@ -33,9 +39,15 @@ final class SizingCommand implements Callable<Integer> {
             names = "--wallets",
             paramLabel = "N",
             split = ",",
-            defaultValue = "2000,4000,6000,8000",
-            description = "Sizes of the crowds (${DEFAULT-VALUE}).")
+            description = "Simulate crowds of these sizes, instead of finding the largest.")
     private List<Integer> crowds = List.of();
+
+    @Option(
+            names = "--p99",
+            paramLabel = "SECONDS",
+            defaultValue = "2",
+            description = "A crowd is carried if a small wave's p99 is at most this (${DEFAULT-VALUE}).")
+    private double maxP99Seconds;
 
     @Option(
             names = "--tables",
@@ -76,21 +88,79 @@ final class SizingCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         check();
-        SimulatedServer server = new SimulatedServer(bandwidth, arithmetic);
-        SimulatedState state = new SimulatedState(tables, server, !withoutFolds);
-        double lone = new SimulatedCrowd(state, server).run(1, LONE_WAVES).medianSeconds();
-        List<Result> results = new ArrayList<>();
-        for (int wallets : crowds) {
-            SimulatedCrowd.Outcome outcome =
-                    new SimulatedCrowd(state, server).besideGreedy(greedy).run(wallets, report.rounds());
-            results.add(Result.ratio(
-                    wallets + " wallets, simulated: a small wave's p99",
-                    Spread.of(List.of(outcome.p99Seconds() / lone)),
-                    Optional.empty(),
-                    detail(outcome)));
-        }
+        SimulatedState state = new SimulatedState(tables, server(), !withoutFolds);
+        double lone = new SimulatedCrowd(state, server(), HalfHour.CURRENT)
+                .run(1, LONE_WAVES)
+                .medianSeconds();
+        List<Result> results = crowds.isEmpty()
+                ? capacities(state)
+                : crowds.stream().map(wallets -> crowd(state, wallets, lone)).toList();
         report.show(String.format(Locale.ROOT, "a lone small wave, simulated: %.2f s", lone), results);
         return 0;
+    }
+
+    private Result crowd(SimulatedState state, int wallets, double lone) {
+        SimulatedCrowd.Outcome outcome = simulate(state, HalfHour.CURRENT, wallets);
+        return Result.ratio(
+                wallets + " wallets, simulated: a small wave's p99",
+                one(outcome.p99Seconds() / lone),
+                Optional.empty(),
+                detail(outcome));
+    }
+
+    private List<Result> capacities(SimulatedState state) {
+        HalfHour now = HalfHour.CURRENT;
+        HalfHour before = HalfHour.RELEASE_0_6;
+        List<Result> rows = new ArrayList<>();
+        Optional<Capacity> carried = capacity(state, now);
+        rows.add(new Result(
+                "wallets carried, simulated",
+                one(carried.map(Capacity::wallets).orElse(0)),
+                Unit.COUNT,
+                Optional.empty(),
+                carried.map(found -> "p99 " + detail(found.outcome())).orElse("no crowd meets --p99; raise it")));
+        carried.flatMap(_ -> capacity(state, before))
+                .ifPresent(old -> rows.add(Result.ratio(
+                        "  over those of release 0.6.0",
+                        one((double) carried.orElseThrow().wallets() / old.wallets()),
+                        Optional.of(Goal.atLeast(1.5)),
+                        old.wallets() + " wallets; p99 " + detail(old.outcome()))));
+        Optional<Goal> goal = Optional.of(Goal.atMost(0.6));
+        rows.add(keyBytes("a new unlisted call", state, now.unlistedCall(), before.unlistedCall(), goal));
+        rows.add(keyBytes("a real estimate", state, now.estimate(), before.estimate(), Optional.empty()));
+        rows.add(keyBytes("the half hour", state, now.waves(), before.waves(), Optional.empty()));
+        return rows;
+    }
+
+    private static Result keyBytes(
+            String name, SimulatedState state, List<WaveShape> now, List<WaveShape> before, Optional<Goal> goal) {
+        double work = state.keyBytes(now);
+        double oldWork = state.keyBytes(before);
+        return Result.ratio(
+                name + ": arithmetic over 0.6.0's, computed",
+                one(work / oldWork),
+                goal,
+                String.format(Locale.ROOT, "%.0f and %.0f GB times keys", work / 1e9, oldWork / 1e9));
+    }
+
+    private Optional<Capacity> capacity(SimulatedState state, HalfHour halfHour) {
+        return Capacity.find(
+                halfHour.saturatingWallets(state, server()),
+                maxP99Seconds,
+                wallets -> simulate(state, halfHour, wallets));
+    }
+
+    private SimulatedCrowd.Outcome simulate(SimulatedState state, HalfHour halfHour, int wallets) {
+        SimulatedCrowd crowd = new SimulatedCrowd(state, server(), halfHour);
+        return crowd.besideGreedy(greedy).run(wallets, report.rounds());
+    }
+
+    private SimulatedServer server() {
+        return new SimulatedServer(bandwidth, arithmetic);
+    }
+
+    private static Spread one(double value) {
+        return new Spread(value, value, value);
     }
 
     private void check() {
@@ -99,9 +169,10 @@ final class SizingCommand implements Callable<Integer> {
                     "--tables needs five sizes in GB, separated by commas: account branches, account groups, slot branches, slot groups and code.");
         }
         tables.forEach(size -> requireWithin("--tables", size, 0.001, 1000));
-        crowds.forEach(wallets -> requireWithin("--wallets", wallets, 1, 100_000));
+        crowds.forEach(wallets -> requireWithin("--wallets", wallets, 1, Capacity.MAX_WALLETS));
         requireWithin("--bandwidth", bandwidth, 1, 10_000);
         requireWithin("--arithmetic", arithmetic, 10, 1_000_000);
+        requireWithin("--p99", maxP99Seconds, 0.01, 60);
         requireWithin("--greedy", greedy, 0, 64);
     }
 

@@ -16,15 +16,6 @@ import org.morphogen.server.fairness.Peer;
 
 /** Wallets that spend the reference half hour at one node. Each of its bursts begins at a random time. Used once. */
 public final class SimulatedCrowd {
-    private static final WaveShape SMALL = new WaveShape(8, 8, 0);
-    private static final WaveShape LARGE = new WaveShape(16, 32, 0);
-    /** A quote, an unlisted token, and three accounts with 20 tokens. */
-    private static final List<List<WaveShape>> BURSTS = List.of(
-            Collections.nCopies(8, SMALL),
-            Collections.nCopies(8, new WaveShape(4, 4, 1)),
-            List.of(LARGE, LARGE, SMALL));
-
-    private static final long HALF_HOUR_NANOS = Duration.ofMinutes(30).toNanos();
     /** A client's pause and its line, between two round trips. */
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
     /** Waves that begin before the queue has built up do not count. */
@@ -32,6 +23,7 @@ public final class SimulatedCrowd {
     /** A node would refuse queries long before. */
     private static final int MAX_OPEN_QUERIES = 2048;
 
+    private final List<List<WaveShape>> bursts;
     private final SimulatedState state;
     private final SimulatedCarousel node;
     private final Random random = new Random(1);
@@ -46,7 +38,8 @@ public final class SimulatedCrowd {
      */
     public record Outcome(double medianSeconds, double p99Seconds, double busy) {}
 
-    public SimulatedCrowd(SimulatedState state, SimulatedServer server) {
+    public SimulatedCrowd(SimulatedState state, SimulatedServer server, HalfHour halfHour) {
+        this.bursts = halfHour.bursts();
         this.state = state;
         this.node = new SimulatedCarousel(SimulatedServer.WORKERS, state.bytes(), server::nanos);
     }
@@ -87,8 +80,8 @@ public final class SimulatedCrowd {
     }
 
     private void arrive(int wallets) {
-        new Burst(BURSTS.get(callers % BURSTS.size())).nextRoundTrip();
-        double meanNanos = (double) HALF_HOUR_NANOS / BURSTS.size() / wallets;
+        new Burst(bursts.get(callers % bursts.size())).nextRoundTrip();
+        double meanNanos = (double) HalfHour.NANOS / bursts.size() / wallets;
         node.after((long) (meanNanos * random.nextExponential()), () -> arrive(wallets));
     }
 
@@ -113,7 +106,7 @@ public final class SimulatedCrowd {
                 }
                 WaveShape shape = waves.next();
                 roundTrips = state.roundTrips(shape).iterator();
-                isTimed = shape.equals(SMALL) && node.nowNanos() >= WARM_UP_NANOS;
+                isTimed = shape.equals(HalfHour.SMALL) && node.nowNanos() >= WARM_UP_NANOS;
                 waitedNanos = 0;
             }
             send(roundTrips.next());

@@ -1,6 +1,7 @@
 package org.morphogen.bench.sizing;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.node.carousel.ScanRequest;
 
@@ -20,6 +21,8 @@ public final class SimulatedState {
     private final long bytes;
     private final boolean withFolds;
 
+    private record Lookups(SimulatedTable table, int count) {}
+
     /** Takes the sizes of account branches, account groups, slot branches, slot groups and code. */
     public SimulatedState(List<Double> gigabytes, SimulatedServer server, boolean withFolds) {
         this.accountBranches = new SimulatedTable(gigabytes.get(0), BRANCH_BYTES, server);
@@ -38,12 +41,32 @@ public final class SimulatedState {
 
     /** Returns the queries of each of a wave's round trips. */
     List<List<ScanRequest>> roundTrips(WaveShape shape) {
-        List<ScanRequest> branches =
-                List.of(query(accountBranches, LEVELS * shape.accounts()), query(slotBranches, LEVELS * shape.slots()));
-        List<ScanRequest> groups = List.of(query(accountGroups, shape.accounts()), query(slotGroups, shape.slots()));
-        return shape.codes() == 0
-                ? List.of(branches, groups)
-                : List.of(branches, groups, List.of(query(code, CODE_PAGES * shape.codes())));
+        return lookups(shape)
+                .map(trip -> trip.stream()
+                        .map(one -> one.table().query(keysPerRow(one)))
+                        .toList())
+                .toList();
+    }
+
+    /** Returns the arithmetic of these waves: the bytes that they scan, times the keys of each row. */
+    public double keyBytes(List<WaveShape> waves) {
+        return waves.stream()
+                .flatMap(this::lookups)
+                .flatMap(List::stream)
+                .mapToDouble(one -> (double) one.table().bytes() * keysPerRow(one))
+                .sum();
+    }
+
+    /** A wave sends nothing to a table for which it has no places. */
+    private Stream<List<Lookups>> lookups(WaveShape shape) {
+        List<Lookups> branches = List.of(
+                new Lookups(accountBranches, LEVELS * shape.accounts()),
+                new Lookups(slotBranches, LEVELS * shape.slots()));
+        List<Lookups> groups =
+                List.of(new Lookups(accountGroups, shape.accounts()), new Lookups(slotGroups, shape.slots()));
+        return Stream.of(branches, groups, List.of(new Lookups(code, CODE_PAGES * shape.codes())))
+                .map(trip -> trip.stream().filter(one -> one.count() > 0).toList())
+                .filter(trip -> !trip.isEmpty());
     }
 
     /** Returns a query with plain keys for each table of accounts and slots. */
@@ -55,7 +78,7 @@ public final class SimulatedState {
                 slotGroups.query(keys));
     }
 
-    private ScanRequest query(SimulatedTable table, int lookups) {
-        return table.query(table.keysPerRow(lookups, withFolds));
+    private int keysPerRow(Lookups lookups) {
+        return lookups.table().keysPerRow(lookups.count(), withFolds);
     }
 }

@@ -64,6 +64,10 @@ final class SimulatedTable {
                 .toList();
     }
 
+    long bytes() {
+        return WAYS * geometry.rowsPerWay() * geometry.rowBytes();
+    }
+
     /** Returns with how many keys a client has each row scanned for these lookups. */
     int keysPerRow(int lookups, boolean withFolds) {
         return Folds.of(lookups, geometry.rowsPerWay(), geometry.rowBytes())
