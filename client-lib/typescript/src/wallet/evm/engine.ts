@@ -1,5 +1,5 @@
 import { type Common, createCustomCommon, Mainnet } from '@ethereumjs/common';
-import { EVM, EVMMockBlockchain, type EVMResult, type EVMRunCallOpts, NobleBN254 } from '@ethereumjs/evm';
+import { EVM, type EVMResult, type EVMRunCallOpts, NobleBN254 } from '@ethereumjs/evm';
 import { paramsTx } from '@ethereumjs/tx';
 import { hexToBytes } from '@ethereumjs/util';
 import { paramsVM, type VM } from '@ethereumjs/vm';
@@ -88,10 +88,11 @@ export class Engine {
 
   newEvm({ state, meter, hashOf, watch, forcing, around = (_, run) => run() }: EvmOptions): EVM {
     const { evm: template, opcodes } = this;
-    const blockchain = new EVMMockBlockchain();
-    blockchain.getBlock = async (number = 0) => {
-      const hash = Uint8Array.from(hexToBytes(hashOf(number)));
-      return { hash: () => hash };
+    const blockchain = {
+      async getBlock(number: number): Promise<{ hash: () => Uint8Array }> {
+        const hash = hexToBytes(hashOf(number));
+        return { hash: () => hash };
+      },
     };
     const context = { opcodes, meter, watch, forcing };
     // Replace ethereumjs's interpreter loop with the faster runFrame: every opcode maps to this handler, so the first

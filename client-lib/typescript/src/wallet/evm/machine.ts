@@ -1,5 +1,5 @@
 import type { EVM, Log } from '@ethereumjs/evm';
-import { Blob4844Tx, createEOACode7702Tx, createFeeMarket1559Tx, type TypedTransaction } from '@ethereumjs/tx';
+import { Blob4844Tx, EOACode7702Tx, FeeMarket1559Tx, type TypedTransaction } from '@ethereumjs/tx';
 import { createAddressFromString } from '@ethereumjs/util';
 import { runTx } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
@@ -150,10 +150,10 @@ export class Machine {
     const fields = { ...(to && { to }), value, data, gasLimit, accessList, ...fees };
     const options = { common: this.attempt.engine.rules[isUnlimited ? 'unlimited' : 'limited'], freeze: false };
     const transaction = authorizations
-      ? createEOACode7702Tx({ ...fields, authorizationList: authorizations }, options)
+      ? new EOACode7702Tx({ ...fields, authorizationList: authorizations }, options)
       : blobHashes
         ? new Blob4844Tx({ ...fields, blobVersionedHashes: blobHashes, maxFeePerBlobGas: blobFeeCap }, options)
-        : createFeeMarket1559Tx(fields, options);
+        : new FeeMarket1559Tx(fields, options);
     const sender = createAddressFromString(message.from);
     return Object.assign(transaction, { getSenderAddress: () => sender, isSigned: () => true });
   }

@@ -2,6 +2,7 @@ import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Hex } from '../../hex.js';
 import { hashOfBytes } from '../blocks/rlp-shape.js';
 import { CODE_OF, type Leaf } from '../evm/leaves.js';
+import { ACTIONS } from '../evm/placeholders.js';
 import { addressesIn, innerCalls, selectorOf, type Target } from './call-data.js';
 import { type CallSize, MAX_ORDINARY, sizeOfCalls } from './call-size.js';
 import { accountOf, isCode, isLeaf } from './leaf.js';
@@ -30,8 +31,6 @@ export interface Listed {
 }
 
 const ADDRESS = 40;
-/** `transfer`, `transferFrom` and `approve`, which seldom reach another contract. */
-const TOKEN_WRITES = ['a9059cbb', '23b872dd', '095ea7b3'];
 
 const keyOf = (text: string): string => hashOfBytes(utf8ToBytes(text));
 const digits = (field: unknown): string => (typeof field === 'string' ? field.toLowerCase().replace(/^0x/, '') : '');
@@ -94,11 +93,12 @@ export function profileOfCalls(method: string, parameters: readonly unknown[], l
 
 /**
  * A transaction is deep rather than broad, however long its data, and even a listed router soon calls a contract that
- * is not public. So its estimate takes small waves with code from the start.
+ * is not public. So its estimate takes small waves with code from the start. A token's transfer or approval seldom
+ * reaches another contract.
  */
 function asEstimate(profile: CallProfile): CallProfile {
   const { selector, targets } = profile.size;
-  return TOKEN_WRITES.includes(selector) || targets > MAX_ORDINARY
+  return ACTIONS.has(parseInt(selector, 16)) || targets > MAX_ORDINARY
     ? profile
     : { ...profile, size: { selector, targets: 1, listed: 0, warmedUp: 0 }, isListed: false };
 }
