@@ -33,7 +33,7 @@ let loads = 0;
 /** Returns a library of which nothing has run before. The number keeps V8 from reusing what it has compiled. */
 function loadLibrary() {
   return runInThisContext(`(require) => { ${outputFiles[0].text}; return library; } // ${loads++}`)(
-    process.getBuiltinModule,
+    process.getBuiltinModule.bind(process),
   );
 }
 
