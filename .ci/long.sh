@@ -47,6 +47,7 @@ if data=$(cd "${MORPHOGEN_TEST_DATA:-../shared/data}" 2>/dev/null && pwd); then
     [ ! -d "$data/mainnet" ] || set -- "-DmainnetBlocks=$data/mainnet" "$@"
     [ ! -d "$data/light-client" ] || set -- "-DlightClient=$data/light-client" "$@"
     [ ! -d "$data/execution-apis" ] || set -- "-DexecutionApis=$data/execution-apis" "$@"
+    [ ! -d "$data/mainnet-calls" ] || set -- "-DmainnetCalls=$data/mainnet-calls" "$@"
 else
     echo "The public test sets were not found. Set MORPHOGEN_TEST_DATA as CONTRIBUTING.md says."
 fi

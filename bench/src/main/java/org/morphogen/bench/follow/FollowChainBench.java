@@ -53,6 +53,7 @@ import org.morphogen.protocol.v1.GetBlockRequest;
 import org.morphogen.protocol.v1.GetChangeListRequest;
 import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.settings.ByteSize;
+import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
 import org.morphogen.transport.GrpcChannels;
@@ -78,6 +79,7 @@ public final class FollowChainBench implements AutoCloseable {
     private final SimulatedEthereumNode ethereum;
     private final LocalCluster cluster;
     private final List<LocalParty> parties;
+    private final Manifest manifest;
     private final long trieBytes;
     private final String size;
     private final PartyFootprint footprint;
@@ -152,6 +154,7 @@ public final class FollowChainBench implements AutoCloseable {
         long tableBytes = snapshot.manifest().tables().stream()
                 .mapToLong(FollowChainBench::bytes)
                 .sum();
+        manifest = snapshot.manifest();
         trieBytes = tableBytes - bytes(snapshot.manifest().table("code").orElseThrow());
         size = String.format(
                 Locale.ROOT,
@@ -274,6 +277,16 @@ public final class FollowChainBench implements AutoCloseable {
                         LinkedHashMap::new,
                         Collectors.toList()));
         return ethereum.publish(chain.next(accounts, slots, writes, withAccessList));
+    }
+
+    /** Adds a block with nothing but these changes, and returns its number. */
+    public long addBlock(List<AccountUpdate> updates, boolean withAccessList) {
+        return ethereum.publish(chain.next(updates, withAccessList));
+    }
+
+    /** Returns a table's size at one party. */
+    public long tableBytes(String name) {
+        return bytes(manifest.table(name).orElseThrow());
     }
 
     /** Returns the first slot of a made contract, with the word that it has now. */

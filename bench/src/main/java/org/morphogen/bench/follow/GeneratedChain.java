@@ -169,6 +169,13 @@ final class GeneratedChain implements AutoCloseable {
         return next(changes, withList);
     }
 
+    /** Makes the next block, which changes only real accounts. */
+    Block next(List<AccountUpdate> updates, boolean withList) {
+        Changes changes = new Changes();
+        updates.forEach(changes::update);
+        return next(changes, withList);
+    }
+
     /** Makes the next block, with which the state grows by a given number of leaves. */
     Block next(BlockWrites writes, NewSlots newSlots) {
         Changes changes = new Changes();
@@ -346,14 +353,29 @@ final class GeneratedChain implements AutoCloseable {
                     one -> setWord(post, one.address(), one.slot(), one.after().orElse(Bytes32.ZERO)));
         }
 
+        void update(AccountUpdate update) {
+            RealAccount now = update.after();
+            ObjectNode storage = transactionOf(now.address(), update.before().value(), now.value(), now.code());
+            update.written().forEach((slot, word) -> setWord(storage, now.address(), slot, word));
+        }
+
         /** Adds a transaction that calls a contract, and returns the storage that its trace has afterwards. */
         private ObjectNode transactionOf(AccountAddress address, AccountValue value, ContractCode code) {
+            return transactionOf(address, value, value, code);
+        }
+
+        private ObjectNode transactionOf(
+                AccountAddress address, AccountValue before, AccountValue value, ContractCode code) {
             ObjectNode diff = transaction();
             ObjectNode pre = diff.withObject("/pre").putObject(address.toString());
-            put(pre, value);
+            put(pre, before);
             pre.put("code", "0x" + HexFormat.of().formatHex(code.bytes()));
             after.put(address, new AccountChange(address, Optional.of(value)));
-            return diff.withObject("/post").putObject(address.toString()).putObject("storage");
+            ObjectNode post = diff.withObject("/post").putObject(address.toString());
+            if (!value.equals(before)) {
+                put(post, value);
+            }
+            return post.putObject("storage");
         }
 
         private void setWord(ObjectNode post, AccountAddress address, Bytes32 slot, Bytes32 word) {

@@ -43,7 +43,8 @@ final class WalletCommand implements Callable<Integer> {
             description = {
                 "Journeys or groups (${DEFAULT-VALUE}):",
                 "listed: list, portfolio, checker, multicall, lens, thousand, nonce, quote;",
-                "libraries: cut, one-other, mixed, reload;",
+                "libraries: cut, one-other, mixed, singles, reload;",
+                "dapps: token, swap, unlisted-quote, two-pools, safe, withdraw, borrow, aave-page;",
                 "plain: batch, balance, network, disturbed;",
                 "unlisted; evm; cover; session;",
                 "unlisted-1000, which takes many minutes and is not among all."
@@ -85,7 +86,7 @@ final class WalletCommand implements Callable<Integer> {
     @Option(
             names = "--against",
             paramLabel = "LAUNCHER",
-            description = "Also run each journey once with the gateway of this other build.")
+            description = "Also run each journey or transaction once with the gateway of this other build.")
     private Optional<Path> against = Optional.empty();
 
     @Option(
@@ -93,6 +94,9 @@ final class WalletCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Stop the other build's session after N minutes, and count its last refresh for the rest.")
     private int againstMinutes = MAX_MINUTES;
+
+    @Mixin
+    private WalletReplay replay = new WalletReplay();
 
     @Mixin
     private StateOptions state = new StateOptions();
@@ -109,6 +113,9 @@ final class WalletCommand implements Callable<Integer> {
         if (minutes < 1 || minutes > MAX_MINUTES || timeoutSeconds < 1) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "--minutes must be 1 to " + MAX_MINUTES + ", and --patience at least 1.");
+        }
+        if (replay.isWanted()) {
+            return replay.run(against, fork, Duration.ofSeconds(timeoutSeconds), report);
         }
         Set<Journey> journeys = Journey.named(names);
         Optional<Line> line = lineText.equals(NO_LINE) ? Optional.empty() : Optional.of(Line.parse(lineText));

@@ -14,6 +14,7 @@ import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import org.morphogen.bench.wallet.Cost;
 import org.morphogen.bench.wallet.Costs;
+import org.morphogen.bench.wallet.Figure;
 import org.morphogen.bench.wallet.Journey;
 
 /**
@@ -84,6 +85,7 @@ record WalletResults(
         if (goals.megabytes().isPresent()) {
             rows.add(row("  its bytes", costs, WalletResults::megabytesOf, Unit.MEGABYTES, goals.megabytes(), ""));
         }
+        goals.figures().forEach((figure, goal) -> rows.add(figure(journey, figure, goal)));
         comparison(journey).ifPresent(rows::add);
         List<Cost> onLine = own.line().of(journey);
         if (!onLine.isEmpty()) {
@@ -99,7 +101,26 @@ record WalletResults(
         return rows;
     }
 
+    private Result figure(Journey journey, Figure figure, Optional<Goal> goal) {
+        ToDoubleFunction<Cost> value = cost -> figure.of(cost.traffic());
+        String detail = other.map(played -> String.format(
+                        Locale.ROOT,
+                        "the other build: %.2f",
+                        median(played.loopback().of(journey), value)))
+                .orElse("");
+        return row("  its " + figure.text(), costs(journey), value, figure.unit(), goal, detail);
+    }
+
     private Optional<Result> comparison(Journey journey) {
+        if (journey == Journey.LATER_START) {
+            return other.map(played -> ratio(
+                    "  the EVM's processor time over the other build's",
+                    costs(journey),
+                    played.loopback().of(journey),
+                    cost -> cost.evmNanos(),
+                    Goal.atMost(0.5),
+                    ""));
+        }
         if (!journey.parts().isEmpty()) {
             List<List<Cost>> parts = journey.parts().stream().map(this::costs).toList();
             double bytes = parts.stream()
@@ -243,7 +264,12 @@ record WalletResults(
     static String brief(List<Cost> costs) {
         return String.format(
                 Locale.ROOT,
-                "%.0f queries, %.2f s, %.1f MB and %.1f of coordinators, EVM %.2f s%s",
+                "%.0f of %.0f waves, %.0f round trips and %.2f scans before the answer, "
+                        + "%.0f queries, %.2f s, %.1f MB and %.1f of coordinators, EVM %.2f s%s",
+                median(costs, cost -> cost.traffic().waves()),
+                median(costs, cost -> cost.traffic().all().size()),
+                median(costs, cost -> cost.traffic().roundTrips()),
+                median(costs, cost -> cost.traffic().scans()),
                 median(costs, cost -> cost.usage().queries()),
                 median(costs, WalletResults::secondsOf),
                 median(costs, WalletResults::megabytesOf),

@@ -9,7 +9,7 @@ import org.morphogen.hash.Keccak256;
 
 /** The few parts of the contract ABI that the wallet's calls need, in hex without a prefix. */
 final class Abi {
-    private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
+    static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
     private static final int SELECTOR_DIGITS = 8;
 
     private Abi() {}

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.morphogen.bench.follow.RealAccount;
 import org.morphogen.bench.follow.SharedHolders;
 import org.morphogen.coordinator.feed.account.AccountAddress;
@@ -68,28 +69,24 @@ record Contracts(JsonNode printed) {
         return Hex.number(printed.path("transferGas")).longValueExact();
     }
 
-    /** Returns the call for a quote of Uniswap V3 that crosses five ticks. */
-    JsonNode quote() {
-        return printed.at("/quote/call");
+    /** Returns a dapp's requests. Each has a {@code call}, and anvil's {@code result} or its estimate of the {@code gas}. */
+    Stream<JsonNode> requests(Journey journey) {
+        return printed.path("requests").required(journey.name()).valueStream();
     }
 
-    /** Returns how the quote's result begins. */
-    String quoted() {
-        return printed.at("/quote/result").asText();
-    }
-
-    /** Returns the contracts that the quote runs. */
-    List<AccountAddress> ofQuote() {
-        return printed.at("/quote/contracts")
+    /** Returns the dapps' contracts that every list has. */
+    List<AccountAddress> listed() {
+        return printed.path("listed")
                 .valueStream()
                 .map(one -> address(one.asText()))
                 .toList();
     }
 
-    /** Returns the deployed contracts. */
+    /** Returns the deployed contracts, and the sender of their transactions. */
     List<RealAccount> accounts() {
         return printed.path("accounts").properties().stream()
-                .filter(entry -> entry.getValue().path("code").asText().length() > 2)
+                .filter(entry -> entry.getValue().path("code").asText().length() > 2
+                        || entry.getKey().equals(printed.path("sender").asText()))
                 .map(entry -> account(entry.getKey(), entry.getValue()))
                 .toList();
     }

@@ -10,13 +10,13 @@ import java.util.Optional;
  * @param evmNanos processor time, likewise
  * @param problem why the wallet did not get the right result, if so
  */
-public record Cost(long nanos, Usage usage, long evmNanos, Optional<String> problem) {
+public record Cost(long nanos, Usage usage, Traffic traffic, long evmNanos, Optional<String> problem) {
     static Cost unplayed(String why) {
-        return new Cost(0, Usage.NONE, 0, Optional.of("not played, since " + why));
+        return new Cost(0, Usage.NONE, Traffic.NONE, 0, Optional.of("not played, since " + why));
     }
 
     /** Returns the same, but failed if something that it rests on has. */
     Cost orFailed(Optional<String> why) {
-        return new Cost(nanos, usage, evmNanos, problem.or(() -> why));
+        return new Cost(nanos, usage, traffic, evmNanos, problem.or(() -> why));
     }
 }

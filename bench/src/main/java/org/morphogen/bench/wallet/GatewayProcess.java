@@ -1,5 +1,6 @@
 package org.morphogen.bench.wallet;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -110,6 +111,11 @@ final class GatewayProcess implements AutoCloseable {
     /** As {@link WalletConnection#ask}. */
     CompletableFuture<Optional<String>> ask(List<Ask> asks, boolean isBatch) {
         return wallet.ask(asks, isBatch, timeout);
+    }
+
+    /** As {@link WalletConnection#reply}. */
+    JsonNode reply(String method, List<Object> parameters) {
+        return wallet.reply(method, parameters, timeout);
     }
 
     /** Returns whether it has ended, or may still work on a request that the wallet gave up. */

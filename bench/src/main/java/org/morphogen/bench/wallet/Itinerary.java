@@ -31,6 +31,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
             portfolios();
         }
         new LibraryJourneys(stage, build, costs).play(chosen);
+        new DappJourneys(stage, build, costs).play(chosen);
         if (hasAny(Journey.THOUSAND)) {
             thousand();
         }
@@ -82,7 +83,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
             twice(visit, Journey.MULTICALL, Journey.MULTICALL_AGAIN, many(visit, 2), portfolio()::byMulticall);
             twice(visit, Journey.LENS, Journey.LENS_AGAIN, many(visit, 3), portfolio()::byLens);
             if (hasAny(Journey.QUOTE)) {
-                costs.add(Journey.QUOTE, visit.ask(portfolio().quote()));
+                costs.add(Journey.QUOTE, visit.ask(portfolio().ofDapp(Journey.QUOTE, stage.fork()), false));
             }
         }
     }

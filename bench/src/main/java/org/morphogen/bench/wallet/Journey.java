@@ -1,9 +1,12 @@
 package org.morphogen.bench.wallet;
 
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.bench.measure.Goal;
@@ -24,17 +27,42 @@ public enum Journey {
     UNCUT("libraries", "cut", "200 tokens in one request", Goals.NONE),
     VIEM("libraries", "cut", "200 tokens by viem's default multicall", Goals.of(6, 0, 7)),
     NAMING_LENS("libraries", "cut", "200 tokens by a lens with symbols and names", Goals.of(6, 0, 7)),
-    ONE_OTHER("libraries", "one-other", "20 listed tokens and 1 other behind a proxy, by viem", Goals.of(0, 12, 10)),
+    ONE_OTHER(
+            "libraries",
+            "one-other",
+            "20 listed tokens and 1 other behind a proxy, by viem",
+            Goals.of(0, 8.5, 9).depth(12, 3.3)),
     LISTED_PART("libraries", "mixed", "195 listed tokens by Multicall3", Goals.NONE),
-    OTHER_PART("libraries", "mixed", "5 other tokens by Multicall3", Goals.NONE),
+    OTHER_PART(
+            "libraries",
+            "mixed",
+            "5 other tokens by Multicall3",
+            Goals.of(0, 5, 0).depth(20, 4.4)),
     MIXED("libraries", "mixed", "195 listed and 5 others by Multicall3", Goals.NONE),
     MIXED_BY_VIEM("libraries", "mixed", "195 listed and 5 others by viem", Goals.NONE),
+    SINGLES("libraries", "singles", "a batch of 100 single balanceOf calls", Goals.NONE),
     RELOAD("libraries", "reload", "200 tokens after a restart, ten blocks later", Goals.noLookup(0, 0)),
     THOUSAND("listed", "thousand", "1,000 tokens by checker", Goals.of(14, 85, 18)),
     THOUSAND_AGAIN("listed", "thousand", "1,000 again, all changed", Goals.noLookup(0, 3)),
-    NONCE("listed", "nonce", "a nonce and an estimate", Goals.NONE),
+    NONCE(
+            "listed",
+            "nonce",
+            "a nonce and an estimate",
+            Goals.of(0, 4.3, 0).depth(2, 1.1).with(Figure.WAVES, 1)),
     NONCE_BESIDE("listed", "nonce", "the same while 1,000 tokens load", Goals.of(0, 0, 10)),
     QUOTE("listed", "quote", "a Uniswap V3 quote", Goals.of(11, 11, 0)),
+    TOKEN("dapps", "token", "a token that is not listed", Goals.of(0, 5, 0).depth(5, 1.1)),
+    PROXY("dapps", "token", "such a token behind a proxy", Goals.of(0, 5, 0).depth(10, 2.2)),
+    BEACON("dapps", "token", "such a token behind a beacon", Goals.of(0, 5, 0).depth(15, 3.3)),
+    SWAP("dapps", "swap", "the estimate of a Uniswap V2 swap", Goals.onMainnet(0, 0, 0)),
+    UNLISTED_QUOTE("dapps", "unlisted-quote", "the quote with its pool not listed", Goals.onMainnet(0, 0, 0)),
+    TWO_POOL_QUOTE("dapps", "two-pools", "a quote through two such pools", Goals.onMainnet(18, 13, 11.5)),
+    SAFE("dapps", "safe", "the estimate of a Safe's execution", Goals.onMainnet(8, 5.5, 4.7)),
+    WITHDRAW("dapps", "withdraw", "the estimate of Aave's withdraw", Goals.onMainnet(30, 22, 18)),
+    BORROW("dapps", "borrow", "the estimate of Aave's borrow", Goals.onMainnet(30, 22, 17)),
+    BORROW_AGAIN("dapps", "borrow", "the borrow again after a restart", Goals.onMainnet(5, 12, 5)),
+    AAVE_PAGE("dapps", "aave-page", "Aave's page with 8 reserves", Goals.onMainnet(48, 58, 33)),
+    AAVE_PAGE_AGAIN("dapps", "aave-page", "the page again after a restart", Goals.onMainnet(9, 27, 13)),
     UNLISTED("unlisted", "unlisted-200", "200 tokens that are not listed, by checker", Goals.of(60, 200, 0)),
     /** Takes many minutes, so only its own name picks it. */
     UNLISTED_THOUSAND("unlisted-1000", "unlisted-1000", "1,000 tokens that are not listed, by checker", Goals.NONE),
@@ -64,17 +92,39 @@ public enum Journey {
      *
      * @param passes on loopback
      * @param seconds on {@link Line#HOME}
+     * @param figures those that get a row of their own
      */
-    public record Goals(boolean allowLookups, Optional<Goal> passes, Optional<Goal> megabytes, Optional<Goal> seconds) {
+    public record Goals(
+            boolean allowLookups,
+            Optional<Goal> passes,
+            Optional<Goal> megabytes,
+            Optional<Goal> seconds,
+            Map<Figure, Optional<Goal>> figures) {
         static final Goals NONE = of(0, 0, 0);
 
         /** 0 stands for no goal. */
         static Goals of(double passes, double megabytes, double seconds) {
-            return new Goals(true, atMost(passes), atMost(megabytes), atMost(seconds));
+            return new Goals(true, atMost(passes), atMost(megabytes), atMost(seconds), Map.of());
         }
 
         static Goals noLookup(double megabytes, double seconds) {
-            return new Goals(false, Optional.empty(), atMost(megabytes), atMost(seconds));
+            return new Goals(false, Optional.empty(), atMost(megabytes), atMost(seconds), Map.of());
+        }
+
+        static Goals onMainnet(double waves, double megabytes, double seconds) {
+            return NONE.with(Figure.WAVES, waves)
+                    .with(Figure.MAINNET_BYTES, megabytes)
+                    .with(Figure.MAINNET_TIME, seconds);
+        }
+
+        Goals depth(double roundTrips, double scans) {
+            return with(Figure.ROUND_TRIPS, roundTrips).with(Figure.SCANS, scans);
+        }
+
+        Goals with(Figure figure, double max) {
+            Map<Figure, Optional<Goal>> more = new TreeMap<>(figures);
+            more.put(figure, atMost(max));
+            return new Goals(allowLookups, passes, megabytes, seconds, Collections.unmodifiableMap(more));
         }
 
         private static Optional<Goal> atMost(double value) {

@@ -8,6 +8,7 @@ import java.util.Set;
 record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
     private static final int MANY = 200;
     private static final int OTHERS = 5;
+    private static final int SINGLES = 100;
     private static final int BLOCKS_AWAY = 10;
     /** Stored values are carried from a multiple of 32 blocks, and the parties have no header of the snapshot's block 0. */
     private static final int FIRST_RESTORABLE_BLOCK = 32;
@@ -23,6 +24,9 @@ record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
         if (chosen.contains(Journey.MIXED)) {
             mixed();
         }
+        if (chosen.contains(Journey.SINGLES)) {
+            singles();
+        }
         if (chosen.contains(Journey.RELOAD)) {
             reload();
         }
@@ -34,6 +38,15 @@ record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
             costs.add(Journey.UNCUT, visit.ask(portfolio.byMulticall(Holdings.of(0, 0, MANY))));
             costs.add(Journey.VIEM, visit.ask(portfolio.byViem(Holdings.of(1, MANY, MANY)), false));
             costs.add(Journey.NAMING_LENS, visit.ask(portfolio.byNamingLens(Holdings.of(2, 2 * MANY, MANY))));
+        }
+    }
+
+    private void singles() throws IOException, InterruptedException {
+        List<Ask> asks = Holdings.of(0, 0, SINGLES).all().stream()
+                .map(stage.portfolio()::byToken)
+                .toList();
+        try (Visit visit = Visit.withListRead(stage, build, costs, SINGLES)) {
+            costs.add(Journey.SINGLES, visit.ask(asks, true));
         }
     }
 

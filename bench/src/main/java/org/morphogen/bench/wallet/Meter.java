@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.transport.Endpoint;
@@ -31,6 +33,7 @@ final class Meter implements AutoCloseable {
     private final List<Endpoint> unmeteredCoordinators = new CopyOnWriteArrayList<>();
     private final List<MeteredNode> nodes = new CopyOnWriteArrayList<>();
     private final AtomicInteger network = new AtomicInteger();
+    private final WaveLog waves = new WaveLog(System::nanoTime);
 
     private volatile Optional<Links> links = Optional.empty();
 
@@ -58,7 +61,8 @@ final class Meter implements AutoCloseable {
     void prepare(LocalCluster cluster, LocalParty party, WalletBench.Nodes layout) throws IOException {
         for (int index = 0; index < layout.count(); index++) {
             MeteredNode node = new MeteredNode(party.number(), cluster.freeEndpoint(), cluster.freeEndpoint());
-            Endpoint advertised = relay(layout.front().before(cluster, node), nodeBytes);
+            boolean isTapped = party.number() == 0 && layout.equals(WalletBench.Nodes.ONE);
+            Endpoint advertised = relay(layout.front().before(cluster, node), nodeBytes, isTapped);
             Files.writeString(
                     party.nodeSettings(index),
                     "httpListen: %s%nclients:%n  listen: %s%n  advertise: %s%n"
@@ -66,8 +70,13 @@ final class Meter implements AutoCloseable {
                     StandardOpenOption.APPEND);
             nodes.add(node);
         }
-        coordinators.add(relay(party.coordinator(), coordinatorBytes));
+        coordinators.add(relay(party.coordinator(), coordinatorBytes, false));
         unmeteredCoordinators.add(party.coordinator());
+    }
+
+    /** Returns the waves that party 0 gets; none unless its nodes are {@link WalletBench.Nodes#ONE}. */
+    WaveLog waves() {
+        return waves;
     }
 
     ViewMeter watchViews() {
@@ -89,13 +98,13 @@ final class Meter implements AutoCloseable {
         return all;
     }
 
-    private Endpoint relay(Endpoint to, LongAdder bytes) throws IOException {
+    private Endpoint relay(Endpoint to, LongAdder bytes, boolean isTapped) throws IOException {
         ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         relays.add(server);
         Thread.ofPlatform().daemon().start(() -> {
             while (!server.isClosed()) {
                 try {
-                    connect(server.accept(), to, bytes);
+                    connect(server.accept(), to, bytes, isTapped);
                 } catch (IOException e) {
                     // Closed, or the party is not there yet.
                 }
@@ -104,23 +113,34 @@ final class Meter implements AutoCloseable {
         return new Endpoint("127.0.0.1", server.getLocalPort());
     }
 
-    private void connect(Socket client, Endpoint to, LongAdder bytes) throws IOException {
+    private void connect(Socket client, Endpoint to, LongAdder bytes, boolean isTapped) throws IOException {
         try {
             Socket party = new Socket(to.host(), to.port());
             Optional<Links> line = links;
             Duration roundTrip = line.map(Links::roundTrip).orElse(Duration.ZERO);
-            Thread.ofPlatform().daemon().start(() -> copy(client, party, roundTrip, line.map(Links::up), bytes));
-            Thread.ofPlatform().daemon().start(() -> copy(party, client, roundTrip, line.map(Links::down), bytes));
+            Optional<QueryTap> tap = isTapped ? Optional.of(new QueryTap(waves)) : Optional.empty();
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> copy(client, party, roundTrip, line.map(Links::up), bytes, tap.map(QueryTap::up)));
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> copy(party, client, roundTrip, line.map(Links::down), bytes, tap.map(QueryTap::down)));
         } catch (IOException e) {
             client.close();
         }
     }
 
-    private void copy(Socket from, Socket to, Duration roundTrip, Optional<ShapedLink> link, LongAdder bytes) {
+    private void copy(
+            Socket from,
+            Socket to,
+            Duration roundTrip,
+            Optional<ShapedLink> link,
+            LongAdder bytes,
+            Optional<Consumer<ByteBuffer>> tap) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
-            InputStream sent = untilNetworkChanges(from.getInputStream());
+            InputStream sent = untilNetworkChanges(from.getInputStream(), tap);
             // TCP's handshake.
             Thread.sleep(roundTrip);
             if (link.isPresent()) {
@@ -135,7 +155,7 @@ final class Meter implements AutoCloseable {
         }
     }
 
-    private InputStream untilNetworkChanges(InputStream sent) {
+    private InputStream untilNetworkChanges(InputStream sent, Optional<Consumer<ByteBuffer>> tap) {
         int own = network.get();
         return new FilterInputStream(sent) {
             @Override
@@ -143,6 +163,9 @@ final class Meter implements AutoCloseable {
                 int count = in.read(into, offset, length);
                 while (count >= 0 && network.get() != own) {
                     count = in.read(into, offset, length);
+                }
+                if (count > 0 && tap.isPresent()) {
+                    tap.get().accept(ByteBuffer.wrap(into, offset, count));
                 }
                 return count;
             }

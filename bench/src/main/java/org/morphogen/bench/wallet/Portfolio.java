@@ -1,10 +1,12 @@
 package org.morphogen.bench.wallet;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.account.AccountAddress;
@@ -21,6 +23,9 @@ final class Portfolio {
     private static final double ESTIMATE_TOLERANCE = 0.02;
     /** What geth 1.17.12 estimates for the transfer above anvil, whose rules are those before Amsterdam. */
     private static final long AMSTERDAM_TRANSFER_GAS = 8_775;
+    /** Likewise for the dapps' transactions. */
+    private static final Map<Journey, Long> AMSTERDAM_GAS =
+            Map.of(Journey.SWAP, 211_312L, Journey.SAFE, 16_823L, Journey.BORROW, 54_619L, Journey.WITHDRAW, 40_367L);
     /** viem's {@code batchSize} is 1,024 bytes of inner call data, and a {@code balanceOf} has 36. */
     private static final int BALANCES_IN_VIEMS_BATCH = 1024 / 36;
 
@@ -34,14 +39,14 @@ final class Portfolio {
     }
 
     /**
-     * Returns a list of public contracts: Multicall3, the checkers, the quote's contracts, and the first {@code count}
+     * Returns a list of public contracts: Multicall3, the checkers, some of the dapps' contracts, and the first {@code count}
      * tokens.
      */
     List<String> list(int count) {
         return Stream.of(
                         Stream.of(contracts.multicall()),
                         IntStream.range(0, Tokens.CHECKERS).mapToObj(Tokens::checker),
-                        contracts.ofQuote().stream(),
+                        contracts.listed().stream(),
                         IntStream.range(0, count).mapToObj(Tokens::token))
                 .flatMap(addresses -> addresses.map(AccountAddress::toString))
                 .toList();
@@ -106,9 +111,31 @@ final class Portfolio {
         return call(Tokens.token(holding.token()), balanceOf(holding), balance(holding));
     }
 
-    Ask quote() {
+    /** The requests of a journey whose contracts were deployed on anvil. */
+    List<Ask> ofDapp(Journey journey, Fork fork) {
+        long moreGas = fork == Fork.AMSTERDAM ? AMSTERDAM_GAS.getOrDefault(journey, 0L) : 0;
+        return contracts
+                .requests(journey)
+                .map(request -> request.has("gas") ? estimate(request, moreGas) : view(request))
+                .toList();
+    }
+
+    private static Ask estimate(JsonNode request, long moreGas) {
+        long gas = Hex.smallNumber(request.path("gas")) + moreGas;
+        return new Ask("eth_estimateGas", List.of(request.path("call"), "latest"), result -> isNear(result, gas));
+    }
+
+    private static Ask view(JsonNode request) {
+        StringBuilder pattern = new StringBuilder(request.path("result").asText());
+        if (request.has("ignoredWord")) {
+            int from = "0x".length()
+                    + Abi.WORD_DIGITS * request.path("ignoredWord").asInt();
+            pattern.replace(from, from + Abi.WORD_DIGITS, ".".repeat(Abi.WORD_DIGITS));
+        }
         return new Ask(
-                "eth_call", List.of(contracts.quote(), "latest"), result -> result.startsWith(contracts.quoted()));
+                "eth_call",
+                List.of(request.path("call"), "latest"),
+                Pattern.compile(pattern.toString()).asMatchPredicate());
     }
 
     /** The nonce and the estimate for a transfer of a token that has no proxy. */

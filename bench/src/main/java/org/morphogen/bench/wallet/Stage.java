@@ -1,8 +1,5 @@
 package org.morphogen.bench.wallet;
 
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +22,6 @@ record Stage(
         Fork fork) {
     private static final int CHANGED_ACCOUNTS = 100;
     private static final int CHANGED_SLOTS = 200;
-    private static final String EVM_SCRIPTS = "evm-*.mjs";
 
     /** Returns the same parties and gateways under other rules. No block of Osaka can follow one of Amsterdam. */
     Stage under(Fork later) {
@@ -37,25 +33,11 @@ record Stage(
         return parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, writes, fork == Fork.AMSTERDAM);
     }
 
-    /** Returns a folder for a gateway that has nothing but the EVM, which takes npm a while to make. */
-    Path newGatewayFolder() throws IOException {
-        Path own = Files.createTempDirectory(folder, "gateway-");
-        copyEvm(folder, own);
-        return own;
+    Traffic traffic(long answeredAt) {
+        return meter.waves().traffic(answeredAt, table -> parties.tableBytes(table.nameInSnapshot()));
     }
 
-    /** Keeps a gateway's EVM for later ones. */
-    void keepEvm(Path gatewayFolder) throws IOException {
-        copyEvm(gatewayFolder, folder);
-    }
-
-    private static void copyEvm(Path from, Path to) throws IOException {
-        try (DirectoryStream<Path> scripts = Files.newDirectoryStream(from, EVM_SCRIPTS)) {
-            for (Path script : scripts) {
-                if (Files.notExists(to.resolve(script.getFileName()))) {
-                    Files.copy(script, to.resolve(script.getFileName()));
-                }
-            }
-        }
+    GatewayFolders gateways() {
+        return new GatewayFolders(folder);
     }
 }

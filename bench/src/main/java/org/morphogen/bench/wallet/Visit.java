@@ -34,7 +34,7 @@ final class Visit implements AutoCloseable {
         Answer run() throws IOException, InterruptedException;
     }
 
-    private record Answer(long nanos, Optional<String> problem) {}
+    private record Answer(long nanos, long endedAt, Optional<String> problem) {}
 
     /**
      * Starts a gateway whose list has the first {@code listed} tokens.
@@ -48,7 +48,7 @@ final class Visit implements AutoCloseable {
         this.build = build;
         this.costs = costs;
         this.flags = List.of(flags);
-        folder = stage.newGatewayFolder();
+        folder = stage.gateways().create();
         list = Files.write(
                 stage.folder().resolve("list-" + listed + ".txt"),
                 stage.portfolio().list(listed));
@@ -66,7 +66,7 @@ final class Visit implements AutoCloseable {
     private GatewayProcess start() throws IOException, InterruptedException {
         long block = stage.addBlock(List.of());
         GatewayProcess started = new GatewayProcess(build, stage.settings(), list, folder, stage.timeout(), flags);
-        stage.keepEvm(folder);
+        stage.gateways().keepEvm(folder);
         started.awaitBlock(block);
         Thread.sleep(SETTLING);
         return started;
@@ -133,7 +133,10 @@ final class Visit implements AutoCloseable {
             Optional<String> tooLate = loading.isDone() ? Optional.of("the load had ended before") : Optional.empty();
             Answer answer = timed(asks, false);
             Optional<String> ofLoad = loading.join().map(why -> "the load: " + why);
-            return new Answer(answer.nanos(), answer.problem().or(() -> ofLoad).or(() -> tooLate));
+            return new Answer(
+                    answer.nanos(),
+                    answer.endedAt(),
+                    answer.problem().or(() -> ofLoad).or(() -> tooLate));
         });
     }
 
@@ -152,7 +155,7 @@ final class Visit implements AutoCloseable {
         gateway.awaitQuiet();
         return measure(() -> {
             Thread.sleep(time);
-            return new Answer(time.toNanos(), Optional.empty());
+            return new Answer(time.toNanos(), System.nanoTime(), Optional.empty());
         });
     }
 
@@ -166,12 +169,14 @@ final class Visit implements AutoCloseable {
     private Answer timed(List<Ask> asks, boolean isBatch) {
         long begin = System.nanoTime();
         Optional<String> problem = gateway.ask(asks, isBatch).join();
-        return new Answer(System.nanoTime() - begin, problem);
+        long end = System.nanoTime();
+        return new Answer(end - begin, end, problem);
     }
 
     private Cost measure(Action action) throws IOException, InterruptedException {
         Usage before = stage.meter().usage();
         long evmNanos = gateway.evmNanos();
+        stage.meter().waves().clear();
         Answer answer = action.run();
         if (!gateway.hasUnanswered()) {
             gateway.awaitQuiet();
@@ -179,6 +184,7 @@ final class Visit implements AutoCloseable {
         return new Cost(
                         answer.nanos(),
                         stage.meter().usage().since(before),
+                        stage.traffic(answer.endedAt()),
                         Math.max(0, gateway.evmNanos() - evmNanos),
                         answer.problem())
                 .orFailed(listProblem);

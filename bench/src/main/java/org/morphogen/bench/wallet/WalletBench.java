@@ -103,8 +103,8 @@ public final class WalletBench implements AutoCloseable {
     }
 
     /**
-     * Runs a wallet on loopback, faster than in real time: it opens, refreshes once a minute, and makes two new calls. All its
-     * balances change each minute.
+     * Runs a wallet on loopback, faster than in real time: it opens, refreshes once a minute, makes two new calls and
+     * estimates a swap. All its balances change each minute.
      *
      * @param unplayed number of further minutes, which are counted with the cost of the last refresh
      */
@@ -143,7 +143,8 @@ public final class WalletBench implements AutoCloseable {
                 costs.add(Journey.REFRESH, all.getLast());
                 if (minute == Math.ceilDiv(minutes, 2)) {
                     all.add(visit.ask(portfolio.byToken(UNLISTED)));
-                    all.add(visit.ask(portfolio.quote()));
+                    all.add(visit.ask(portfolio.ofDapp(Journey.QUOTE, stage.fork()), false));
+                    all.add(visit.ask(portfolio.ofDapp(Journey.SWAP, stage.fork()), false));
                 }
             }
             costs.noteViews(views.bytes());
@@ -153,6 +154,7 @@ public final class WalletBench implements AutoCloseable {
                     new Cost(
                             all.stream().mapToLong(Cost::nanos).sum() + unplayed * last.nanos(),
                             stage.meter().usage().since(before).plus(unplayed, last.usage()),
+                            all.stream().map(Cost::traffic).reduce(Traffic.NONE, Traffic::plus),
                             all.stream().mapToLong(Cost::evmNanos).sum() + unplayed * last.evmNanos(),
                             all.stream().flatMap(one -> one.problem().stream()).findFirst()));
         }

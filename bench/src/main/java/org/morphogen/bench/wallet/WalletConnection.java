@@ -57,6 +57,13 @@ public final class WalletConnection implements AutoCloseable {
                 .exceptionally(failure -> Optional.of(giveUp(Throwables.getRootCause(failure), timeout)));
     }
 
+    /** Returns a request's whole reply, and fails if none comes in time. */
+    JsonNode reply(String method, List<Object> parameters, Duration timeout) {
+        return post(request(new Ask(method, parameters, _ -> true), 0))
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
     /** Returns whether a request has had no reply. */
     boolean hasUnanswered() {
         return hasUnanswered;

@@ -177,8 +177,24 @@ class BenchCommandTest {
         assertThat(out.toString())
                 .contains("1,000 tokens by checker", "on the line", "the session: keys a row", "most resident memory")
                 .containsPattern("its views +0\\.\\d+ MB .* whole views: (?!0\\.00)")
-                .contains("the fork is amsterdam")
+                .contains("the fork is amsterdam", "Aave's page with 8 reserves", "its bytes on mainnet, computed")
+                .containsPattern("one balance .* 1 of 1 waves, 2 round trips")
                 .doesNotContain("with access lists");
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void realTransactionsAreReplayed() {
+        Path file = Path.of(System.getProperty("mainnetCalls", "")).resolve("calls.json.gz");
+        assumeTrue(Files.exists(file), "needs the test set mainnet-calls");
+        Path plot = folder.resolve("waves.svg");
+
+        int code = run("wallet", "--transactions=" + file, "--sample=6", "--fork=osaka", "--plot=" + plot);
+
+        assertThat(code).as(out + " " + err).isZero();
+        assertThat(out.toString()).containsPattern("mean waves +[1-9].* goal at most");
+        assertThat(plot).content().contains("real transactions");
     }
 
     @Test
@@ -245,6 +261,8 @@ class BenchCommandTest {
         assertThat(err.toString()).contains("moon", "unlisted-1000");
         assertThat(run("wallet", "--fork=prague")).isEqualTo(2);
         assertThat(err.toString()).contains("prague", "AMSTERDAM");
+        assertThat(run("wallet", "--sample=3")).isEqualTo(2);
+        assertThat(err.toString()).contains("need --transactions");
     }
 
     private int run(String... arguments) {

@@ -9,6 +9,7 @@ import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.wallet.Cost;
 import org.morphogen.bench.wallet.Costs;
 import org.morphogen.bench.wallet.Journey;
+import org.morphogen.bench.wallet.Traffic;
 import org.morphogen.bench.wallet.Usage;
 
 class WalletResultsTest {
@@ -69,7 +70,7 @@ class WalletResultsTest {
 
     @Test
     void aFailedRequestIsNamedAndReachesNoGoal() {
-        loopback.add(Journey.THOUSAND, new Cost(SECOND, USAGE, 0, Optional.of("execution aborted")));
+        loopback.add(Journey.THOUSAND, new Cost(SECOND, USAGE, Traffic.NONE, 0, Optional.of("execution aborted")));
 
         WalletResults results = results(true);
         assertThat(results.hasFailures()).isTrue();
@@ -97,7 +98,7 @@ class WalletResultsTest {
     }
 
     private static Cost cost(int seconds, int evmSeconds) {
-        return new Cost(seconds * SECOND, USAGE, evmSeconds * SECOND, Optional.empty());
+        return new Cost(seconds * SECOND, USAGE, Traffic.NONE, evmSeconds * SECOND, Optional.empty());
     }
 
     private static Costs costs() {

@@ -1,0 +1,119 @@
+package org.morphogen.bench.wallet;
+
+import java.util.stream.Stream;
+import org.morphogen.addressing.Folds;
+import org.morphogen.addressing.LaneChoice;
+import org.morphogen.coordinator.building.state.StateTables;
+import org.morphogen.dpf.DpfDomain;
+import org.morphogen.dpf.DpfKeyCodec;
+import org.morphogen.transport.Limits;
+
+/**
+ * Computes what observed waves would take with mainnet's tables, on the home line and an idle server like the default one of
+ * {@code bench sizing}. Upload, scan, download and pause follow one another. Framing, plain reads and the EVM's runs
+ * before the first wave and after the last are left out.
+ */
+public final class Mainnet {
+    private static final double BYTES_A_SECOND = 350e9;
+    private static final double KEY_BYTES_A_SECOND = 34_000e9;
+    private static final double PAUSE_SECONDS = 0.02;
+    private static final int LEAVES_PER_PAUSE = 16;
+    private static final int LARGE_ACCOUNTS = 16;
+    private static final int WAYS = 3;
+    private static final int PARTIES = 2;
+    private static final double BYTES_PER_MEGABIT = 1e6 / Byte.SIZE;
+
+    /** What some lookups in one table cost. The bytes are those of both parties. */
+    private record Load(double upBytes, double downBytes, int keysPerRow) {
+        Load plus(Load more) {
+            return new Load(upBytes + more.upBytes, downBytes + more.downBytes, keysPerRow + more.keysPerRow);
+        }
+    }
+
+    private Mainnet() {}
+
+    /** Returns the scans before the answer. */
+    public static double scans(Traffic traffic) {
+        return traffic.awaited().stream()
+                .mapToDouble(wave -> wave.scans(Mainnet::bytes))
+                .sum();
+    }
+
+    /** Returns the keys and rows of the whole burst. */
+    public static double megabytes(Traffic traffic) {
+        return traffic.all().stream()
+                .flatMap(wave -> tables(wave).map(table -> load(table, wave.lookups(table))))
+                .mapToDouble(load -> (load.upBytes() + load.downBytes()) / 1e6)
+                .sum();
+    }
+
+    /** Returns the time until the answer. */
+    public static double seconds(Traffic traffic) {
+        return traffic.awaited().stream().mapToDouble(Mainnet::secondsOf).sum();
+    }
+
+    private static double secondsOf(SeenWave wave) {
+        int pauses = (wave.roundTrips() - 1) * Math.ceilDiv(wave.accounts() + wave.slots(), LEAVES_PER_PAUSE);
+        return tables(wave)
+                        .mapToDouble(table -> secondsOf(table, load(table, wave.lookups(table))))
+                        .sum()
+                + wave.roundTrips() * (Line.HOME.roundTrip().toMillis() / 1e3)
+                + (pauses + gap(wave)) * PAUSE_SECONDS;
+    }
+
+    private static double secondsOf(Table table, Load load) {
+        return load.upBytes() / BYTES_PER_MEGABIT / Line.HOME.upMegabits()
+                + bytes(table) * Math.hypot(1 / BYTES_A_SECOND, load.keysPerRow() / KEY_BYTES_A_SECOND)
+                + load.downBytes() / BYTES_PER_MEGABIT / Line.HOME.downMegabits();
+    }
+
+    /** Returns the protocol's gap, in pauses. A wide wave without code looks like a large one, and gets its longer gap. */
+    private static int gap(SeenWave wave) {
+        if (wave.accounts() < LARGE_ACCOUNTS) {
+            return 2;
+        }
+        return wave.codePages() > 0 ? 12 : 6;
+    }
+
+    private static Stream<Table> tables(SeenWave wave) {
+        return Stream.of(Table.values()).filter(table -> wave.lookups(table) > 0);
+    }
+
+    /** Chooses messages, folds and lanes as a client does. */
+    private static Load load(Table table, int lookups) {
+        if (lookups > LaneChoice.MAX_LOOKUPS) {
+            return load(table, Limits.MAX_KEYS_PER_WAY).plus(load(table, lookups - Limits.MAX_KEYS_PER_WAY));
+        }
+        int rowBytes = rowBytes(table);
+        long rows =
+                DpfDomain.ROWS_PER_LEAF * (long) Math.ceil(bytes(table) / WAYS / rowBytes / DpfDomain.ROWS_PER_LEAF);
+        return Folds.of(lookups, rows, rowBytes)
+                .map(folds -> message(rows, lookups, folds.answerBytes(), folds.folds()))
+                .or(() -> LaneChoice.of(lookups, rows, rowBytes)
+                        .map(line -> message(rows, line.lanes() * line.keysPerLane(), rowBytes, line.lanes())))
+                .orElseGet(() -> message(rows, lookups, rowBytes, lookups));
+    }
+
+    private static Load message(long rows, int keys, int answerBytes, int keysPerRow) {
+        double sent = (double) PARTIES * WAYS * keys;
+        return new Load(sent * DpfKeyCodec.encodedBytes(new DpfDomain(rows).depth()), sent * answerBytes, keysPerRow);
+    }
+
+    private static double bytes(Table table) {
+        return switch (table) {
+            case ACCOUNT_BRANCHES -> 0.8e9;
+            case ACCOUNT_GROUPS -> 26.3e9;
+            case SLOT_BRANCHES -> 5.4e9;
+            case SLOT_GROUPS -> 87e9;
+            case CODE -> 21.2e9;
+        };
+    }
+
+    private static int rowBytes(Table table) {
+        return switch (table) {
+            case ACCOUNT_BRANCHES, SLOT_BRANCHES -> StateTables.BRANCHES.rowBytes();
+            case ACCOUNT_GROUPS, SLOT_GROUPS -> StateTables.GROUPS.rowBytes();
+            case CODE -> StateTables.CODE_PAGES.rowBytes();
+        };
+    }
+}

@@ -1,0 +1,23 @@
+package org.morphogen.bench.wallet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MainnetTest {
+    /** 64 lookups of branches take 72 keys of 279 bytes in lanes, and 8 of groups as many keys of 295 bytes in folds. */
+    @Test
+    void paddingCostsBytesButNoTime() {
+        SeenWave wave = new SeenWave(0, 8, 0);
+        Traffic traffic = new Traffic(List.of(wave, wave), List.of(wave), 0);
+        double up = 6 * (72 * 279 + 8 * 295);
+        double down = 6 * (72 * 560 + 8 * 4099);
+
+        assertThat(Mainnet.megabytes(traffic)).isCloseTo(2 * (up + down) / 1e6, within(1e-9));
+        assertThat(Mainnet.scans(traffic)).isCloseTo(92.4 / 119.5, within(1e-9));
+        assertThat(Mainnet.seconds(traffic))
+                .isCloseTo(up / 1.25e6 + 92.4 / 350 + down / 6.25e6 + 2 * 0.04 + 3 * 0.02, within(0.001));
+    }
+}
