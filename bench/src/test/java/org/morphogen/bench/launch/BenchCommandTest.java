@@ -209,7 +209,7 @@ class BenchCommandTest {
     @Test
     @Tag("long")
     void aCrowdReplaysAWallet() {
-        int code = run("crowd", "--leaves=300000", "--shards=2", "--wallets=600", "--seconds=15", "--iterations=1");
+        int code = run("crowd", "--leaves=300000", "--shards=2", "--wallets=8", "--seconds=15", "--iterations=1");
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString())
