@@ -29,6 +29,8 @@ public record RecordedTransaction(
             Abi.selector("transferFrom(address,address,uint256)"),
             Abi.selector("approve(address,uint256)"));
     private static final int OTHERS_PER_SIMPLE = 4;
+    /** Keeps a contract's storage from being empty, which would spare the wallet the lookups of its slots. */
+    private static final Bytes32 FILLER = Bytes32.parse("5a".repeat(Bytes32.LENGTH));
 
     /** An account with those of its slots that are known, empty ones included. */
     public record Account(BigInteger balance, long nonce, ContractCode code, Map<Bytes32, Bytes32> words) {
@@ -40,12 +42,12 @@ public record RecordedTransaction(
         }
 
         RealAccount at(AccountAddress address) {
-            return new RealAccount(
-                    address,
-                    new AccountValue(balance, nonce, code.hash()),
-                    code,
-                    Map.copyOf(Maps.filterValues(words, word -> !Bytes32.ZERO.equals(word))),
-                    SharedHolders.NONE);
+            Map<Bytes32, Bytes32> stored = new HashMap<>(Maps.filterValues(words, word -> !Bytes32.ZERO.equals(word)));
+            if (!words.isEmpty()) {
+                stored.put(FILLER, FILLER);
+            }
+            AccountValue value = new AccountValue(balance, nonce, code.hash());
+            return new RealAccount(address, value, code, stored, SharedHolders.NONE);
         }
     }
 
