@@ -23,14 +23,11 @@ import picocli.CommandLine.Option;
 
 /** The part of {@code morphogen bench wallet} that replays real transactions. */
 final class WalletReplay {
-    private static final int DEFAULT_PAUSE_MILLIS = 20;
-    private static final int MAX_PAUSE_MILLIS = 1000;
-
     @Option(
             names = "--transactions",
             paramLabel = "FILE",
             description = "In place of the journeys, have a new wallet estimate each real transaction of this file,"
-                    + " in a small state on loopback. docs/performance.md has the format.")
+                    + " in a small state on the home line. docs/performance.md has the format.")
     private Optional<Path> file = Optional.empty();
 
     @Option(
@@ -41,28 +38,18 @@ final class WalletReplay {
                             + " evenly spaced in the file.")
     private Optional<Integer> sample = Optional.empty();
 
-    @Option(
-            names = "--round-pause",
-            paramLabel = "MILLISECONDS",
-            description =
-                    "The gateways' roundPause in a replay (" + DEFAULT_PAUSE_MILLIS
-                            + "). With a longer one, fewer waves leave empty while a slow EVM runs. Computed times assume the default.")
-    private Optional<Integer> pauseMillis = Optional.empty();
-
     @Option(names = "--plot", paramLabel = "FILE", description = "Draw the replayed transactions' waves, as SVG.")
     private Optional<Path> plot = Optional.empty();
 
     boolean isWanted() {
-        return file.isPresent() || sample.isPresent() || pauseMillis.isPresent() || plot.isPresent();
+        return file.isPresent() || sample.isPresent() || plot.isPresent();
     }
 
     /** Returns the exit code. */
     int run(Optional<Path> against, Fork fork, Duration timeout, ReportOptions report)
             throws IOException, InterruptedException, ExecutionException {
-        int pause = pauseMillis.orElse(DEFAULT_PAUSE_MILLIS);
-        require(file.isPresent(), "--sample, --round-pause and --plot need --transactions FILE.");
+        require(file.isPresent(), "--sample and --plot need --transactions FILE.");
         require(sample.orElse(1) >= 1, "--sample must be at least 1.");
-        require(pause >= 1 && pause <= MAX_PAUSE_MILLIS, "--round-pause must be 1 to " + MAX_PAUSE_MILLIS + ".");
         require(
                 plot.stream()
                         .allMatch(one -> Files.isDirectory(one.toAbsolutePath().resolveSibling("."))),
@@ -74,7 +61,7 @@ final class WalletReplay {
                 : Optional.of(GatewayBuild.of(against.get().toAbsolutePath()));
         List<Replayed> replayed = new ArrayList<>();
         try (WorkFolder folder = WorkFolder.in(Path.of(System.getProperty("java.io.tmpdir")), "morphogen-bench-");
-                ReplayBench bench = new ReplayBench(folder.path(), all, fork, Duration.ofMillis(pause), timeout)) {
+                ReplayBench bench = new ReplayBench(folder.path(), all, fork, timeout)) {
             report.progress("the parties are ready");
             for (RecordedTransaction one : RecordedTransaction.sample(all, sample.orElse(Integer.MAX_VALUE))) {
                 replayed.add(bench.replay(one, own, other));
@@ -82,10 +69,7 @@ final class WalletReplay {
             }
         }
         WalletReplayResults results = new WalletReplayResults(replayed);
-        report.show(
-                "all transactions of a group; the fork is " + fork.name().toLowerCase(Locale.ROOT) + "; roundPause is "
-                        + pause + " ms",
-                results.all());
+        report.show("all transactions of a group; the fork is " + fork.name().toLowerCase(Locale.ROOT), results.all());
         if (plot.isPresent()) {
             Files.writeString(plot.get(), new WavePlot(results.complete(false)).svg());
         }

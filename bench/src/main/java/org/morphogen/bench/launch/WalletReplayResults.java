@@ -24,7 +24,7 @@ import org.morphogen.bench.wallet.Traffic;
 record WalletReplayResults(List<Replayed> replayed) {
     private static final int VIEM_TIMEOUT_SECONDS = 10;
     private static final Map<Figure, Double> GOALS =
-            Map.of(Figure.WAVES, 10.0, Figure.MAINNET_SCANS, 6.5, Figure.MAINNET_BYTES, 8.3, Figure.MAINNET_TIME, 6.1);
+            Map.of(Figure.WAVES, 10.0, Figure.MAINNET_SCANS, 6.5, Figure.OSAKA_BYTES, 8.3, Figure.OSAKA_TIME, 6.1);
 
     List<String> problems() {
         return replayed.stream().flatMap(one -> one.problem().stream()).toList();

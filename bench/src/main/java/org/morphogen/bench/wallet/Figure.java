@@ -8,8 +8,10 @@ public enum Figure {
     ROUND_TRIPS("round trips", Unit.COUNT),
     SCANS("scans", Unit.COUNT),
     MAINNET_SCANS("scans on mainnet, computed", Unit.COUNT),
-    MAINNET_BYTES("bytes on mainnet, computed", Unit.MEGABYTES),
-    MAINNET_TIME("time on mainnet and the home line, computed", Unit.SECONDS);
+    OSAKA_BYTES("bytes on mainnet, computed for Osaka", Unit.MEGABYTES),
+    OSAKA_TIME("time there on the home line, computed for Osaka", Unit.SECONDS),
+    AMSTERDAM_BYTES("bytes on mainnet, computed for Amsterdam", Unit.MEGABYTES),
+    AMSTERDAM_TIME("time there on the home line, computed for Amsterdam", Unit.SECONDS);
 
     private final String text;
     private final Unit unit;
@@ -25,8 +27,10 @@ public enum Figure {
             case ROUND_TRIPS -> traffic.roundTrips();
             case SCANS -> traffic.scans();
             case MAINNET_SCANS -> Mainnet.scans(traffic);
-            case MAINNET_BYTES -> Mainnet.megabytes(traffic);
-            case MAINNET_TIME -> Mainnet.seconds(traffic);
+            case OSAKA_BYTES -> Mainnet.megabytes(traffic.under(Fork.OSAKA));
+            case OSAKA_TIME -> Mainnet.seconds(traffic.under(Fork.OSAKA));
+            case AMSTERDAM_BYTES -> Mainnet.megabytes(traffic.under(Fork.AMSTERDAM));
+            case AMSTERDAM_TIME -> Mainnet.seconds(traffic.under(Fork.AMSTERDAM));
         };
     }
 

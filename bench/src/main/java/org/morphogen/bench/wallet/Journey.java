@@ -113,8 +113,10 @@ public enum Journey {
 
         static Goals onMainnet(double waves, double megabytes, double seconds) {
             return NONE.with(Figure.WAVES, waves)
-                    .with(Figure.MAINNET_BYTES, megabytes)
-                    .with(Figure.MAINNET_TIME, seconds);
+                    .with(Figure.OSAKA_BYTES, megabytes)
+                    .with(Figure.OSAKA_TIME, seconds)
+                    .with(Figure.AMSTERDAM_BYTES, 0)
+                    .with(Figure.AMSTERDAM_TIME, 0);
         }
 
         Goals depth(double roundTrips, double scans) {

@@ -46,9 +46,8 @@ public final class ReplayBench implements AutoCloseable {
      * Starts both parties with the accounts of all these transactions.
      *
      * @param folder must be new
-     * @param roundPause the gateways' setting
      */
-    public ReplayBench(Path folder, List<RecordedTransaction> all, Fork fork, Duration roundPause, Duration timeout)
+    public ReplayBench(Path folder, List<RecordedTransaction> all, Fork fork, Duration timeout)
             throws IOException, InterruptedException {
         this.fork = fork;
         this.timeout = timeout;
@@ -69,9 +68,9 @@ public final class ReplayBench implements AutoCloseable {
                         Optional.empty(),
                         (cluster, party) -> meter.prepare(cluster, party, WalletBench.Nodes.ONE)));
         folders = new GatewayFolders(folder);
-        settings = Files.writeString(
-                folder.resolve("client.yaml"),
-                meter.clientSettings() + "roundPause: " + roundPause.toMillis() + "ms\n");
+        settings = Files.writeString(folder.resolve("client.yaml"), meter.clientSettings());
+        // On loopback, several empty waves would pass during one run of the EVM, and each would get mainnet's time.
+        meter.use(Optional.of(Line.HOME));
     }
 
     /** The builds' gateways start together, which saves time, but are measured in turn. */

@@ -160,6 +160,15 @@ class BenchCommandTest {
 
     @Test
     @Tag("long")
+    void aSimulatedServersWalletsAreComparedWithTheReleasedOnes() {
+        int code = run("sizing", "--tables=0.05,1,0.2,4,0.01", "--bandwidth=10", "--arithmetic=200", "--iterations=9");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("wallets carried", "over those of release 0.6.0", "a real estimate");
+    }
+
+    @Test
+    @Tag("long")
     void theIngressIsComparedWithANodesOwnPort() {
         int code = run("ingress", "--memory=16MiB", "--seconds=1", "--iterations=1");
 

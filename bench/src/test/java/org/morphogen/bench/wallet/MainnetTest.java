@@ -7,6 +7,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MainnetTest {
+    @Test
+    void aWaveKeepsItsCodesUnderTheOtherFork() {
+        assertThat(new SeenWave(4, 0, 26).under(Fork.AMSTERDAM)).isEqualTo(new SeenWave(4, 0, 66));
+        assertThat(new SeenWave(16, 32, 264).under(Fork.OSAKA)).isEqualTo(new SeenWave(16, 32, 104));
+        assertThat(new SeenWave(0, 8, 0).under(Fork.OSAKA)).isEqualTo(new SeenWave(0, 8, 0));
+    }
+
     /** 64 lookups of branches take 72 keys of 279 bytes in lanes, and 8 of groups as many keys of 295 bytes in folds. */
     @Test
     void paddingCostsBytesButNoTime() {
