@@ -17,7 +17,7 @@ public record SeenWave(int accounts, int slots, int codePages) {
         };
     }
 
-    /** Returns the wave with as many codes under a fork. No wave has so many that both forks' pages divide its own. */
+    /** Returns the wave with as many codes under a fork. With at most 8 codes, its pages tell its own fork. */
     SeenWave under(Fork fork) {
         Fork seen = codePages % Fork.AMSTERDAM.codePages == 0 ? Fork.AMSTERDAM : Fork.OSAKA;
         return new SeenWave(accounts, slots, codePages / seen.codePages * fork.codePages);
