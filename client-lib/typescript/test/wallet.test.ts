@@ -100,7 +100,7 @@ test('a page that is opened again knows its calls, unless it is told not to reme
     ethereum.client.wave = (block, asked) => (codes.push(asked.shape.codes), wave(block, asked));
 
     assert.equal(await ethereum.request(CALL), result);
-    assert.deepEqual([codes[0], kept.size], remember ? [0, 3] : [1, 0]);
+    assert.deepEqual([codes[0], kept.size], remember ? [0, 3] : [2, 0]);
   }
 });
 
