@@ -83,6 +83,17 @@ for (const [name, state, result, after] of [
     play({ state }, [{ call: BALANCE_OF, result, after, bursts: [EIGHT_WAVES], gaps: [40] }]));
 }
 
+for (const balance of [0, 1]) {
+  test(`after an estimate of depth ${balance + 1}, an address in its data still needs a lookup`, () => {
+    const named = [HOLDER, ...['first', 'second', 'third'].map(addressOf)];
+    const data = `0x12345678${named.map((one) => wordOf(one).slice(2)).join('')}`;
+    return play({ state: { [CALLED]: contract(CHECKPOINTS, '0x0', balance) } }, [
+      { call: ['eth_estimateGas', { from: HOLDER, to: CALLED, data }], bursts: [EIGHT_WAVES] },
+      { call: ['eth_getBalance', named[3]], bursts: ['1 x 8,8,0 at 1'] },
+    ]);
+  });
+}
+
 test('a chain of 40 dependent slots never widens', () => {
   const slots = Object.fromEntries(Array.from({ length: 40 }, (_, i) => [100 + i, 101 + i]));
   const state = { [CALLED]: { code: `0x6064${'54'.repeat(40)}${RETURN_WORD}`, slots } };

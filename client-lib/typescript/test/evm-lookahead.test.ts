@@ -1,4 +1,4 @@
-// What the estimate of a transaction asks for beyond its reads, and what it waits for.
+// What the estimate of a transaction waits for.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Evm, type EvmMethod } from '../src/wallet/evm/evm.js';
@@ -25,17 +25,16 @@ async function walletAfter(method: EvmMethod, data: string): Promise<Wallet> {
   return wallet;
 }
 
-test('an estimate waits for code alone, and guesses eight addresses of its data until it has them', async () => {
-  const { asked, lastRead } = await walletAfter('eth_estimateGas', `0x12345678${ARGUMENTS}`);
+test('an estimate waits for code alone, and prefetches no address of its data', async () => {
+  const { asked } = await walletAfter('eth_estimateGas', `0x12345678${ARGUMENTS}`);
 
   assert.deepEqual(asked, [
-    { lacks: [...withCode(POOL), KNOWN + SLOT, ...withCode(...OTHERS.slice(0, 7))], needed: 2 },
+    { lacks: [...withCode(POOL), KNOWN + SLOT], needed: 2 },
     { lacks: [POOL + SLOT], needed: 1 },
   ]);
-  assert.ok(!lastRead.includes(OTHERS[0]));
 });
 
-test("a call, a token's transfer and an estimate with long data do neither", async () => {
+test("a call, a token's transfer and an estimate with long data wait for slots too", async () => {
   for (const { asked } of [
     await walletAfter('eth_call', `0x12345678${ARGUMENTS}`),
     await walletAfter('eth_estimateGas', `0xa9059cbb${ARGUMENTS}`),

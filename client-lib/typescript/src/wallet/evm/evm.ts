@@ -10,7 +10,7 @@ import { type CallBlock, Environment } from './environment.js';
 import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
 import { type Found, type Leaf, Leaves, LeafCache } from './leaves.js';
-import { Lookahead } from './lookahead.js';
+import { codeFirst, mayLookAhead } from './lookahead.js';
 import { type Attempt, Machine } from './machine.js';
 import { MemoryBudget, MemoryShare } from './memory.js';
 import { MAX_PRECOMPILE_GAS, Meter } from './meter.js';
@@ -162,8 +162,7 @@ export class Evm {
     const leaves = new Leaves(this.remembered, block.header.hash);
     const turns = this.newTurns(state.signal);
     const { sendsCover = false } = this.settings;
-    const lookahead =
-      method === 'eth_estimateGas' ? Lookahead.ofEstimate(parameters[0] as Fields, state.first) : undefined;
+    const looksAhead = method === 'eth_estimateGas' && mayLookAhead(parameters[0] as Fields);
     leaves.add(state.first);
     for (;;) {
       const reads = new Reads(leaves, text);
@@ -188,10 +187,8 @@ export class Evm {
       }
       memory.countLeaves(leaves.size + reads.missing.size);
       const wanted = reads.missing.wanted();
-      const { missing, needed } = lookahead?.adjust(wanted) ?? wanted;
-      const found = await state.read(missing, needed);
-      lookahead?.noteArrival(found);
-      leaves.add(found);
+      const { missing, needed } = looksAhead ? codeFirst(wanted) : wanted;
+      leaves.add(await state.read(missing, needed));
     }
   }
 
