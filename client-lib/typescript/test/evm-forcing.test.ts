@@ -124,3 +124,13 @@ test('a side only fails if a short, straight walk shows it', () => {
 
   assert.deepEqual([...failing, ...others].filter(fails), failing);
 });
+
+test('a forced run that exceeds the memory budget does not end the call', async () => {
+  // Behind the check, it writes to memory at 1 MiB.
+  const [evm, chain] = [newEvm(), chainWith(`601054${REQUIRE}5f6210000052`)];
+  evm['budget'].freeBytes = 1 << 20;
+  const wallet = new Wallet(chain, SHAPE, await chain.read([HOLDER, CONTRACT, CODE_OF + CONTRACT]));
+
+  await assert.rejects(evm.answer('eth_call', [CALL], BLOCK, wallet), { code: 3 });
+  assert.equal(evm['budget'].freeBytes, 1 << 20);
+});

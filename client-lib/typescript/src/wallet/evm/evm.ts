@@ -177,6 +177,8 @@ export class Evm {
       );
       const [outcome] = await Promise.allSettled([turns.spend(() => attemptAt({ engine, reads, meter }, fork, block))]);
       turns.throwIfAborted();
+      // Past a forced jump, a run may allocate what the real call never would.
+      memory.isRefused &&= reads.forcedJumps === 0;
       memory.throwIfRefused();
       if (reads.isProven) {
         state.done([...reads.all]);

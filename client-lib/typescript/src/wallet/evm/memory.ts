@@ -30,11 +30,11 @@ export class MemoryBudget {
  * refused first, and leave room for small ones.
  */
 export class MemoryShare {
+  isRefused = false;
   private readonly frames: { readonly frame: Frame; bytes: number }[] = [];
   private heldBytes = 0;
   private writtenBytes = 0;
   private leaves = 0;
-  private isRefused = false;
 
   constructor(private readonly budget: MemoryBudget) {}
 
@@ -77,7 +77,7 @@ export class MemoryShare {
     }
   }
 
-  /** A refusal ends the request, even if it hit a run whose outcome does not count. */
+  /** A refusal ends the request, even if it hit a run on guesses, unless that run had forced a jump. */
   throwIfRefused(): void {
     if (this.isRefused) {
       throw failed(

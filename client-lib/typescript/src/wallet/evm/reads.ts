@@ -83,7 +83,7 @@ export class Reads implements ChainState, JumpForcing {
   private readonly codes = new Set<Uint8Array>();
   private codeBytes = 0;
   private provenUntil = 0;
-  private forcedJumps = 0;
+  forcedJumps = 0;
   private progress = { size: 0, instructions: 0 };
 
   constructor(
