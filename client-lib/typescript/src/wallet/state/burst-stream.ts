@@ -213,7 +213,7 @@ export class BurstStream extends WaveStream {
     // The filler comes first, since the pause that hides this work counts from its creation.
     const filler = this.waves.filler(burst.capacity, burst.block, { has });
     if (burst.dependsOnRoots) {
-      filler.useAllListedRootsOrNone();
+      filler.useAllListedRootsOrNone(burst.lookedUp);
     }
     [...this.flying]
       .filter(([, of]) => of === burst)
@@ -274,6 +274,9 @@ export class BurstStream extends WaveStream {
     }
     if (outcome !== 'wrong seal' && !burst.hasWrongSeal) {
       this.waves.cacheResults(filled, proven);
+      if (burst.dependsOnRoots) {
+        filled.leaves.filter((leaf) => !filled.spotChecked.has(leaf)).forEach((leaf) => burst.lookedUp.add(leaf));
+      }
       const executing = this.readsOf(burst.calls).filter(({ call }) => call.isExecuting);
       executing.forEach((read) => (read.call.lack = read.lack(this.cache)));
     }

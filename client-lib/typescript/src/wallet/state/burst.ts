@@ -1,5 +1,6 @@
 import type { Block } from '../../read/account.js';
 import type { ProvenWave, WaveShape } from '../../read/wave.js';
+import type { Leaf } from '../evm/leaves.js';
 import { isSame } from '../head/head.js';
 import { BurstPart } from './burst-part.js';
 import { type Demand, needLargeWave, needPortfolioWave, needWideWaves } from './demand.js';
@@ -50,6 +51,8 @@ export class Burst {
   /** How many waves of the running part have returned. */
   sent = 0;
   readonly flights = new Flights();
+  /** What the running part has looked up in waves that depend on storage roots. It is private. */
+  readonly lookedUp = new Set<Leaf>();
   phase: Phase = 'sending';
   /**
    * Whether the wallet must load the storage roots of well-known contracts, such as popular tokens, before the next PIR
@@ -269,6 +272,7 @@ export class Burst {
   private begin(part: BurstPart): void {
     this.part = part;
     this.sent = 0;
+    this.lookedUp.clear();
     this.needsStorageRoots = part.shape === PORTFOLIO || part.dependsOnRoots;
   }
 

@@ -1,12 +1,14 @@
 import { MAX_ORDINARY, MAX_SMALL } from './call-size.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, PORTFOLIO, type Shape, shapeOf, slotsOf, SMALL } from './shape.js';
+import { hasCode, PORTFOLIO, type Shape, shapeOf, slotsOf, SMALL, SMALL_WITH_CODE } from './shape.js';
 
 /** The waves (batches of PIR lookups) that a group of RPC calls needs. */
 export interface Demand {
   readonly shape: Shape;
   /** The minimum number of waves. */
   readonly waves: number;
+  /** The call targets of a demand without code. Each may need a place for an account. */
+  readonly targets?: number;
   /** The waves that must follow in the same burst, as `follow-up.ts` explains. */
   readonly followUp?: Demand | undefined;
 }
@@ -36,14 +38,15 @@ export function demandOf(calls: readonly ScheduledCall[]): Demand {
     return withCode(calls, (call) => (call.bursts === 0 ? allTargets(call) : otherTargets(call)));
   }
   const isPortfolio = calls.some(({ isInPortfolio }) => isInPortfolio);
-  const isLarge = sum(calls, allTargets) > MAX_SMALL;
+  const targets = sum(calls, allTargets);
+  const isLarge = targets > MAX_SMALL;
   // The spare waves of a small burst have room for a checkpoint, but the remainder of a portfolio has none.
   const mayHideHolding = (isLarge || isPortfolio) && calls.some(({ isFirstRun }) => isFirstRun);
   const followUp = needCode ? withCode(calls, otherTargets) : mayHideHolding ? { shape: SMALL, waves: 1 } : undefined;
   const areMany = (isPortfolio && listed > MAX_ORDINARY) || (!needCode && needPortfolioWave(calls));
   const shape = areMany ? PORTFOLIO : shapeOf(isLarge, false);
   const minLength = calls.some(({ requiredBurst }) => requiredBurst !== 'none') ? shape.minLength : 1;
-  return { shape, waves: Math.max(minLength, Math.ceil(listed / slotsOf(shape))), followUp };
+  return { shape, waves: Math.max(minLength, Math.ceil(listed / slotsOf(shape))), targets, followUp };
 }
 
 /**
@@ -65,9 +68,10 @@ export function needWideWaves(calls: readonly ScheduledCall[]): boolean {
 
 /**
  * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. `running` is the size
- * of each batch in that series. Where waves alternate, a step takes two: with fewer, the burst would grow only if the
- * call before was deep.
+ * of each batch in that series. Where waves alternate, a step takes as many pairs as its accounts need: with fewer,
+ * the burst would grow only if the call before was deep.
  */
-export function wavesIn(running: Shape, { shape, waves }: Demand): number {
-  return hasCode(shape) ? running.minLength : waves * running.capacities.length;
+export function wavesIn(running: Shape, { shape, waves, targets = 1 }: Demand): number {
+  const step = running === SMALL_WITH_CODE ? 2 * Math.ceil(targets / running.capacities[0].accounts) : 1;
+  return hasCode(shape) ? running.minLength : waves * step;
 }

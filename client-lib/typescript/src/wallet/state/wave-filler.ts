@@ -16,7 +16,8 @@ export class WaveFiller {
   private readonly known = new Map<Hex, Account>();
   private readonly codes = new Set<Hex>();
   private readonly awaitingRoot = new Set<Leaf>();
-  private usesListedRoots = true;
+  /** If set, a public contract's storage root counts as known only if its account is among these. */
+  private usableRoots: ReadonlySet<Leaf> | undefined;
   private slotCount = 0;
   private readonly begin = performance.now();
 
@@ -27,9 +28,12 @@ export class WaveFiller {
     private readonly excluded: Pick<ReadonlySet<Leaf>, 'has'>,
   ) {}
 
-  /** If some public contracts' storage roots could not be read, uses none, so that dust singles out no contract. */
-  useAllListedRootsOrNone(): void {
-    this.usesListedRoots = this.cache.publicLeaves(this.block)?.withoutRoot.length === 0;
+  /**
+   * If some public contracts' storage roots could not be read, uses only those that the burst has `lookedUp` since, so
+   * that dust singles out no contract. Earlier waves may have proven just the dusted ones.
+   */
+  useAllListedRootsOrNone(lookedUp: ReadonlySet<Leaf>): void {
+    this.usableRoots = this.cache.publicLeaves(this.block)?.withoutRoot.length === 0 ? undefined : lookedUp;
   }
 
   private get hasRoomForAccount(): boolean {
@@ -142,7 +146,10 @@ export class WaveFiller {
   private cachedAccountWithRoot(address: Hex): Account | undefined {
     const { block, cache } = this;
     const [proof, listed] = [cache.proof(block, address) as Account | undefined, cache.listedAccount(block, address)];
-    if (proof !== undefined || !this.usesListedRoots || listed === undefined || listed.storageHash === UNKNOWN_ROOT) {
+    if (listed !== undefined && this.usableRoots !== undefined) {
+      return this.usableRoots.has(address) ? proof : undefined;
+    }
+    if (proof !== undefined || listed === undefined || listed.storageHash === UNKNOWN_ROOT) {
       return proof;
     }
     const numbers = { nonce: Number(listed.nonce), balance: BigInt(listed.balance) };

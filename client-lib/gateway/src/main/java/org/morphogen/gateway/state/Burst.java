@@ -1,6 +1,7 @@
 package org.morphogen.gateway.state;
 
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class Burst {
     private final BurstPart first;
     private final long roundPause;
     private final Flights flights = new Flights();
+    private final Set<Leaf> lookedUp = new HashSet<>();
     private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
     /**
      * The ways in which PIR batches have failed so far. After any failure, only the batches already planned are sent:
@@ -165,6 +167,11 @@ final class Burst {
 
     boolean dependsOnRoots() {
         return part.dependsOnRoots();
+    }
+
+    /** Returns the live set of what the running part has looked up in waves that depend on storage roots. It is private. */
+    Set<Leaf> lookedUp() {
+        return lookedUp;
     }
 
     boolean hasWrongSeal() {
@@ -311,6 +318,7 @@ final class Burst {
     private void begin(BurstPart next) {
         part = next;
         sent = 0;
+        lookedUp.clear();
         needsStorageRoots = next.shape() == Shape.PORTFOLIO || next.dependsOnRoots();
     }
 

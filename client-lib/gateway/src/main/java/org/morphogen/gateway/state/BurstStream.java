@@ -268,7 +268,7 @@ public final class BurstStream extends WaveStream {
                                 && wave.getKey().leaves().contains(leaf));
         WaveFiller filler = waves.filler(burst.capacity(), burst.block(), excluded);
         if (burst.dependsOnRoots()) {
-            filler.useAllListedRootsOrNone();
+            filler.useAllListedRootsOrNone(burst.lookedUp());
         }
         FilledWave filled = waves.fill(
                 filler,
@@ -332,6 +332,11 @@ public final class BurstStream extends WaveStream {
         } else if (!burst.hasWrongSeal()) {
             wrongAnswers.forgetWrongSeal();
             waves.cacheResults(filled, proven);
+            if (burst.dependsOnRoots()) {
+                filled.leaves().stream()
+                        .filter(leaf -> !filled.spotChecked().contains(leaf))
+                        .forEach(burst.lookedUp()::add);
+            }
             burst.calls().stream()
                     .filter(ScheduledCall::isExecuting)
                     .forEach(call -> call.lack = readOf(call).lack(cache));

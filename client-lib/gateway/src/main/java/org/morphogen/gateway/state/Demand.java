@@ -10,13 +10,14 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
  * The waves (batches of PIR lookups) that a group of RPC calls needs.
  *
  * @param waves the minimum number of waves
+ * @param targets the call targets of a demand without code; each may need a place for an account
  * @param followUp the waves that must follow in the same burst, as {@link FollowUp} explains
  */
-record Demand(Shape shape, int waves, Optional<Demand> followUp) {
+record Demand(Shape shape, int waves, int targets, Optional<Demand> followUp) {
     /** A small part grows by wide waves if its calls lack more slots than this. */
     static final int MAX_NARROW_LACK = 16;
 
-    private static final Demand ONE_SMALL_WAVE = new Demand(Shape.SMALL, 1, Optional.empty());
+    private static final Demand ONE_SMALL_WAVE = new Demand(Shape.SMALL, 1, 1, Optional.empty());
 
     /** Many public contracts get waves without code first, so that the shape with code need only fit the other targets. */
     static Demand of(Collection<ScheduledCall> calls) {
@@ -29,7 +30,8 @@ record Demand(Shape shape, int waves, Optional<Demand> followUp) {
             return withCode(calls, call -> call.bursts == 0 ? allTargets(call) : otherTargets(call));
         }
         boolean isPortfolio = calls.stream().anyMatch(call -> call.isInPortfolio);
-        boolean isLarge = sum(calls, Demand::allTargets) > CallSize.MAX_SMALL;
+        int targets = sum(calls, Demand::allTargets);
+        boolean isLarge = targets > CallSize.MAX_SMALL;
         // The spare waves of a small burst have room for a checkpoint, but the remainder of a portfolio has none.
         boolean mayHideHolding = (isLarge || isPortfolio) && calls.stream().anyMatch(call -> call.isFirstRun);
         Optional<Demand> followUp = needCode
@@ -38,12 +40,12 @@ record Demand(Shape shape, int waves, Optional<Demand> followUp) {
         boolean areMany = (isPortfolio && listed > CallSize.MAX_ORDINARY) || (!needCode && needPortfolioWave(calls));
         Shape shape = areMany ? Shape.PORTFOLIO : Shape.of(isLarge, false);
         int minLength = calls.stream().anyMatch(call -> call.requiredBurst != RequiredBurst.NONE) ? shape.minLength : 1;
-        return new Demand(shape, Math.max(minLength, Math.ceilDiv(listed, shape.slots())), followUp);
+        return new Demand(shape, Math.max(minLength, Math.ceilDiv(listed, shape.slots())), targets, followUp);
     }
 
     private static Demand withCode(Collection<ScheduledCall> calls, ToIntFunction<ScheduledCall> targets) {
         Shape shape = Shape.of(sum(calls, targets) > CallSize.MAX_SMALL, true);
-        return new Demand(shape, shape.minLength, Optional.empty());
+        return new Demand(shape, shape.minLength, 1, Optional.empty());
     }
 
     private static int allTargets(ScheduledCall call) {
@@ -77,10 +79,12 @@ record Demand(Shape shape, int waves, Optional<Demand> followUp) {
 
     /**
      * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. {@code running} is
-     * the size of each batch in that series. Where waves alternate, a step takes two: with fewer, the burst would grow
-     * only if the call before was deep.
+     * the size of each batch in that series. Where waves alternate, a step takes as many pairs as its accounts need:
+     * with fewer, the burst would grow only if the call before was deep.
      */
     int wavesIn(Shape running) {
-        return shape.hasCode() ? running.minLength : waves * running.capacities.size();
+        int accounts = running.capacities.getFirst().accounts();
+        int step = running == Shape.SMALL_WITH_CODE ? 2 * Math.ceilDiv(targets, accounts) : 1;
+        return shape.hasCode() ? running.minLength : waves * step;
     }
 }

@@ -34,7 +34,9 @@ final class WaveFiller {
     private final Set<Address> codes = new LinkedHashSet<>();
     private final Set<Leaf> awaitingRoot = new HashSet<>();
     private final long begin = System.nanoTime();
-    private boolean usesListedRoots = true;
+    /** If present, a public contract's storage root counts as known only if its account is among these. */
+    private Optional<Set<Leaf>> usableRoots = Optional.empty();
+
     private int slotCount;
 
     WaveFiller(WaveShape shape, BlockInfo block, StateCache cache, Predicate<Leaf> excluded) {
@@ -44,11 +46,15 @@ final class WaveFiller {
         this.excluded = excluded;
     }
 
-    /** If some public contracts' storage roots could not be read, uses none, so that dust singles out no contract. */
-    void useAllListedRootsOrNone() {
-        usesListedRoots = cache.publicLeaves(block)
+    /**
+     * If some public contracts' storage roots could not be read, uses only those that the burst has {@code lookedUp}
+     * since, so that dust singles out no contract. Earlier waves may have proven just the dusted ones.
+     */
+    void useAllListedRootsOrNone(Set<Leaf> lookedUp) {
+        boolean hasAll = cache.publicLeaves(block)
                 .filter(all -> all.withoutRoot().isEmpty())
                 .isPresent();
+        usableRoots = hasAll ? Optional.empty() : Optional.of(lookedUp);
     }
 
     BlockInfo block() {
@@ -139,10 +145,13 @@ final class WaveFiller {
      */
     private Optional<ProvenAccount> cachedAccountWithRoot(Address account) {
         Leaf leaf = Leaf.account(account);
+        if (usableRoots.isPresent() && !usableRoots.get().contains(leaf) && isOfPublicContract(leaf)) {
+            return Optional.empty();
+        }
         return cache.proof(block, leaf)
                 .map(Value::provenAccount)
                 .or(() -> cache.listedAccount(block, leaf)
-                        .filter(listed -> usesListedRoots && listed.hasRoot())
+                        .filter(listed -> usableRoots.isEmpty() && listed.hasRoot())
                         .map(listed -> new ProvenAccount(
                                 new StateVersion(Bytes32.ZERO, 0, block),
                                 ProofRoot.BOTH_PARTIES,
