@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -26,6 +28,8 @@ public final class TestSummary {
     private static final double SLOW_SECONDS = 5;
     private static final int MAX_LISTED = 15;
     private static final int MAX_MESSAGE_CHARS = 900;
+    private static final Pattern INTERRUPTED_FRAME =
+            Pattern.compile("(?s)timed out after.*?Suppressed:.*?at org\\.morphogen[^(]*\\((.*?)\\)");
 
     private final List<Case> cases = new ArrayList<>();
 
@@ -74,7 +78,7 @@ public final class TestSummary {
                 type,
                 type + (isNode ? " > " : ".") + test.getAttribute("name"),
                 Double.parseDouble(test.getAttribute("time")),
-                message(test, "failure").or(() -> message(test, "error")),
+                message(test, "failure").or(() -> message(test, "error").map(text -> text + interruptedAt(test))),
                 message(test, "skipped"));
     }
 
@@ -86,6 +90,13 @@ public final class TestSummary {
                         .replaceAll("\\s+", " ")
                         .strip())
                 .map(TestSummary::shorten);
+    }
+
+    /** Returns where a test that timed out was waiting, since CI keeps nothing but this summary. */
+    private static String interruptedAt(Element test) {
+        Matcher frame = INTERRUPTED_FRAME.matcher(
+                test.getElementsByTagName("error").item(0).getTextContent());
+        return frame.find() ? ", in " + frame.group(1) : "";
     }
 
     /** Cuts the middle, since a quoted log names the cause last. */

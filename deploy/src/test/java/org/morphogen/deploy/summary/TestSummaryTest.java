@@ -50,6 +50,20 @@ class TestSummaryTest {
     }
 
     @Test
+    void aTimeoutSaysWhereTheTestWaited() throws Exception {
+        String failed = """
+                <testcase classname='a.BadTest' name='hangs' time='600'><error message='timed out after 10 minutes'>
+                java.util.concurrent.TimeoutException: hangs() timed out after 10 minutes
+                \tSuppressed: java.lang.InterruptedException
+                \t\tat java.base/java.lang.ProcessImpl.waitFor(ProcessImpl.java:396)
+                \t\tat org.morphogen.BadTest.run(BadTest.java:20)
+                \t\tat org.morphogen.BadTest.hangs(BadTest.java:10)</error></testcase>""";
+
+        assertThat(passes(failed, false)).isFalse();
+        assertThat(printed()).contains("timed out after 10 minutes, in BadTest.java:20");
+    }
+
+    @Test
     void aRunWithoutTestsFails() throws Exception {
         assertThat(passes("", false)).isFalse();
     }

@@ -47,8 +47,10 @@ class CrashMatrixTest {
     @TempDir
     private Path folder;
 
+    /** Its time follows the disk's, since each move and checkpoint is synced. A node that hangs ends much sooner. */
     @Test
     @Tag("slow")
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void aNodeFindsWhatItAcknowledged() throws IOException, InterruptedException {
         rounds(10, SEED);
     }
