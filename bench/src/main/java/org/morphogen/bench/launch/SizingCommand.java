@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
@@ -16,6 +17,8 @@ import org.morphogen.bench.sizing.HalfHour;
 import org.morphogen.bench.sizing.SimulatedCrowd;
 import org.morphogen.bench.sizing.SimulatedServer;
 import org.morphogen.bench.sizing.SimulatedState;
+import org.morphogen.bench.wallet.Mainnet;
+import org.morphogen.bench.wallet.Table;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import picocli.CommandLine.Command;
@@ -53,21 +56,21 @@ final class SizingCommand implements Callable<Integer> {
             names = "--tables",
             paramLabel = "GB",
             split = ",",
-            defaultValue = "0.8,26.3,5.4,87,21.2",
             description = "Account branches, account groups, slot branches, slot groups and code (${DEFAULT-VALUE}).")
-    private List<Double> tables = List.of();
+    private List<Double> tables =
+            Stream.of(Table.values()).map(Mainnet::gigabytes).toList();
 
     @Option(
             names = "--bandwidth",
             paramLabel = "GB",
-            defaultValue = "350",
+            defaultValue = "" + Mainnet.BANDWIDTH,
             description = "The GB that the server scans in a second with one key (${DEFAULT-VALUE}).")
     private double bandwidth;
 
     @Option(
             names = "--arithmetic",
             paramLabel = "GB",
-            defaultValue = "34000",
+            defaultValue = "" + Mainnet.ARITHMETIC,
             description =
                     "The GB that it scans in a second when saturated, times the keys of a row; some 350 for each core (${DEFAULT-VALUE}).")
     private double arithmetic;

@@ -11,13 +11,18 @@ import org.morphogen.transport.Limits;
 /**
  * Computes what observed waves would take with mainnet's tables, on the home line and an idle server like the default one of
  * {@code bench sizing}. Upload, scan, download and pause follow one another. Framing, plain reads and the EVM's runs
- * before the first wave and after the last are left out.
+ * before the first wave and after the last are left out, and so is the longer gap of a follow-up with code.
  */
 public final class Mainnet {
-    private static final double BYTES_A_SECOND = 350e9;
-    private static final double KEY_BYTES_A_SECOND = 34_000e9;
+    /** The server's memory bandwidth, in GB a second. */
+    public static final int BANDWIDTH = 350;
+
+    /** The server's arithmetic, in GB times keys a second. */
+    public static final int ARITHMETIC = 34_000;
+
     private static final double PAUSE_SECONDS = 0.02;
     private static final int LEAVES_PER_PAUSE = 16;
+    private static final int SLOTS_PER_FIRST_PAUSE = 32;
     private static final int LARGE_ACCOUNTS = 16;
     private static final int WAYS = 3;
     private static final int PARTIES = 2;
@@ -49,21 +54,28 @@ public final class Mainnet {
 
     /** Returns the time until the answer. */
     public static double seconds(Traffic traffic) {
-        return traffic.awaited().stream().mapToDouble(Mainnet::secondsOf).sum();
+        int gaps = traffic.awaited().reversed().stream()
+                .skip(1)
+                .mapToInt(Mainnet::gap)
+                .sum();
+        return traffic.awaited().stream().mapToDouble(Mainnet::secondsOf).sum() + gaps * PAUSE_SECONDS;
     }
 
     private static double secondsOf(SeenWave wave) {
-        int pauses = (wave.roundTrips() - 1) * Math.ceilDiv(wave.accounts() + wave.slots(), LEAVES_PER_PAUSE);
+        // A client pauses before a wave, and after its branches, its groups and its code.
+        int pauses = Math.max(1, wave.slots() / SLOTS_PER_FIRST_PAUSE)
+                + 2 * Math.ceilDiv(wave.accounts() + wave.slots(), LEAVES_PER_PAUSE)
+                + (wave.codePages() > 0 ? 1 : 0);
         return tables(wave)
                         .mapToDouble(table -> secondsOf(table, load(table, wave.lookups(table))))
                         .sum()
                 + wave.roundTrips() * (Line.HOME.roundTrip().toMillis() / 1e3)
-                + (pauses + gap(wave)) * PAUSE_SECONDS;
+                + pauses * PAUSE_SECONDS;
     }
 
     private static double secondsOf(Table table, Load load) {
         return load.upBytes() / BYTES_PER_MEGABIT / Line.HOME.upMegabits()
-                + bytes(table) * Math.hypot(1 / BYTES_A_SECOND, load.keysPerRow() / KEY_BYTES_A_SECOND)
+                + bytes(table) / 1e9 * Math.hypot(1.0 / BANDWIDTH, (double) load.keysPerRow() / ARITHMETIC)
                 + load.downBytes() / BYTES_PER_MEGABIT / Line.HOME.downMegabits();
     }
 
@@ -100,12 +112,16 @@ public final class Mainnet {
     }
 
     private static double bytes(Table table) {
+        return 1e9 * gigabytes(table);
+    }
+
+    public static double gigabytes(Table table) {
         return switch (table) {
-            case ACCOUNT_BRANCHES -> 0.8e9;
-            case ACCOUNT_GROUPS -> 26.3e9;
-            case SLOT_BRANCHES -> 5.4e9;
-            case SLOT_GROUPS -> 87e9;
-            case CODE -> 21.2e9;
+            case ACCOUNT_BRANCHES -> 0.8;
+            case ACCOUNT_GROUPS -> 26.3;
+            case SLOT_BRANCHES -> 5.4;
+            case SLOT_GROUPS -> 87;
+            case CODE -> 21.2;
         };
     }
 

@@ -14,6 +14,14 @@ class MainnetTest {
         assertThat(new SeenWave(0, 8, 0).under(Fork.OSAKA)).isEqualTo(new SeenWave(0, 8, 0));
     }
 
+    @Test
+    void aGapLiesOnlyBetweenWaves() {
+        List<SeenWave> two = List.of(new SeenWave(0, 8, 0), new SeenWave(0, 8, 0));
+        double one = Mainnet.seconds(new Traffic(two, two.subList(0, 1), 0));
+
+        assertThat(Mainnet.seconds(new Traffic(two, two, 0))).isCloseTo(2 * one + 0.04, within(1e-9));
+    }
+
     /** 64 lookups of branches take 72 keys of 279 bytes in lanes, and 8 of groups as many keys of 295 bytes in folds. */
     @Test
     void paddingCostsBytesButNoTime() {
