@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -29,11 +30,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 
-/**
- * Reads a JSON list of blocks, which may be gzipped. A block has its header's {@code fields}, the {@code state} before it, and
- * {@code calls}. Each of those has its {@code index}, the {@code call}, and perhaps its {@code own} state, which is laid
- * over the block's. A state maps addresses to {@code balance}, {@code nonce}, {@code code} and {@code storage}.
- */
+/** Reads a file of recorded transactions, whose format is in {@code docs/input-files.md}. */
 public final class TransactionFile {
     private static final int MAX_BYTES = 128 << 20;
     private static final ObjectMapper JSON = new ObjectMapper()
@@ -45,6 +42,7 @@ public final class TransactionFile {
     private static final Form LONG = new Form("0x[0-9a-f]{1,16}", "0x and up to 16 hex digits");
     private static final Form BYTES = new Form("0x(?:[0-9a-f]{2})*+", "0x and an even number of hex digits");
     private static final Form INDEX = new Form("[0-9]{1,9}", "a whole number");
+    private static final List<String> ACCOUNT_FIELDS = List.of("balance", "nonce", "code", "codeHash", "storage");
 
     private final Path file;
     private final Map<AccountAddress, ContractCode> codes = new HashMap<>();
@@ -56,13 +54,21 @@ public final class TransactionFile {
         Place at(String name) {
             return new Place(value.path(name), pointer + "/" + name);
         }
+
+        Place or(JsonNode fallback) {
+            return value.isMissingNode() ? new Place(fallback, pointer) : this;
+        }
+
+        String mustBe(String what) {
+            return pointer + (value.isMissingNode() ? " is missing; it must be " : " must be ") + what;
+        }
     }
 
     private TransactionFile(Path file) {
         this.file = file;
     }
 
-    /** Returns at least one transaction, or fails with SETTINGS_INVALID. */
+    /** Returns at least one transaction, or fails with REQUEST_INVALID. */
     public static List<RecordedTransaction> read(Path file) {
         TransactionFile reader = new TransactionFile(file);
         List<RecordedTransaction> all = reader.elements(new Place(reader.parse(), ""))
@@ -138,7 +144,7 @@ public final class TransactionFile {
 
     /** All blocks are replayed on one chain, on which no code changes. */
     private ContractCode code(Place key, Place fields) {
-        ContractCode code = ContractCode.of(bytes(fields.at("code"), BYTES));
+        ContractCode code = ContractCode.of(bytes(fields.at("code").or(TextNode.valueOf("0x")), BYTES));
         if (!codes.computeIfAbsent(address(key), _ -> code).equals(code)) {
             throw invalid(
                     fields.pointer() + " has other code than in an earlier block; give this block a file of its own");
@@ -147,19 +153,29 @@ public final class TransactionFile {
     }
 
     private Account account(Place fields, ContractCode code) {
+        // Only the balance is required, so a misspelt field would pass for an empty one.
+        forEachMember(fields, (name, _) -> {
+            if (!ACCOUNT_FIELDS.contains(name.value().asText())) {
+                throw invalid(name.mustBe("one of " + String.join(", ", ACCOUNT_FIELDS)));
+            }
+        });
         Map<Bytes32, Bytes32> words = new HashMap<>();
-        forEachMember(fields.at("storage"), (slot, word) -> words.put(word(slot), word(word)));
+        forEachMember(
+                fields.at("storage").or(JSON.createObjectNode()), (slot, word) -> words.put(word(slot), word(word)));
         return new Account(
-                number(fields.at("balance"), WORD),
-                number(fields.at("nonce"), LONG).longValue(),
-                code,
-                words);
+                number(fields.at("balance"), WORD), nonce(fields.at("nonce").or(IntNode.valueOf(0))), code, words);
+    }
+
+    /** geth's prestate tracer gives a JSON number. */
+    private long nonce(Place place) {
+        return place.value().isNumber()
+                ? Long.parseLong(text(place, INDEX))
+                : number(place, LONG).longValue();
     }
 
     private Stream<Place> elements(Place list) {
         if (!list.value().isArray()) {
-            throw invalid(
-                    list.pointer().isEmpty() ? "it must be a list of blocks" : list.pointer() + " must be a list");
+            throw invalid(list.pointer().isEmpty() ? "it must be a list of blocks" : list.mustBe("a list"));
         }
         return IntStream.range(0, list.value().size())
                 .mapToObj(i -> new Place(list.value().get(i), list.pointer() + "/" + i));
@@ -167,7 +183,7 @@ public final class TransactionFile {
 
     private void forEachMember(Place object, BiConsumer<Place, Place> action) {
         if (!object.value().isObject()) {
-            throw invalid(object.pointer() + " must be an object");
+            throw invalid(object.mustBe("an object"));
         }
         object.value()
                 .forEachEntry((name, _) -> action.accept(
@@ -196,12 +212,12 @@ public final class TransactionFile {
     private String text(Place place, Form form) {
         String text = place.value().asText().toLowerCase(Locale.ROOT);
         if (!text.matches(form.pattern())) {
-            throw invalid(place.pointer() + " must be " + form.text());
+            throw invalid(place.mustBe(form.text()));
         }
         return text;
     }
 
     private MorphogenException invalid(String why) {
-        return FailureReason.SETTINGS_INVALID.because("--transactions " + file + ": " + why + ".");
+        return FailureReason.REQUEST_INVALID.because("--transactions " + file + ": " + why + ".");
     }
 }

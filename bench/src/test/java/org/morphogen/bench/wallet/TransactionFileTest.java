@@ -51,6 +51,15 @@ class TransactionFileTest {
     }
 
     @Test
+    void accountsMayBeAsGethsPrestateTracerGivesThem() throws IOException {
+        String first = "\"nonce\": \"0x1\", \"code.*?}";
+
+        assertThat(read(BLOCK.replace("\"nonce\": \"0x1\"", "\"nonce\": 1"))).isEqualTo(read(BLOCK));
+        assertThat(read(BLOCK.replaceFirst(", " + first, "")))
+                .isEqualTo(read(BLOCK.replaceFirst(first, "\"nonce\": 0, \"code\": \"0x\", \"storage\": {}")));
+    }
+
+    @Test
     void gzipAndUtf16AreRecognised() throws IOException {
         Path file = folder.resolve("packed");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
@@ -79,6 +88,10 @@ class TransactionFileTest {
         assertThatThrownBy(() -> read(BLOCK + "," + BLOCK.replace("0x00", "0x01")))
                 .hasMessageContaining("other code");
         assertThatThrownBy(() -> read(BLOCK + "][")).hasMessageContaining("line 6");
+        assertThatThrownBy(() -> read(BLOCK.replace("miner", "coinbase")))
+                .hasMessageContaining("/0/fields/miner is missing");
+        assertThatThrownBy(() -> read(BLOCK.replace("storage", "Storage")))
+                .hasMessageContaining("/Storage must be one of");
         assertThatThrownBy(() -> read("")).hasMessageContaining("no calls");
     }
 
