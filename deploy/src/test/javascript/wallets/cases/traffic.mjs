@@ -12,6 +12,16 @@ const alice = accountOf(0).address;
 export const SIGNALLING_CODE = '0x43600435600f43161c60011602545f5260205ff3';
 const FEES = { chainId: 1, gas: 1_000_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 10n ** 8n };
 
+/** Returns the sum of the 200 slots from the one in its data on. */
+const SUMMING_CODE = `0x5f${Array.from({ length: 200 }, (_, i) => `60${pad(hex(i), { size: 1 }).slice(2)}5f35015401`).join('')}5f5260205ff3`;
+
+/** Returns settings with long gaps, so that calls run ahead in time on a busy machine too. */
+function withLongPauses({ stack }) {
+  const clientSettings = join(stack.folder, 'with-long-pauses.yaml');
+  writeFileSync(clientSettings, `${readFileSync(stack.clientSettings, 'utf8')}\nroundPause: 200ms\n`);
+  return { clientSettings, roundPause: 200 };
+}
+
 /** Returns the user's transaction in a block: each kind changes other fields of what is watched. */
 async function change(c, user, delegator, round) {
   const nonce = Number(await rpc(c.node, 'eth_getTransactionCount', user.address, 'latest'));
@@ -102,11 +112,20 @@ export const alone = {
     expect('named', (await told()).includes(named), true);
   },
 
+  async 'wide-waves-give-the-right-sum'(c) {
+    const { url, waves } = await c.another(withLongPauses(c));
+    await c.settled(url);
+    const before = await waves();
+    const call = { to: TOKENS[0], data: pad(hex(BigInt(balanceSlot(alice)) - 150n)) };
+    const { result } = await c.sameAt(url, 'eth_call', call, 'latest', { [TOKENS[0]]: { code: SUMMING_CODE } });
+    expect('the sum has a balance', BigInt(result) > 0n, true);
+    const sent = (await waves()) - before;
+    expect(`${sent} small waves could not hold 200 slots`, sent * 8 < 200, true);
+  },
+
   async 'first-calls-look-alike-while-blocks-come'(c) {
-    const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
-    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 200ms\n`);
     for (const to of [TOKENS[1], BEHIND_BEACON]) {
-      const { url, waves, stop } = await c.another({ clientSettings, roundPause: 200 });
+      const { url, waves, stop } = await c.another(withLongPauses(c));
       await rpc(url, 'eth_call', { data: '0x00' }, 'latest');
       const before = await waves();
       const stopBlocks = c.chain.tick(300);
@@ -123,12 +142,9 @@ export const alone = {
   },
 
   async 'first-calls-look-alike'(c) {
-    // Long gaps, so that calls run ahead in time on a busy machine too.
-    const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
-    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 200ms\n`);
     const seen = [];
     for (const to of [ABSENT, TOKENS[1], TOKENS[3], BEHIND_BEACON]) {
-      const endpoint = await c.another({ clientSettings, roundPause: 200 });
+      const endpoint = await c.another(withLongPauses(c));
       await c.settled(endpoint.url);
       await c.sameAt(endpoint.url, 'eth_call', { data: '0x00' }, 'latest');
       const before = await endpoint.waves();
