@@ -1,5 +1,6 @@
 // The long tier's real transactions. MORPHOGEN_TEST_DATA names the folder with the public test sets.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Hex } from '../src/hex.js';
@@ -11,6 +12,8 @@ import { callBlockOf, FOLDER, readerOf, readRecord, type RecordedBlock } from '.
 
 const skip = !existsSync(FOLDER) && !process.env.CI && 'needs the public test sets; see CONTRIBUTING.md';
 const BLOCK_WITH_RECEIPTS = 22244135;
+/** The SHA-256 of all estimates and errors, as a JSON list, from the EVM of 0.6.0, which forces no jumps. */
+const RELEASED_OUTCOMES = 'dc78c8116dadb30a4146afb76295c5626d3ff300b9f9f146498b0b98cd377253';
 
 interface Receipt {
   readonly status: Hex;
@@ -36,7 +39,7 @@ function outcomeOf({ status, gasUsed, logs }: Receipt): Receipt {
   return { status, gasUsed, logs: logs.map(({ address, topics, data }) => ({ address, topics, data })) };
 }
 
-test('every estimate is the same after guesses and forced jumps as with all state known', { skip }, async (t) => {
+test('every estimate is the same after forced jumps, with all state known, and in 0.6.0', { skip }, async (t) => {
   const outcomes: unknown[] = [];
   for (const { fields, state, calls } of readRecord<RecordedBlock[]>('calls')) {
     for (const { index, call, own } of calls) {
@@ -56,6 +59,7 @@ test('every estimate is the same after guesses and forced jumps as with all stat
   const estimates = outcomes.filter((outcome) => typeof outcome === 'string').length;
   t.diagnostic(`${estimates} estimates and ${outcomes.length - estimates} errors`);
   assert.ok(estimates > outcomes.length / 2);
+  assert.equal(createHash('sha256').update(JSON.stringify(outcomes)).digest('hex'), RELEASED_OUTCOMES);
 });
 
 test("a block's transactions have the status, gas and logs of their receipts", { skip }, async (t) => {
