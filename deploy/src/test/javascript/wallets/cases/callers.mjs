@@ -104,7 +104,8 @@ export const alone = {
   },
 
   async 'gateway-callers-share-its-memory'(c) {
-    const gateway = await c.another();
+    // A new call waits for the batch's follow-up, for up to 80 gaps. By default, those last about as long as the batch.
+    const gateway = await c.withRoundPause(1);
     await c.settled(gateway.url);
     const to = addressOf('hungry');
     // It fills 384 KiB in each frame, calls itself, and spins.

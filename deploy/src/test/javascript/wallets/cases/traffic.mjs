@@ -1,6 +1,4 @@
 // What the parties see of a wallet: bursts, and that lists are followed.
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { encodeFunctionData, pad } from 'viem';
 import { expect } from '../lib/context.mjs';
 import { accountOf, hex, rpc, until } from '../lib/util.mjs';
@@ -14,13 +12,8 @@ const FEES = { chainId: 1, gas: 1_000_000n, maxFeePerGas: 10n ** 10n, maxPriorit
 
 /** Returns the sum of the 200 slots from the one in its data on. */
 const SUMMING_CODE = `0x5f${Array.from({ length: 200 }, (_, i) => `60${pad(hex(i), { size: 1 }).slice(2)}5f35015401`).join('')}5f5260205ff3`;
-
-/** Returns settings with long gaps, so that calls run ahead in time on a busy machine too. */
-function withLongPauses({ stack }) {
-  const clientSettings = join(stack.folder, 'with-long-pauses.yaml');
-  writeFileSync(clientSettings, `${readFileSync(stack.clientSettings, 'utf8')}\nroundPause: 200ms\n`);
-  return { clientSettings, roundPause: 200 };
-}
+/** With gaps this long, calls run ahead in time on a busy machine too. */
+const LONG_PAUSE_MILLIS = 200;
 
 /** Returns the user's transaction in a block: each kind changes other fields of what is watched. */
 async function change(c, user, delegator, round) {
@@ -113,7 +106,7 @@ export const alone = {
   },
 
   async 'wide-waves-give-the-right-sum'(c) {
-    const { url, waves } = await c.another(withLongPauses(c));
+    const { url, waves } = await c.withRoundPause(LONG_PAUSE_MILLIS);
     await c.settled(url);
     const before = await waves();
     const call = { to: TOKENS[0], data: pad(hex(BigInt(balanceSlot(alice)) - 150n)) };
@@ -125,7 +118,7 @@ export const alone = {
 
   async 'first-calls-look-alike-while-blocks-come'(c) {
     for (const to of [TOKENS[1], BEHIND_BEACON]) {
-      const { url, waves, stop } = await c.another(withLongPauses(c));
+      const { url, waves, stop } = await c.withRoundPause(LONG_PAUSE_MILLIS);
       await rpc(url, 'eth_call', { data: '0x00' }, 'latest');
       const before = await waves();
       const stopBlocks = c.chain.tick(300);
@@ -144,7 +137,7 @@ export const alone = {
   async 'first-calls-look-alike'(c) {
     const seen = [];
     for (const to of [ABSENT, TOKENS[1], TOKENS[3], BEHIND_BEACON]) {
-      const endpoint = await c.another(withLongPauses(c));
+      const endpoint = await c.withRoundPause(LONG_PAUSE_MILLIS);
       await c.settled(endpoint.url);
       await c.sameAt(endpoint.url, 'eth_call', { data: '0x00' }, 'latest');
       const before = await endpoint.waves();

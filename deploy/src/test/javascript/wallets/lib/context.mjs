@@ -1,5 +1,7 @@
 // What a case gets: the endpoint under test as `url`, geth as `node`, the chain's contracts, and some helpers.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { createPublicClient, createWalletClient, encodeFunctionData, http } from 'viem';
 import { ENDPOINTS } from './endpoints.mjs';
@@ -120,6 +122,12 @@ export function context(stack, kind, endpoint) {
     /** Starts another endpoint, by default of the same kind, which knows nothing yet. */
     async another(settings = {}, itsKind = kind) {
       return c.stopAtEnd(await ENDPOINTS[itsKind](stack, settings));
+    },
+    /** Starts another endpoint with this `roundPause`, in milliseconds. */
+    withRoundPause(roundPause) {
+      const clientSettings = join(stack.folder, `pause-${roundPause}.yaml`);
+      writeFileSync(clientSettings, `${readFileSync(stack.clientSettings, 'utf8')}\nroundPause: ${roundPause}ms\n`);
+      return c.another({ clientSettings, roundPause });
     },
     /** Starts proxies before the parties' coordinators; party-proxy.mjs tells what they can do. */
     async parties(lies) {
