@@ -10,8 +10,8 @@ import org.morphogen.client.proof.WaveShape;
  * The waves of a wallet's reference half hour, padding included. Its quote and its portfolio are alike in all releases.
  *
  * @param unlistedCall a first call of a token that is not listed
- * @param estimate one burst that stands for the estimates of 82 transactions of mainnet, other than transfers and
- *     approvals. It has the next length above their mean waves, and about their mean bytes.
+ * @param estimate one burst that stands for the real transactions of {@code docs/performance.md}, other than transfers
+ *     and approvals. Their mean number of waves of each shape is rounded up.
  */
 public record HalfHour(List<WaveShape> unlistedCall, List<WaveShape> estimate) {
     static final long NANOS = Duration.ofMinutes(30).toNanos();
@@ -22,14 +22,12 @@ public record HalfHour(List<WaveShape> unlistedCall, List<WaveShape> estimate) {
     private static final List<WaveShape> ALTERNATING = List.of(new WaveShape(4, 0, 2), new WaveShape(0, 8, 0));
     private static final WaveShape WITH_CODE_0_6 = new WaveShape(4, 4, 1);
 
-    /** The mean estimate takes 9.1 waves before its answer, and 7.5 MB. */
     public static final HalfHour CURRENT =
             new HalfHour(concat(nCopies(4, ALTERNATING)), concat(nCopies(6, ALTERNATING)));
 
-    /** The mean estimate takes 10.1 waves and 11.7 scans, so one wave lacks code. Its 18.6 MB imply two large waves. */
     public static final HalfHour RELEASE_0_6 = new HalfHour(
             nCopies(8, WITH_CODE_0_6),
-            concat(List.of(List.of(SMALL), nCopies(9, WITH_CODE_0_6), nCopies(2, LARGE_WITH_CODE))));
+            concat(List.of(List.of(SMALL), nCopies(8, WITH_CODE_0_6), nCopies(3, LARGE_WITH_CODE))));
 
     /** Returns a quote, the unlisted call, three accounts with 20 tokens, and the estimate. */
     List<List<WaveShape>> bursts() {
