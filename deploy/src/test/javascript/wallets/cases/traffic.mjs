@@ -11,7 +11,7 @@ export const SIGNALLING_CODE = '0x43600435600f43161c60011602545f5260205ff3';
 const FEES = { chainId: 1, gas: 1_000_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 10n ** 8n };
 
 /** Returns the sum of the 200 slots from the one in its data on. */
-const SUMMING_CODE = `0x5f${Array.from({ length: 200 }, (_, i) => `60${pad(hex(i), { size: 1 }).slice(2)}5f35015401`).join('')}5f5260205ff3`;
+const SUMMING_CODE = `0x5f${Array.from({ length: 200 }, (_, i) => `60${i.toString(16).padStart(2, '0')}5f35015401`).join('')}5f5260205ff3`;
 /** With gaps this long, calls run ahead in time on a busy machine too. */
 const LONG_PAUSE_MILLIS = 200;
 
