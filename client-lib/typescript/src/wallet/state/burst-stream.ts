@@ -275,7 +275,9 @@ export class BurstStream extends WaveStream {
     if (outcome !== 'wrong seal' && !burst.hasWrongSeal) {
       this.waves.cacheResults(filled, proven);
       if (burst.dependsOnRoots) {
-        filled.leaves.filter((leaf) => !filled.spotChecked.has(leaf)).forEach((leaf) => burst.lookedUp.add(leaf));
+        filled.leaves
+          .filter((leaf) => !filled.spotChecked.has(leaf) && proven.accounts.has(accountOf(leaf)))
+          .forEach((leaf) => burst.lookedUp.add(leaf));
       }
       const executing = this.readsOf(burst.calls).filter(({ call }) => call.isExecuting);
       executing.forEach((read) => (read.call.lack = read.lack(this.cache)));

@@ -51,7 +51,7 @@ export class Burst {
   /** How many waves of the running part have returned. */
   sent = 0;
   readonly flights = new Flights();
-  /** What the running part has looked up in waves that depend on storage roots. It is private. */
+  /** What the running part has proven in waves that depend on storage roots. It is private. */
   readonly lookedUp = new Set<Leaf>();
   phase: Phase = 'sending';
   /**

@@ -169,7 +169,7 @@ final class Burst {
         return part.dependsOnRoots();
     }
 
-    /** Returns the live set of what the running part has looked up in waves that depend on storage roots. It is private. */
+    /** Returns the live set of what the running part has proven in waves that depend on storage roots. It is private. */
     Set<Leaf> lookedUp() {
         return lookedUp;
     }

@@ -335,6 +335,7 @@ public final class BurstStream extends WaveStream {
             if (burst.dependsOnRoots()) {
                 filled.leaves().stream()
                         .filter(leaf -> !filled.spotChecked().contains(leaf))
+                        .filter(leaf -> proven.accounts().containsKey(leaf.account()))
                         .forEach(burst.lookedUp()::add);
             }
             burst.calls().stream()
