@@ -69,7 +69,7 @@ public record NodeSettings(
 
         @Setting(
                 value =
-                        "Bytes of rows in memory that this node checks in a second, so that a changed bit is found; 0: none.",
+                        "Bytes in memory or on disk that this node checks in a second, so that a changed bit is found; 0: none.",
                 byDefault = "8MiB")
         ByteSize checkRate,
 

@@ -30,11 +30,11 @@ public final class ChunkReader {
         return read(file, 0, rowBytes, rows, digest, memory);
     }
 
-    /** Reads a chunk from a file that has a header of {@code headBytes} bytes before the rows. */
+    /** Reads a chunk from a file that has a header of {@code headBytes} bytes before the rows, and may have parity after them. */
     public static ChunkMemory read(Path file, int headBytes, int rowBytes, int rows, Bytes32 digest, RowMemory memory) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             long expected = headBytes + (long) rows * rowBytes;
-            if (channel.size() != expected) {
+            if (channel.size() < expected || (headBytes == 0 && channel.size() > expected)) {
                 throw corrupted(file, "has " + channel.size() + " bytes, not " + expected);
             }
             channel.position(headBytes);

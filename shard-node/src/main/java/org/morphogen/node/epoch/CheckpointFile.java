@@ -3,13 +3,12 @@ package org.morphogen.node.epoch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.ChunkReader;
 import org.morphogen.node.disk.StorageFailures;
@@ -22,7 +21,7 @@ import org.morphogen.snapshot.ChunkDigest;
 
 /**
  * A file with a chunk's rows at a later epoch than the snapshot's: a header of {@value #HEADER_BYTES} bytes, then the
- * rows as in a snapshot's chunk file. The header, integers big endian:
+ * rows as in a snapshot's chunk file, then their parity, which files of 0.6.0 lack. The header, integers big endian:
  *
  * <pre>
  * 0 "morphck2" | 8 epoch | 16 digest | 48 block number | 56 block hash | 88 state root | 120 digest of the rows
@@ -47,13 +46,14 @@ public final class CheckpointFile {
      * @param rows the chunk's rows, which the caller keeps in memory
      */
     static void write(Path file, ChunkAtEpoch chunk, ChunkRows rows, EpochSettings settings) throws IOException {
-        try (CheckpointWriter writer =
-                CheckpointWriter.begin(UnfinishedDiskFile::open, file, rows.rowBytes(), settings.watch())) {
+        try (CheckpointWriter writer = CheckpointWriter.begin(
+                UnfinishedDiskFile::open, file, rows.rowBytes(), rows.bytes(), settings.watch())) {
             chunk.forEachPiece(rows, (piece, bytes) -> {
                 writer.append(ByteBuffer.wrap(piece, 0, bytes));
                 settings.written().checkpoints().add(bytes);
             });
             writer.finish(chunk.epoch().epoch());
+            settings.written().checkpoints().add(writer.rowBytes() - rows.bytes());
         }
     }
 
@@ -86,16 +86,13 @@ public final class CheckpointFile {
         return epoch(file, header(file));
     }
 
-    /** Whether the file is as it was written; also true if it is gone. */
-    static boolean isRight(Path file, int rowBytes, ChunkFileCheck check) throws InterruptedException {
-        try {
-            return check.isRight(file, HEADER_BYTES, rowBytes, hash(header(file), 120));
-        } catch (MorphogenException e) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException("the node stops while " + file + " is read");
-            }
-            return !Files.exists(file);
-        }
+    /** Returns the digest of the rows that a header states; empty if the header is damaged. */
+    static Optional<Bytes32> digestIn(ByteBuffer header) {
+        return Optional.of(hash(header, 120)).filter(_ -> isIntact(header));
+    }
+
+    private static boolean isIntact(ByteBuffer header) {
+        return header.getLong(0) == MAGIC && header.getInt(CHECKSUM_AT) == checksum(header);
     }
 
     /** Builds the header of a chunk's file; the returned buffer is positioned at its start. */
@@ -121,7 +118,7 @@ public final class CheckpointFile {
         } catch (IOException e) {
             throw StorageFailures.failed("read", file, e);
         }
-        if (header.hasRemaining() || header.getLong(0) != MAGIC || header.getInt(CHECKSUM_AT) != checksum(header)) {
+        if (header.hasRemaining() || !isIntact(header)) {
             throw FailureReason.SNAPSHOT_INVALID.because(file + " is damaged.");
         }
         return header;

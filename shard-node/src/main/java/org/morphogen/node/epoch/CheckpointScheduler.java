@@ -51,6 +51,7 @@ final class CheckpointScheduler implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().name("checkpoint").daemon().unstarted(this::run);
     private volatile boolean localChunksLoaded;
+    private volatile long damagedEpoch = NOT_ON_DISK;
     private Overflow writtenOverflow = Overflow.EMPTY;
     private boolean failed;
 
@@ -95,6 +96,12 @@ final class CheckpointScheduler implements AutoCloseable {
         if (onDisk.values().removeIf(epoch -> epoch > to)) {
             wake();
         }
+    }
+
+    /** Has every chunk written at a later epoch than this one, whose delta is damaged. */
+    void writeAllAfter(long epoch) {
+        damagedEpoch = epoch;
+        wake();
     }
 
     /** Records that a chunk is not on disk, or that its file is unusable. */
@@ -195,6 +202,9 @@ final class CheckpointScheduler implements AutoCloseable {
         long cycleBytes = limits.cycleBytes(
                 ages.stream().mapToLong(LogLimits.ChunkAge::bytes).sum());
         long first = oldestFirst.getFirst().epoch();
+        if (first <= damagedEpoch && damagedEpoch < window) {
+            return true;
+        }
         // The log's files are deleted whole, so a chunk keeps more of the log than it needs.
         return first < window && (limits.isDue(ages) || deltas.bytesKept(first, window) > cycleBytes);
     }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.GenerationFolder;
+import org.morphogen.node.disk.ParityEncoder;
 import org.morphogen.node.disk.UnfinishedFile;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.ChunkDigest;
@@ -28,14 +29,17 @@ public final class CheckpointWriter implements AutoCloseable {
     private final UnfinishedFile part;
     private final CrashPointListener watch;
     private final ChunkDigest digest;
+    private final ParityEncoder parity;
     private long syncedBytes;
     private boolean finished;
 
-    private CheckpointWriter(Path temporary, Path file, UnfinishedFile part, int rowBytes, CrashPointListener watch) {
+    private CheckpointWriter(
+            Path temporary, Path file, UnfinishedFile part, int rowBytes, long bytes, CrashPointListener watch) {
         this.temporary = temporary;
         this.file = file;
         this.part = part;
         this.digest = new ChunkDigest(rowBytes);
+        this.parity = new ParityEncoder(CheckpointFile.HEADER_BYTES, bytes);
         this.watch = watch;
     }
 
@@ -44,12 +48,14 @@ public final class CheckpointWriter implements AutoCloseable {
      *
      * @param opener opens the temporary file that receives the rows
      * @param rowBytes size of one row
+     * @param bytes size of all rows
      */
     public static CheckpointWriter begin(
-            UnfinishedFile.Opener opener, Path file, int rowBytes, CrashPointListener watch) throws IOException {
+            UnfinishedFile.Opener opener, Path file, int rowBytes, long bytes, CrashPointListener watch)
+            throws IOException {
         DurableFile.createFolders(Objects.requireNonNull(file.getParent()));
         Path temporary = GenerationFolder.unfinished(file);
-        CheckpointWriter writer = new CheckpointWriter(temporary, file, opener.open(temporary), rowBytes, watch);
+        CheckpointWriter writer = new CheckpointWriter(temporary, file, opener.open(temporary), rowBytes, bytes, watch);
         try {
             writer.part.clear();
             writer.part.append(ByteBuffer.allocate(CheckpointFile.HEADER_BYTES));
@@ -63,6 +69,7 @@ public final class CheckpointWriter implements AutoCloseable {
     /** Appends plain rows to the chunk's file. */
     public void append(ByteBuffer rows) throws IOException {
         digest.update(rows);
+        parity.update(rows);
         part.append(rows);
         if (part.length() - syncedBytes >= SYNC_AFTER_BYTES) {
             part.sync();
@@ -71,7 +78,7 @@ public final class CheckpointWriter implements AutoCloseable {
         watch.reached(CrashPointListener.Step.CHECKPOINT_BEGUN);
     }
 
-    /** Returns how many bytes of rows were written so far. */
+    /** Returns how many bytes follow the header so far: rows, and in the end their parity. */
     public long rowBytes() {
         return part.length() - CheckpointFile.HEADER_BYTES;
     }
@@ -96,7 +103,9 @@ public final class CheckpointWriter implements AutoCloseable {
     }
 
     private void finish(Epoch epoch, Bytes32 ofRows) throws IOException {
-        part.write(0, CheckpointFile.header(epoch, ofRows));
+        ByteBuffer header = CheckpointFile.header(epoch, ofRows);
+        part.append(parity.finish(header));
+        part.write(0, header);
         part.sync();
         watch.reached(CrashPointListener.Step.CHECKPOINT_SYNCED);
         DurableFile.move(temporary, file);

@@ -58,6 +58,7 @@ final class DeltaLog implements AutoCloseable {
     private @Nullable DeltaLogFile newest;
     private long nextNumber = 1;
     private boolean broken;
+    private boolean rollsOver;
 
     private DeltaLog(Path folder, LongSupplier fileBytes, CrashPointListener watch) {
         this.folder = new LogFolder(folder);
@@ -220,6 +221,11 @@ final class DeltaLog implements AutoCloseable {
         add(DeltaLogRecord.newBuilder().setRewindTo(DeltaCodec.bytes(to)).build());
     }
 
+    /** Puts the next record into a new file. Opening reads the newest file whole, and fails if any of it is damaged. */
+    synchronized void rollOver() {
+        rollsOver = true;
+    }
+
     /** Whether {@link #forgetBefore} would delete a file. */
     synchronized boolean hasFileBefore(long epoch) {
         return files.size() > 1
@@ -314,6 +320,7 @@ final class DeltaLog implements AutoCloseable {
         }
         DeltaLogFile current = newest;
         if (current != null
+                && !rollsOver
                 && current.size() < fileBytes.getAsLong()
                 && files.getLast().records() < MAX_FILE_RECORDS) {
             return current;
@@ -321,6 +328,7 @@ final class DeltaLog implements AutoCloseable {
         try {
             DeltaLogFile next = newFile();
             newest = next;
+            rollsOver = false;
             addFile(next.path());
             if (current != null) {
                 files.get(files.size() - 2).finish();
@@ -382,9 +390,8 @@ final class DeltaLog implements AutoCloseable {
     /** Creates the exception for a delta log that lacks something which was acknowledged. */
     static MorphogenException damaged(String what) {
         return FailureReason.STORAGE_FAILED
-                .because(what
-                        + ". Check the disk. The node copies its rows from another replica; if there is none, publish"
-                        + " the snapshot again with 'morphogen admin publish --again'.")
+                .because(what + ". Check the disk. The node copies its rows from another replica; if there is none,"
+                        + " 'morphogen admin status' names the way back.")
                 .with(DAMAGED, "true");
     }
 

@@ -1,5 +1,6 @@
 package org.morphogen.node.epoch;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -386,7 +387,7 @@ public final class EpochStore implements AutoCloseable {
     }
 
     /**
-     * Reads a chunk's file slowly. If the disk has changed it, has it written again from memory.
+     * Reads a chunk's file slowly. If it is damaged or gone, has it written again from memory.
      *
      * @param bytesPerSecond how much may be read in a second
      * @return whether the file was right
@@ -398,14 +399,38 @@ public final class EpochStore implements AutoCloseable {
                 .findFirst()
                 .orElseThrow()
                 .sha256();
-        ChunkFileCheck check = new ChunkFileCheck(bytesPerSecond);
-        boolean right = CheckpointFile.isRight(folder.checkpointFile(id), table.rowBytes(), check)
-                && check.isRight(folder.chunkFile(id), 0, table.rowBytes(), digest);
+        FileCheck check = new FileCheck(bytesPerSecond);
+        // A checkpoint gets its name before the snapshot's file is deleted.
+        boolean exists = Files.exists(folder.chunkFile(id)) || Files.exists(folder.checkpointFile(id));
+        boolean right = exists
+                && check.isCheckpoint(
+                        folder.checkpointFile(id),
+                        table.rowBytes(),
+                        table.geometry().bytes(id.index()))
+                && check.hasRows(folder.chunkFile(id), table.rowBytes(), digest);
         if (!right) {
             checkpoints.forget(id);
             checkpoints.wake();
         }
         return right;
+    }
+
+    /**
+     * Reads the delta log slowly. If a delta is damaged, has all chunks written from memory once it has left the window,
+     * so that no restart needs it.
+     *
+     * @return whether the log was right
+     */
+    public boolean checkLog(long bytesPerSecond) throws InterruptedException {
+        FileCheck check = new FileCheck(bytesPerSecond);
+        for (DeltaLogEntry delta : log.chain().reversed()) {
+            if (!check.isIntact(delta)) {
+                log.rollOver();
+                checkpoints.writeAllAfter(delta.epoch().number());
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether no checkpoint is due, and the log is as short as the chunks' files allow. */

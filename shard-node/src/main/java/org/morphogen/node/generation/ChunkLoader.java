@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.ChunkReader;
 import org.morphogen.node.disk.GenerationFolder;
+import org.morphogen.node.disk.ParityRepair;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.epoch.CheckpointFile;
 import org.morphogen.node.epoch.EpochStore;
@@ -178,14 +180,16 @@ final class ChunkLoader {
             return false;
         }
         try {
-            Epoch rowsEpoch = CheckpointFile.epochOf(file);
+            Epoch rowsEpoch = repairing(chunk, () -> CheckpointFile.epochOf(file));
             if (!store.hasDeltasSince(chunk, rowsEpoch)) {
                 flaws.put(chunk, file + " is at epoch " + rowsEpoch + ", from which this node cannot reach its head.");
                 return false;
             }
             ChunkGeometry geometry = ManifestChunkLookup.geometry(manifest, chunk);
-            CheckpointFile.Loaded loaded =
-                    CheckpointFile.read(file, geometry.rowBytes(), geometry.rows(chunk.index()), settings.memory());
+            CheckpointFile.Loaded loaded = repairing(
+                    chunk,
+                    () -> CheckpointFile.read(
+                            file, geometry.rowBytes(), geometry.rows(chunk.index()), settings.memory()));
             addChunk(chunk, loaded.memory(), loaded.epoch());
         } catch (MorphogenException e) {
             if (e.reason() != FailureReason.SNAPSHOT_INVALID) {
@@ -200,6 +204,26 @@ final class ChunkLoader {
         }
         discard(folder.chunkFile(chunk));
         return true;
+    }
+
+    /** Reads from a checkpoint, and does so again if parity has rebuilt some of it. */
+    private <T> T repairing(ChunkId chunk, Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (MorphogenException e) {
+            Path file = folder.checkpointFile(chunk);
+            boolean isOfFile =
+                    e.reason() == FailureReason.SNAPSHOT_INVALID || e.reason() == FailureReason.STORAGE_FAILED;
+            if (!isOfFile || ParityRepair.repair(file) == 0) {
+                throw e;
+            }
+            T repaired = read.get();
+            settings.damagedChunks().increment();
+            LOG.warn(
+                    "{} was damaged, and has been rebuilt from its parity. Check the disk if this happens again.",
+                    file);
+            return repaired;
+        }
     }
 
     private void addChunk(ChunkId chunk, ChunkMemory memory, Epoch rowsEpoch) {

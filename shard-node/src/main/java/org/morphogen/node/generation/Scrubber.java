@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.ChunkId;
@@ -17,19 +18,19 @@ import org.slf4j.LoggerFactory;
  * Scrubs memory and disk: reads all data in the background, to find silent corruption while a good copy still exists.
  *
  * <p>Rows in memory are checked against their seals continuously, at a limited rate. That detects bit flips, such as
- * those of DRAM without ECC; the chunk is then reloaded from disk. Each chunk's file is read once a week. That detects
- * bit rot and latent sector errors; the file is then rewritten from memory. Has a thread of its own.
+ * those of DRAM without ECC; the chunk is then reloaded from disk. Chunk files and the delta log are read daily. That detects
+ * bit rot and latent sector errors; the chunks are then rewritten from memory. Has a thread of its own.
  */
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final long IDLE_MILLIS = 1000;
-    private static final Duration BETWEEN_FILE_CHECKS = Duration.ofDays(7);
+    private static final Duration BETWEEN_FILE_CHECKS = Duration.ofDays(1);
 
     private final HeldGenerations generations;
     private final long bytesPerSecond;
     private final Duration betweenFileChecks;
-    /** When each chunk's file was read last, on the clock of {@link System#nanoTime}. */
-    private final Map<HeldChunk, Long> readNanos = new HashMap<>();
+    /** When each generation's files were read last, on the clock of {@link System#nanoTime}. */
+    private final Map<Long, Long> readNanos = new HashMap<>();
 
     /** Chunks that had a wrong row when they were checked last. */
     private final Set<HeldChunk> suspects = new HashSet<>();
@@ -66,9 +67,7 @@ public final class Scrubber implements AutoCloseable {
                         checkAll(held.get());
                     }
                 }
-                readNanos
-                        .keySet()
-                        .removeIf(read -> generations.find(read.generation()).isEmpty());
+                readNanos.keySet().removeIf(read -> generations.find(read).isEmpty());
                 suspects.removeIf(
                         suspect -> generations.find(suspect.generation()).isEmpty());
                 TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
@@ -79,11 +78,21 @@ public final class Scrubber implements AutoCloseable {
     }
 
     private void checkAll(HeldGeneration held) throws InterruptedException {
+        long now = System.nanoTime();
+        // Loading has read the files, so the first check is due after a whole period.
+        boolean withFiles = now - readNanos.computeIfAbsent(held.assignment().generation(), _ -> now)
+                >= betweenFileChecks.toNanos();
+        if (withFiles) {
+            readNanos.put(held.assignment().generation(), now);
+            checkLog(held);
+        }
         for (ChunkId id : held.loaded()) {
             Optional<LiveChunk> chunk = held.chunk(id);
             if (chunk.isPresent()) {
                 check(held, chunk.get());
-                checkFile(held, id);
+                if (withFiles) {
+                    checkFile(held, id);
+                }
             }
         }
     }
@@ -117,14 +126,18 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
-    /** A file was read when its chunk was loaded, or written since, so the first check is due after a whole period. */
-    private void checkFile(HeldGeneration held, ChunkId id) throws InterruptedException {
-        HeldChunk name = new HeldChunk(held.assignment().generation(), id);
-        long now = System.nanoTime();
-        if (now - readNanos.computeIfAbsent(name, _ -> now) < betweenFileChecks.toNanos()) {
-            return;
+    private void checkLog(HeldGeneration held) throws InterruptedException {
+        Optional<EpochStore> store = held.store();
+        if (store.isPresent() && !store.get().checkLog(bytesPerSecond)) {
+            generations.countDamage();
+            LOG.error(
+                    "Generation {}: the delta log is damaged. All chunks are written again, so that a restart will not need it."
+                            + " Check this machine's disk if it happens again.",
+                    held.assignment().generation());
         }
-        readNanos.put(name, now);
+    }
+
+    private void checkFile(HeldGeneration held, ChunkId id) throws InterruptedException {
         try {
             if (!held.store().orElseThrow().checkFile(id, bytesPerSecond)) {
                 generations.countDamage();

@@ -82,8 +82,7 @@ public final class ChunkCopier {
         if (named.endpoints().isEmpty()) {
             throw FailureReason.UNAVAILABLE.because(
                     "Another replica must give this node its rows, and the leader has named none that has them. Start"
-                            + " the shard's other nodes; if there is none, publish the snapshot again with 'morphogen"
-                            + " admin publish --again'.");
+                            + " the shard's other nodes; if there is none, 'morphogen admin status' names the way back.");
         }
         try {
             copyFromAny(target, arrival, named, come);
@@ -126,7 +125,8 @@ public final class ChunkCopier {
         Channel calls = ClientInterceptors.intercept(channel, donors.statingCluster());
         try (CopyReceiver call = CopyReceiver.start(calls, "Replica " + donor + ", chunk " + target.chunk(), request)) {
             Epoch epoch = call.epoch(target.bytes(), arrival);
-            try (CheckpointWriter writer = CheckpointWriter.begin(opener, target.file(), target.rowBytes(), watch)) {
+            try (CheckpointWriter writer =
+                    CheckpointWriter.begin(opener, target.file(), target.rowBytes(), target.bytes(), watch)) {
                 call.rows(epoch, target.bytes(), writer, come);
             }
             LOG.info(

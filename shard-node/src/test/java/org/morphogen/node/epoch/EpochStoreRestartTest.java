@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
@@ -209,8 +210,55 @@ class EpochStoreRestartTest {
         assertHoldsTheWindow();
     }
 
+    /** The places are the header, the rows and the parity. */
+    @ParameterizedTest
+    @CsvSource({"9, 1", "5000, 1", "13000, 0"})
+    void aFlippedBitInACheckpointCostsNoRow(int at, int repairs) throws Exception {
+        Path file = closeWithCheckpoints();
+        flipBit(file, at);
+        node = open();
+        node.awaitComplete(1);
+        assertHoldsTheWindow();
+        assertThat(node.generations().damagedChunks()).isEqualTo(repairs);
+    }
+
     @Test
-    void aDamagedCheckpointIsReportedAndNotServed() throws IOException {
+    void scrubbingFindsDamagedParityAndADeletedFile() throws Exception {
+        Path file = closeWithCheckpoints();
+        settings = new EpochSettings(WINDOW, 64 << 20, 64 << 20, CrashPointListener.NONE);
+        node = open();
+        node.awaitComplete(1);
+        ChunkId id = snapshot.chunkIds().getFirst();
+        flipBit(file, 13_000);
+        assertThat(store().checkFile(id, Long.MAX_VALUE)).isFalse();
+        await().until(store()::isCheckpointed);
+        Files.delete(file);
+        assertThat(store().checkFile(id, Long.MAX_VALUE)).isFalse();
+        await().until(store()::isCheckpointed);
+        assertThat(store().checkFile(id, Long.MAX_VALUE)).isTrue();
+    }
+
+    @Test
+    void aRestartNeedsNoDeltaThatScrubbingHasFoundDamaged() throws Exception {
+        apply(4);
+        assertThat(store().checkLog(Long.MAX_VALUE)).isTrue();
+        flipBit(files(".log").getLast(), (int) logBytes() / 3);
+        assertThat(store().checkLog(Long.MAX_VALUE)).isFalse();
+        apply(WINDOW + 1);
+        await().until(store()::isCheckpointed);
+        restart();
+        node.awaitComplete(1);
+        assertHoldsTheWindow();
+    }
+
+    private static void flipBit(Path file, int at) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[at] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    /** Returns the first chunk's checkpoint, which the log can no longer replace. */
+    private Path closeWithCheckpoints() throws IOException {
         settings = new EpochSettings(WINDOW, 64 << 20, 100 << 10, CrashPointListener.NONE);
         restart();
         node.awaitComplete(1);
@@ -218,14 +266,14 @@ class EpochStoreRestartTest {
         await().until(() -> files(".checkpoint").size() == snapshot.chunkIds().size()
                 && files("deltas-0000000001.log").isEmpty());
         node.close();
-        Path file = files(".checkpoint").getFirst();
-        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
-            long at = random.nextLong(bytes.length());
-            bytes.seek(at);
-            int old = bytes.read();
-            bytes.seek(at);
-            bytes.write(old ^ 1);
-        }
+        return files(".checkpoint").getFirst();
+    }
+
+    @Test
+    void aCheckpointBeyondRepairIsReportedAndNotServed() throws IOException {
+        Path file = closeWithCheckpoints();
+        flipBit(file, random.nextInt(4096));
+        flipBit(file, 4096 + random.nextInt(4096));
         node = open();
         node.awaitProblem(1, ".checkpoint");
         GenerationProgress progress = node.progress(1);

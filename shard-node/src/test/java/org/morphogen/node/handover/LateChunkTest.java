@@ -121,18 +121,21 @@ class LateChunkTest {
 
     @Test
     @Tag("slow")
-    void damagedCheckpointsAreCopiedFromAReplica() throws IOException {
+    void checkpointsBeyondRepairAreCopiedFromAReplica() throws IOException {
         pair.holdSnapshot();
         pair.outgrowTheLog(pair.receiverStore());
         pair.stopReceiver();
         List<Path> files = pair.receiverFiles(".checkpoint");
         for (int i = 0; i < files.size(); i += 2) {
             try (RandomAccessFile file = new RandomAccessFile(files.get(i).toFile(), "rw")) {
-                long at = random.nextLong(file.length());
-                file.seek(at);
-                int old = file.read();
-                file.seek(at);
-                file.write(old ^ (1 << random.nextInt(8)));
+                // A flipped bit in every sector is more than parity can rebuild.
+                long first = random.nextInt(256);
+                for (long at = first; at < file.length(); at += 4096) {
+                    file.seek(at);
+                    int old = file.read();
+                    file.seek(at);
+                    file.write(old ^ (1 << random.nextInt(8)));
+                }
             }
         }
         pair.startReceiver();
