@@ -139,11 +139,11 @@ final class BoundedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         @Override
         public void onMessage(BoundedRequest<Q> request) {
-            openCall.addWaitingBytes(-request.wireBytes());
-            messageArrived();
             if (isRefused()) {
                 return;
             }
+            openCall.addWaitingBytes(-request.wireBytes());
+            messageArrived();
             request.message().ifPresent(service::onMessage);
             request.refusal().ifPresent(failure -> {
                 RefusalCounters.count(Refusal.MESSAGE);

@@ -53,17 +53,19 @@ record BoundedRequest<Q>(Optional<Q> message, Optional<MorphogenException> refus
         try {
             wireBytes = in.available();
             if (wireBytes > maxBytes) {
-                return refused(
-                        FailureReason.REQUEST_TOO_LARGE
-                                .because("The message has " + wireBytes + " bytes; the limit is " + maxBytes + ".")
-                                .with("limit", Integer.toString(maxBytes)),
-                        wireBytes);
+                return refused(tooLarge(maxBytes), wireBytes);
             }
             return new BoundedRequest<>(Optional.of(parse(parser, in, wireBytes)), Optional.empty(), wireBytes);
         } catch (IOException e) {
             return refused(
                     FailureReason.REQUEST_INVALID.because("The message is not a request of this call."), wireBytes);
         }
+    }
+
+    static MorphogenException tooLarge(int maxBytes) {
+        return FailureReason.REQUEST_TOO_LARGE
+                .because("The message is too long; the limit is " + maxBytes + " bytes.")
+                .with("limit", Integer.toString(maxBytes));
     }
 
     private static <Q> Q parse(Parser<Q> parser, InputStream in, int bytes) throws IOException {

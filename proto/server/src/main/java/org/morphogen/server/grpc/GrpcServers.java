@@ -95,7 +95,9 @@ public final class GrpcServers {
         // gRPC runs the interceptor that was added last first: admission needs to know who calls.
         access.admission().reversed().forEach(builder::intercept);
         builder.executor(executor)
-                .maxInboundMessageSize(Limits.MAX_REQUEST_BYTES)
+                // OpenCall enforces the limit, because gRPC would reset the call without a reason, and log a stack
+                // trace.
+                .maxInboundMessageSize(Integer.MAX_VALUE)
                 .maxInboundMetadataSize(Limits.MAX_METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(Limits.MAX_CALLS_PER_CONNECTION)
                 .maxRstFramesPerWindow(Limits.MAX_RESETS, (int) Limits.RESET_WINDOW.toSeconds())

@@ -10,6 +10,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.transport.Limits;
 
 /**
  * Counts the bytes that wait in the server's memory because of one call: messages that are incomplete or unread, and
@@ -25,12 +26,19 @@ public final class OpenCall extends ServerStreamTracer {
      */
     private static final int UNCOUNTED_BYTES = 16 << 10;
 
+    private static final String TOO_LONG = "The message is too long.";
+
     private final OpenCalls all;
     private Context.@Nullable CancellableContext context;
     private @Nullable Shares shares;
     private long waitingBytes;
     private long waitingSinceNanos;
     private boolean closed;
+
+    /** Of the message that is arriving. For the connection's thread only. */
+    private long messageBytes;
+
+    private volatile Runnable oversized = () -> reset(TOO_LONG);
 
     /** What an admitted call holds. */
     private record Shares(FairShares.Share call, FairShares.Share bytes) {}
@@ -84,9 +92,29 @@ public final class OpenCall extends ServerStreamTracer {
         reset("The server is full, and this client holds the most.");
     }
 
+    /** Sets what ends the call when a message outgrows {@link Limits#MAX_REQUEST_BYTES}. Without it, the call is reset. */
+    void whenOversized(Runnable refusal) {
+        oversized = refusal;
+    }
+
+    @Override
+    public void inboundMessage(int number) {
+        messageBytes = 0;
+    }
+
     @Override
     public void inboundWireSize(long bytes) {
-        addWaitingBytes(bytes);
+        long before = messageBytes;
+        messageBytes += bytes;
+        if (messageBytes <= Limits.MAX_REQUEST_BYTES) {
+            addWaitingBytes(bytes);
+        } else if (before <= Limits.MAX_REQUEST_BYTES) {
+            RefusalCounters.count(Refusal.MESSAGE);
+            oversized.run();
+        } else if (messageBytes > Limits.MAX_REQUEST_BYTES + 2L * Limits.WINDOW_BYTES) {
+            // The refusal waits behind answers that the client does not read.
+            reset(TOO_LONG);
+        }
     }
 
     /** Adds to the number of bytes that wait because of this call; negative when some were read or sent. */

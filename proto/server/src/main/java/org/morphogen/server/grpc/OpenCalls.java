@@ -15,13 +15,14 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundServiceGrpc;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
 import org.morphogen.transport.Limits;
 
 /**
@@ -29,10 +30,14 @@ import org.morphogen.transport.Limits;
  * the limits fairly; those with a certificate of this party are not limited. Thread-safe.
  */
 public final class OpenCalls extends ServerStreamTracer.Factory {
-    private static final long CHECK_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final Duration STALL_CHECKS = Duration.ofSeconds(5);
 
     /** All servers of a process share its heap, so they share these limits. */
     public static final OpenCalls OF_PROCESS = new OpenCalls();
+
+    static {
+        var _ = PeriodicTask.start("stalled-calls", MonotonicClock.SYSTEM, STALL_CHECKS, OF_PROCESS::endStalled);
+    }
 
     private final FairShares calls;
     /**
@@ -44,7 +49,6 @@ public final class OpenCalls extends ServerStreamTracer.Factory {
     private final FairShares bytes;
     private final LongSupplier clock;
     private final Set<OpenCall> open = ConcurrentHashMap.newKeySet();
-    private final AtomicLong lastCheckNanos;
 
     /** Sets the limits to as many calls and waiting bytes as this process's heap has room for. */
     public OpenCalls() {
@@ -56,7 +60,6 @@ public final class OpenCalls extends ServerStreamTracer.Factory {
         this.shortCalls = new FairShares(Math.ceilDiv(maxCalls, 4), FairShares.Victim.IDLEST);
         this.bytes = new FairShares(maxWaitingBytes, FairShares.Victim.IDLEST);
         this.clock = clock;
-        this.lastCheckNanos = new AtomicLong(clock.getAsLong());
     }
 
     /** Returns the limit on streaming calls, which all clients share. */
@@ -84,14 +87,14 @@ public final class OpenCalls extends ServerStreamTracer.Factory {
         open.remove(ended);
     }
 
-    /** Starts to track a new call. Also resets stalled calls, at most once in 5 seconds. */
+    /** Resets the calls that have stalled for {@link Limits#LONGEST_STALL}. */
+    public void endStalled() {
+        long since = nanoTime() - Limits.LONGEST_STALL.toNanos();
+        open.forEach(call -> call.endIfStalledSince(since));
+    }
+
     @Override
     public OpenCall newServerStreamTracer(String method, Metadata headers) {
-        long now = nanoTime();
-        long lastCheck = lastCheckNanos.get();
-        if (now - lastCheck > CHECK_NANOS && lastCheckNanos.compareAndSet(lastCheck, now)) {
-            open.forEach(call -> call.endIfStalledSince(now - Limits.LONGEST_STALL.toNanos()));
-        }
         return new OpenCall(this);
     }
 
@@ -141,6 +144,7 @@ public final class OpenCalls extends ServerStreamTracer.Factory {
             ServerCall<BoundedRequest<Message>, A> call, Metadata headers, ServerCallHandler<Message, A> service) {
         OpenCall openCall = Objects.requireNonNull(OpenCall.CURRENT.get(), "the server has no OpenCalls tracer");
         BoundedCall<Message, A> bounded = new BoundedCall<>(call, openCall);
+        openCall.whenOversized(() -> bounded.refuse(BoundedRequest.tooLarge(maxBytes(call.getMethodDescriptor()))));
         Peer peer = Peer.current();
         if (!peer.isCertified() && !openCall.admit(peer, sharesFor(call.getMethodDescriptor()))) {
             bounded.refuse(FailureReason.BUSY.because("This server has too many open calls."));

@@ -219,7 +219,7 @@ final class WebConnection extends ChannelInboundHandlerAdapter implements CallTr
     }
 
     private void add(WebSocketFrameDecoder.Piece piece) {
-        if (message.size() + piece.bytes().size() > maxMessageBytes) {
+        if (piece.remaining() > maxMessageBytes - message.size() - piece.bytes().size()) {
             call.refuse(tooLong());
             return;
         }

@@ -37,9 +37,10 @@ final class WebSocketFrameDecoder extends ByteToMessageDecoder {
     /**
      * A piece of a message, or a whole control frame.
      *
+     * @param remaining the bytes that its frame has announced beyond it
      * @param last whether the message ends with it
      */
-    record Piece(int kind, ByteString bytes, boolean last) {}
+    record Piece(int kind, ByteString bytes, long remaining, boolean last) {}
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
@@ -56,7 +57,7 @@ final class WebSocketFrameDecoder extends ByteToMessageDecoder {
         }
         remaining -= bytes.length;
         inFrame = remaining > 0;
-        out.add(new Piece(kind, UnsafeByteOperations.unsafeWrap(bytes), endsMessage && !inFrame));
+        out.add(new Piece(kind, UnsafeByteOperations.unsafeWrap(bytes), remaining, endsMessage && !inFrame));
     }
 
     /** Reads what stands before the content, if all of that is there. */

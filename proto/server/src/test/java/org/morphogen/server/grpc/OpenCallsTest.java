@@ -106,7 +106,7 @@ final class OpenCallsTest {
                 calls.bytes().taken() >= ANSWER_BYTES && calls.calls().taken() == 2);
 
         clock.addAndGet(Limits.LONGEST_STALL.plus(Duration.ofSeconds(1)).toNanos());
-        assertThat(call(channel(), request(""), 2).join().getCode()).isEqualTo(Status.Code.OK);
+        calls.endStalled();
 
         await().until(() -> calls.bytes().taken() == 0 && calls.calls().taken() == 1);
         assertThat(idle).as("a call that waits for its answer").isNotDone();
@@ -167,6 +167,8 @@ final class OpenCallsTest {
             assertThat(refusal(new byte[] {-1, -1, -1})).isEqualTo(FailureReason.REQUEST_INVALID);
             assertThat(refusal(request("x".repeat(Limits.MAX_SHORT_REQUEST_BYTES))))
                     .isEqualTo(FailureReason.REQUEST_TOO_LARGE);
+            assertThat(refusal(new byte[Limits.MAX_REQUEST_BYTES + 1])).isEqualTo(FailureReason.REQUEST_TOO_LARGE);
+            assertThat(refusal(new byte[20 * Limits.MAX_REQUEST_BYTES])).isEqualTo(FailureReason.REQUEST_TOO_LARGE);
         } finally {
             root.detachAppender(slf4j);
             jdkRoot.removeHandler(jdk);

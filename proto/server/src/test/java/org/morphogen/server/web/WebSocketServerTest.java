@@ -124,6 +124,7 @@ final class WebSocketServerTest {
             await().until(() -> calls.bytes().taken() == 0);
 
             clock.addAndGet(Limits.LONGEST_STALL.plusSeconds(1).toNanos());
+            calls.endStalled();
             assertThat(WebPage.open(browser, url(door, GET)).next()).isEqualTo(STATED);
         }
     }
@@ -226,6 +227,19 @@ final class WebSocketServerTest {
 
             assertThat(head.getFirst()).contains("101");
             assertThat(head).noneMatch(line -> line.contains("extensions"));
+
+            // A frame that announces a gigabyte is refused before any of it has come.
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(14)
+                            .putShort((short) 0x82ff)
+                            .putLong(1 << 30)
+                            .array());
+            StringBuilder frames = new StringBuilder();
+            while (frames.indexOf("REQUEST_TOO_LARGE") < 0) {
+                int next = answer.read();
+                assertThat(next).as("after %s", frames).isNotNegative();
+                frames.append((char) next);
+            }
         }
     }
 
@@ -239,7 +253,7 @@ final class WebSocketServerTest {
 
         await().until(() -> {
             clock.addAndGet(Limits.LONGEST_STALL.plusSeconds(1).toNanos());
-            WebPage.open(browser, url(door, GET)).socket().abort();
+            calls.endStalled();
             return fetched.cancelled.get();
         });
 
