@@ -122,8 +122,10 @@ public final class MonitoringServer implements AutoCloseable {
         }
         String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
         boolean isOwn = host.replaceAll(":\\d+$", "").equalsIgnoreCase(name);
-        if (path.equals("/") && !isOwn && !NO_PAGE.matcher(host).matches()) {
-            // Prevents DNS rebinding, by which another site could read the status page.
+        if ((path.equals("/") || isFromWebPage(exchange))
+                && !isOwn
+                && !NO_PAGE.matcher(host).matches()) {
+            // Prevents DNS rebinding, by which another site could read these pages.
             return MonitoringPage.plain(
                     FORBIDDEN,
                     "Call this machine localhost, by its address, or by its name in the setting advertise.\n");
@@ -136,6 +138,15 @@ public final class MonitoringServer implements AutoCloseable {
             LOG.error("The page {} failed", path, e);
             return MonitoringPage.plain(FAILED, "This page has failed; the process's log says why.\n");
         }
+    }
+
+    /**
+     * Scrapers may use any name. A browser always sends its language, and over plain HTTP no fetch metadata; a page's
+     * script can change neither.
+     */
+    private static boolean isFromWebPage(HttpExchange exchange) {
+        return exchange.getRequestHeaders().containsKey("Accept-Language")
+                && !exchange.getRequestHeaders().containsKey("Sec-Fetch-Mode");
     }
 
     private static void send(HttpExchange exchange, MonitoringPage page) throws IOException {

@@ -93,9 +93,28 @@ class MonitoringServerTest {
         }
     }
 
+    @Test
+    void programsMayUseAnyNameButWebPagesMayNot() throws Exception {
+        try (MonitoringServer endpoint = open(ANY_PORT)) {
+            for (String path : List.of("/metrics", "/readyz")) {
+                assertThat(statusLine(endpoint, path, "evil.example\r\nAccept-Language: *"))
+                        .startsWith("HTTP/1.1 403");
+                assertThat(statusLine(endpoint, path, "localhost\r\nAccept-Language: en"))
+                        .startsWith("HTTP/1.1 200");
+                assertThat(statusLine(endpoint, path, "node.internal")).startsWith("HTTP/1.1 200");
+                assertThat(statusLine(endpoint, path, "node.internal\r\nAccept-Language: *\r\nSec-Fetch-Mode: cors"))
+                        .startsWith("HTTP/1.1 200");
+            }
+        }
+    }
+
     private static String statusLine(MonitoringServer endpoint, String host) throws IOException {
+        return statusLine(endpoint, "/", host);
+    }
+
+    private static String statusLine(MonitoringServer endpoint, String path, String host) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
-            String request = "GET / HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+            String request = "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }
