@@ -282,7 +282,7 @@ class PartyCommandIT {
             IntStream.range(0, BLOCKS).forEach(_ -> pay(geth));
         }
         run("Copy", gethFolder);
-        String flags = commands("Start").strip().replace("api ", "api=").replace("gcmode ", "gcmode=");
+        String flags = commands("Start").strip().replaceAll(" (?!--)", "=");
         Geth geth = running.add(Geth.start(GethParties.program(), gethFolder, listen, flags.split(" ")));
         // In archive mode geth first indexes its history.
         await().ignoreExceptions()
@@ -326,7 +326,8 @@ class PartyCommandIT {
 
     private void run(String step, Path gethFolder) throws Exception {
         assertThat(commands(step)).as(step).isNotBlank();
-        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", commands(step))
+        // The temporary folder may be on a file system without reflinks.
+        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", commands(step).replace("reflink=always", "reflink=auto"))
                 .directory(folder.toFile())
                 .redirectErrorStream(true);
         shell.environment().put("GETH_DATA", Geth.data(gethFolder).toString());

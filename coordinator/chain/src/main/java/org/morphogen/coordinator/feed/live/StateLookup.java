@@ -2,6 +2,7 @@ package org.morphogen.coordinator.feed.live;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -30,7 +31,7 @@ public final class StateLookup implements AutoCloseable {
     /** How many blocks before the newest are searched: some two weeks of mainnet. */
     static final int SEARCHED_BLOCKS = 100_000;
 
-    private static final int HEADERS_PER_CALL = 50;
+    private static final int HEADERS_PER_CALL = RpcCall.MAX_BATCH_CALLS;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final EthereumNodeConnection node;
@@ -90,7 +91,8 @@ public final class StateLookup implements AutoCloseable {
     /** Returns the code for each hash, in the same order; no bytes for code that the node does not have. */
     public List<byte[]> code(List<Bytes32> hashes) {
         List<RpcCall> calls = hashes.stream().map(RpcCall::code).toList();
-        return answers(calls, StateLookup::readCode).stream()
+        return Lists.partition(calls, RpcCall.MAX_BATCH_CALLS).stream()
+                .flatMap(batch -> answers(batch, StateLookup::readCode).stream())
                 .map(answer -> isMissingKey(answer) ? new byte[0] : result(calls.getFirst(), answer))
                 .toList();
     }

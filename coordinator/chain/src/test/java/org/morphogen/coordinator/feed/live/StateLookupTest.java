@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.morphogen.coordinator.feed.rpc.RpcCall;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
@@ -67,6 +69,7 @@ class StateLookupTest {
         codes.put("0x63" + known.hex(), "0x" + HexFormat.of().formatHex(code));
 
         assertThat(lookup.code(List.of(unknown, known))).containsExactly(new byte[0], code);
+        assertThat(lookup.code(Collections.nCopies(100, known))).hasSize(100).containsOnly(code);
     }
 
     private static Bytes32 root(long number) {
@@ -75,6 +78,10 @@ class StateLookupTest {
 
     private void handle(HttpExchange exchange) throws IOException {
         JsonNode body = JSON.readTree(exchange.getRequestBody());
+        if (body.size() > RpcCall.MAX_BATCH_CALLS) {
+            // So does a geth with the batch limit that the manual advises.
+            body = JSON.createArrayNode().add(body.get(0));
+        }
         String reply = body.isArray()
                 ? StreamSupport.stream(body.spliterator(), false)
                         .map(this::answer)
