@@ -14,6 +14,9 @@ public final class BackupStart {
     private static final long MAX_BLOCKS_BEHIND = 5;
     /** Longer than a block takes during a catch-up, and shorter than the time between two of the chain's. */
     private static final Duration AT_REST = Duration.ofSeconds(5);
+    /** So near the head, a party that rests between blocks keeps pace with the chain. */
+    private static final long MAX_STEADY_LAG = 64;
+
     /** A party that is stuck behind the chain still needs its backup. */
     private static final Duration STUCK = Duration.ofMinutes(10);
 
@@ -29,7 +32,9 @@ public final class BackupStart {
         if (newestBlock.isEmpty()) {
             return standing.compareTo(AT_REST) >= 0;
         }
-        return newestBlock.getAsLong() - serving.getHead().getBlockNumber() <= MAX_BLOCKS_BEHIND
+        long behind = newestBlock.getAsLong() - serving.getHead().getBlockNumber();
+        return behind <= MAX_BLOCKS_BEHIND
+                || (behind <= MAX_STEADY_LAG && standing.compareTo(AT_REST) >= 0)
                 || (!serving.getStalled().isEmpty() && standing.compareTo(STUCK) >= 0);
     }
 }

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.backup;
 
+import com.google.common.collect.Comparators;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -49,6 +50,10 @@ public final class Backups implements AutoCloseable {
     private final InstantSource clock;
     private final StoredCheck check;
     private final Map<String, String> damaged = new HashMap<>();
+
+    /** When each backup was first listed. That bounds its date, which a wrong clock may have put into the future. */
+    private final Map<Stored, Instant> firstListed = new HashMap<>();
+
     private volatile Optional<Stored> newest = Optional.empty();
     private volatile String problem = "";
     private volatile boolean closed;
@@ -134,7 +139,7 @@ public final class Backups implements AutoCloseable {
 
     /** Makes a backup if one is due, and checks those that exist. May take hours; one thread calls this. */
     public void tryStep() {
-        if (clock.instant().isBefore(failed.plus(PAUSE_AFTER_FAILURE))) {
+        if (isWithin(PAUSE_AFTER_FAILURE, failed)) {
             return;
         }
         try {
@@ -170,8 +175,7 @@ public final class Backups implements AutoCloseable {
         boolean hasRows = serving.filter(served -> served.getShardsList().stream()
                         .allMatch(shard -> shard.getReplicasList().stream().anyMatch(Replica::getReady)))
                 .isPresent();
-        Instant nextLook = looked.plus(hasRows ? BETWEEN_LOOKS : BETWEEN_LOOKS_IN_NEED);
-        if ((able && isDue(serving.get())) || !clock.instant().isBefore(nextLook)) {
+        if ((able && isDue(serving.get())) || !isWithin(hasRows ? BETWEEN_LOOKS : BETWEEN_LOOKS_IN_NEED, looked)) {
             look();
         }
         if (able && isDue(serving.get())) {
@@ -267,7 +271,23 @@ public final class Backups implements AutoCloseable {
     }
 
     private List<Stored> own() throws IOException {
-        return store.list(source.prefix());
+        List<Stored> listed = store.list(source.prefix());
+        Instant now = clock.instant();
+        firstListed.keySet().retainAll(listed);
+        // Backups whose dates become equal keep this order.
+        return listed.stream()
+                .sorted(Comparator.comparing(Stored::changed).reversed())
+                .map(stored -> new Stored(
+                        stored.name(),
+                        stored.whole(),
+                        Comparators.min(stored.changed(), firstListed.merge(stored, now, Comparators::min))))
+                .toList();
+    }
+
+    /** A time in the future means that the clock has been set back, and must not prolong the wait. */
+    private boolean isWithin(Duration period, Instant since) {
+        Instant now = clock.instant();
+        return !now.isBefore(since) && now.isBefore(since.plus(period));
     }
 
     private void keepNewest(Stream<Stored> backups, String kind) throws IOException {

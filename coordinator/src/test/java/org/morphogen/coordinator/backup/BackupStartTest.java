@@ -22,6 +22,12 @@ class BackupStartTest {
     }
 
     @Test
+    void aPartyThatKeepsPaceSomeBlocksBehindIsNotCatchingUp() {
+        assertThat(isAllowed(OptionalLong.of(108), 1, "")).isFalse();
+        assertThat(isAllowed(OptionalLong.of(108), 6, "")).isTrue();
+    }
+
+    @Test
     void withoutAnExecutionClientWaitsUntilTheHeadRests() {
         assertThat(isAllowed(OptionalLong.empty(), 1, "")).isFalse();
         assertThat(isAllowed(OptionalLong.empty(), 6, "")).isTrue();

@@ -157,6 +157,17 @@ class BackupsTest {
     }
 
     @Test
+    void oneThatIsDatedInTheFutureNeitherStopsNorOutlivesLaterOnes() throws IOException {
+        after(Duration.ZERO);
+        date("party-1-block-101", START.plus(Duration.ofDays(40)));
+        after(Duration.ofHours(2));
+        after(Duration.ofDays(1));
+        after(Duration.ofHours(2));
+        after(Duration.ofDays(1));
+        assertThat(names()).containsExactly("party-1-block-103", "party-1-block-105");
+    }
+
+    @Test
     void onlyTheLeaderMakesOne() throws IOException {
         leads = false;
         after(Duration.ZERO);
