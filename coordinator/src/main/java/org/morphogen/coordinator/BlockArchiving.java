@@ -72,7 +72,8 @@ final class BlockArchiving implements AutoCloseable {
                 List.of(this::fromParty),
                 otherParty.of(others),
                 block -> archive.ifPresent(own -> own.share(block)),
-                block -> archive.ifPresent(own -> replace(own, block)));
+                block -> archive.ifPresent(own -> replace(own, block)),
+                block -> archive.ifPresent(own -> own.backfill(block)));
     }
 
     /** Returns the places in this process that keep blocks. */

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +26,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * A folder with files of {@value #FILE_BLOCKS} packed blocks, each named by its first. One whose number is not a
- * multiple of that begins after a gap. One thread writes; any may read.
+ * multiple of that begins after a gap, unless that has been backfilled. Thread-safe.
  */
 final class ArchiveFolder {
     static final int FILE_BLOCKS = 1000;
@@ -33,8 +35,13 @@ final class ArchiveFolder {
 
     private final Path folder;
     private final NavigableMap<Long, ArchiveFile> files = new ConcurrentSkipListMap<>();
+
+    /** The files that began after a gap, and whose predecessors now reach them. */
+    private final Set<Long> reached = ConcurrentHashMap.newKeySet();
+
     private volatile OptionalLong newest = OptionalLong.empty();
     private boolean afterGap;
+    private long lastBackfilled;
 
     private ArchiveFolder(Path folder) {
         this.folder = folder;
@@ -54,6 +61,9 @@ final class ArchiveFolder {
         }
         for (ArchiveFile file : opened.newestFiles()) {
             file.repair();
+        }
+        for (long first : opened.files.keySet()) {
+            opened.noteIfReached(first);
         }
         List<BlockInfo> chain = opened.chain();
         opened.newest = chain.isEmpty()
@@ -89,21 +99,68 @@ final class ArchiveFolder {
     }
 
     /** Lets the next block that is added begin a new file, because blocks before it are missing. */
-    void leaveGap() {
+    synchronized void leaveGap() {
         afterGap = true;
     }
 
     /** Adds the next block of the chain, or one that replaces another. Returns when it is on the disk. */
-    void add(CompressedBlock block) throws IOException {
+    synchronized void add(CompressedBlock block) throws IOException {
+        long number = block.header().block().number();
+        // A backfill may have been quicker. After a reorg, the block is written again, so that the last one is the
+        // newest.
+        if (number > lastBackfilled || !has(block.header())) {
+            write(block, afterGap);
+        }
+        afterGap = false;
+        newest = OptionalLong.of(number);
+    }
+
+    /** Adds a block of the chain that the folder may lack, wherever it belongs. */
+    synchronized void backfill(CompressedBlock block) throws IOException {
+        long number = block.header().block().number();
+        boolean followsGap = !has(number - 1);
+        // A file after a gap must not look like one without.
+        if (!has(block.header()) && !(followsGap && number % FILE_BLOCKS == 0)) {
+            write(block, followsGap);
+            lastBackfilled = Math.max(lastBackfilled, number);
+            newest = OptionalLong.of(Math.max(number, newest.orElse(0)));
+        }
+    }
+
+    private void write(CompressedBlock block, boolean followsGap) throws IOException {
         long number = block.header().block().number();
         long first = Optional.ofNullable(files.floorKey(number))
-                .filter(before -> !afterGap && before / FILE_BLOCKS == number / FILE_BLOCKS)
+                .filter(before -> !followsGap && before / FILE_BLOCKS == number / FILE_BLOCKS)
                 .orElse(number);
         ArchiveFile file = new ArchiveFile(folder.resolve("blocks-%09d.jsonl.gz".formatted(first)));
         file.add(block);
         files.put(first, file);
-        afterGap = false;
-        newest = OptionalLong.of(number);
+        noteIfReached(number);
+        noteIfReached(number + 1);
+    }
+
+    private void noteIfReached(long first) throws IOException {
+        if (first % FILE_BLOCKS != 0 && files.containsKey(first) && has(first - 1)) {
+            reached.add(first);
+        }
+    }
+
+    private boolean has(long number) throws IOException {
+        return lastAt(number).isPresent();
+    }
+
+    private boolean has(ArchivedHeader header) throws IOException {
+        return lastAt(header.block().number()).equals(Optional.of(header.block()));
+    }
+
+    private Optional<BlockInfo> lastAt(long number) throws IOException {
+        Map.@Nullable Entry<Long, ArchiveFile> file = files.floorEntry(number);
+        return file == null
+                ? Optional.empty()
+                : file.getValue().headers().reversed().stream()
+                        .map(ArchivedHeader::block)
+                        .filter(block -> block.number() == number)
+                        .findFirst();
     }
 
     /** Returns the last block that was added after this one; empty if there is none. */
@@ -114,11 +171,13 @@ final class ArchiveFolder {
                 : file.getValue().childOf(parent.hash());
     }
 
-    /** Deletes the files whose last block was written before this time, but never the newest file. */
-    void deleteBefore(Instant time) throws IOException {
+    /** Deletes the files whose last block was written before this time and is not among the {@code kept} newest, but never the newest file. */
+    synchronized void deleteBefore(Instant time, long kept) throws IOException {
         for (Map.Entry<Long, ArchiveFile> file :
                 files.descendingMap().entrySet().stream().skip(1).toList()) {
-            if (file.getValue().lastWritten().isBefore(time)) {
+            long last = (file.getKey() / FILE_BLOCKS + 1) * FILE_BLOCKS - 1;
+            if (last <= newest.orElse(0) - kept && file.getValue().lastWritten().isBefore(time)) {
+                reached.remove(file.getKey());
                 files.remove(file.getKey());
                 file.getValue().delete();
             }
@@ -129,8 +188,10 @@ final class ArchiveFolder {
     OptionalLong oldest() {
         long first = -1;
         for (long file : files.descendingKeySet()) {
-            boolean joins = first < 0 || (first % FILE_BLOCKS == 0 && first - file <= FILE_BLOCKS);
-            first = joins ? file : first;
+            if (first >= 0 && !((first % FILE_BLOCKS == 0 || reached.contains(first)) && first - file <= FILE_BLOCKS)) {
+                break;
+            }
+            first = file;
         }
         return first < 0 ? OptionalLong.empty() : OptionalLong.of(first);
     }

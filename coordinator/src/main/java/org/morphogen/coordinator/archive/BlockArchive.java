@@ -19,13 +19,17 @@ import org.morphogen.coordinator.feed.recording.RecordedFile;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.BlockInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What blocks changed, as far as this coordinator has kept it: the last few in memory, all in the files of a folder.
  * Files of {@code morphogen record} that somebody puts there ({@code *.jsonl}) are read too, and never changed or
- * deleted. One thread adds blocks; any may read and share them.
+ * deleted. Thread-safe.
  */
 public final class BlockArchive implements BlockSource {
+    private static final Logger LOG = LoggerFactory.getLogger(BlockArchive.class);
+
     /** Most blocks in memory, some megabytes. */
     private static final int MAX_SHARED = 4;
 
@@ -125,9 +129,18 @@ public final class BlockArchive implements BlockSource {
         files.add(CompressedBlock.of(block));
     }
 
-    /** Deletes files of blocks that were all added before this time. */
-    void deleteBefore(Instant time) throws IOException {
-        files.deleteBefore(time);
+    /** Keeps a block that the archiver could not get. A failure leaves the gap, and must not stop the party from catching up. */
+    public void backfill(BlockChanges confirmed) {
+        try {
+            files.backfill(CompressedBlock.of(confirmed));
+        } catch (IOException e) {
+            LOG.debug("Block {} is not kept", confirmed.block().number(), e);
+        }
+    }
+
+    /** Deletes files of blocks that were all added before this time. The {@code kept} newest stay, since the clock may be wrong. */
+    void deleteBefore(Instant time, long kept) throws IOException {
+        files.deleteBefore(time, kept);
         repaired.deleteBefore(files.oldest().orElse(0), time);
         // A recording that the operator has deleted takes its disk space for as long as it is open.
         given.forEach((path, recording) -> {

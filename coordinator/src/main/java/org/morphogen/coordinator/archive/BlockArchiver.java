@@ -24,6 +24,7 @@ public final class BlockArchiver implements AutoCloseable {
     /** How many blocks every Ethereum node traces, even if it keeps no old states. */
     private static final int TRACEABLE_BLOCKS = 128;
 
+    private static final Duration SLOT = Duration.ofSeconds(12);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final BlockArchive archive;
@@ -79,7 +80,7 @@ public final class BlockArchiver implements AutoCloseable {
                 recorder.record(chain, Long.MAX_VALUE, archive::add);
             } finally {
                 // Otherwise a full disk would never get room again.
-                archive.deleteBefore(Instant.now().minus(keep));
+                archive.deleteBefore(Instant.now().minus(keep), keep.dividedBy(SLOT));
             }
             report("");
         } catch (MorphogenException e) {
@@ -115,8 +116,7 @@ public final class BlockArchiver implements AutoCloseable {
                 BlockInfo last = chain.getLast();
                 beginAtNewest();
                 LOG.warn(
-                        "The archive lacks the blocks from {} to {}. A party that is before them needs another archive"
-                                + " that has them, or a newer snapshot.",
+                        "The archive lacks the blocks from {} to {}. It gains them if this party catches up from the other party's archive.",
                         last.number() + 1,
                         chain.getLast().number());
             }

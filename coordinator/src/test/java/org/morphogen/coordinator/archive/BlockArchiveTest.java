@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,31 @@ class BlockArchiveTest {
     }
 
     @Test
+    void aBackfillClosesAGapAndKeepsNoBlockTwice() throws IOException {
+        BlockArchive archive = new BlockArchive(folder);
+        add(archive, 'a', 986, 990);
+        archive.leaveGap();
+        add(archive, 'a', 1010, 1012);
+        for (int number = 989; number <= 1014; number++) {
+            assertThat(archive.oldest()).hasValue(number < 1010 ? 1010 : 986);
+            archive.backfill(ForgetfulNode.block('a', number, Chains.info('a', number - 1)));
+        }
+        add(archive, 'a', 1013, 1015);
+
+        archive = new BlockArchive(folder);
+        assertThat(archive.oldest()).hasValue(986);
+        assertHolds(
+                archive,
+                IntStream.rangeClosed(986, 1015)
+                        .mapToObj(number -> ForgetfulNode.block('a', number, Chains.info('a', number - 1)))
+                        .toList(),
+                "all");
+        assertThat(files())
+                .flatExtracting(file -> new ArchiveFile(file).headers())
+                .hasSize(30);
+    }
+
+    @Test
     void deletesWhatIsOldAndNothingElse() throws IOException {
         BlockArchive archive = new BlockArchive(folder);
         add(archive, 'a', 999, 1001);
@@ -118,9 +144,10 @@ class BlockArchiveTest {
             Files.setLastModifiedTime(file, FileTime.from(longAgo));
         }
 
-        archive.deleteBefore(longAgo.minusSeconds(9));
+        archive.deleteBefore(longAgo.minusSeconds(9), 2);
+        archive.deleteBefore(Instant.MAX, 3);
         assertThat(archive.oldest()).hasValue(999);
-        archive.deleteBefore(longAgo.plusSeconds(9));
+        archive.deleteBefore(longAgo.plusSeconds(9), 2);
 
         assertThat(archive.oldest()).hasValue(1000);
         assertThat(files()).containsExactlyInAnyOrder(folder.resolve("blocks-000001000.jsonl.gz"), given);

@@ -13,13 +13,15 @@ import org.morphogen.coordinator.feed.block.BlockChanges;
  * @param taken receives each block that an Ethereum node has told with its storage slots, so that none is asked for it
  *     again; not before its state root is confirmed, if the caller checks that
  * @param repaired receives the right changes of each block of which a place in {@code near} has wrong ones
+ * @param borrowed receives each confirmed block from the first that only the other party had, until the feed has caught up
  */
 public record BlockSources(
         List<BlockSource> near,
         List<BlockSource> party,
         List<BlockSource> otherParty,
         Consumer<BlockChanges> taken,
-        Consumer<BlockChanges> repaired) {
+        Consumer<BlockChanges> repaired,
+        Consumer<BlockChanges> borrowed) {
     /** No other place than the Ethereum nodes. */
     public static final BlockSources NONE = new BlockSources(List.of(), List.of(), List.of(), _ -> {});
 
@@ -35,6 +37,6 @@ public record BlockSources(
             List<BlockSource> party,
             List<BlockSource> otherParty,
             Consumer<BlockChanges> taken) {
-        this(near, party, otherParty, taken, _ -> {});
+        this(near, party, otherParty, taken, _ -> {}, _ -> {});
     }
 }

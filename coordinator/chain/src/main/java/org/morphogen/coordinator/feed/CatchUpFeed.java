@@ -27,6 +27,9 @@ public final class CatchUpFeed implements BlockFeed {
     private final NodeFeed nodes;
     /** Whether the nodes may have blocks that are too old for them to trace; not once they had no newer block. */
     private boolean behind = true;
+    /** Whether this catch-up has needed the other party, so that the own archive has a gap. */
+    private boolean borrowing;
+
     /** The place that gave the last block, and what it said; empty if the nodes gave it. */
     private Optional<Offer> giver = Optional.empty();
     /** The last steps whose state roots are not checked yet, by block number. A caller that reads ahead has several. */
@@ -40,7 +43,7 @@ public final class CatchUpFeed implements BlockFeed {
 
     private record Offer(BlockSource place, BlockChanges changes) {}
 
-    private record Unconfirmed(BlockChanges changes, Optional<Offer> giver) {}
+    private record Unconfirmed(BlockChanges changes, Optional<Offer> giver, boolean borrowed) {}
 
     /**
      * Creates a feed that asks nobody yet.
@@ -66,7 +69,7 @@ public final class CatchUpFeed implements BlockFeed {
                 .keySet()
                 .removeIf(number -> number > parent.number() || number < parent.number() - ReadAheadFeed.MAX_BLOCKS);
         if (scope == ChangeScope.CHECKED_STATE && step instanceof FeedStep.Append(BlockChanges changes)) {
-            unconfirmed.put(changes.block().number(), new Unconfirmed(changes, giver));
+            unconfirmed.put(changes.block().number(), new Unconfirmed(changes, giver, borrowing));
         }
         return step;
     }
@@ -79,6 +82,7 @@ public final class CatchUpFeed implements BlockFeed {
                 sources.taken().accept(changes);
             }
             behind &= !(step instanceof FeedStep.Nothing);
+            borrowing &= behind;
             return step;
         } catch (MorphogenException e) {
             behind = true;
@@ -86,6 +90,7 @@ public final class CatchUpFeed implements BlockFeed {
             Optional<BlockChanges> kept = find(sources.party(), parent, true);
             if (kept.isEmpty()) {
                 kept = find(sources.otherParty(), parent, false);
+                borrowing |= kept.isPresent();
             }
             return new FeedStep.Append(scope.select(kept.orElseThrow(() -> nowhere(parent.number() + 1, e))));
         }
@@ -167,6 +172,9 @@ public final class CatchUpFeed implements BlockFeed {
             if (rejected.equals(Optional.of(block))
                     && wrong.stream().map(Offer::place).anyMatch(sources.near()::contains)) {
                 sources.repaired().accept(step.changes());
+            }
+            if (step.borrowed()) {
+                sources.borrowed().accept(step.changes());
             }
             if (step.giver().isEmpty()) {
                 sources.taken().accept(step.changes());

@@ -38,10 +38,16 @@ class CatchUpFeedTest {
     private final ForgetfulNode node = new ForgetfulNode(BASE, 4);
     private final List<BlockInfo> taken = new ArrayList<>();
     private final List<BlockChanges> repaired = new ArrayList<>();
+    private final List<Long> borrowed = new ArrayList<>();
     private final List<String> givers = new ArrayList<>();
     private final CatchUpFeed feed = new CatchUpFeed(
             new BlockSources(
-                    List.of(own), List.of(colleague), List.of(other), block -> taken.add(block.block()), repaired::add),
+                    List.of(own),
+                    List.of(colleague),
+                    List.of(other),
+                    block -> taken.add(block.block()),
+                    repaired::add,
+                    block -> borrowed.add(block.block().number())),
             node);
 
     /** Some blocks, by their parent. */
@@ -104,6 +110,23 @@ class CatchUpFeedTest {
 
         assertThat(taken).containsExactly(right.block());
         assertThat(repaired).containsExactly(ForgetfulNode.block('a', 12, Chains.info('a', 11)));
+    }
+
+    @Test
+    void whatFollowsABlockOfTheOtherPartyIsKeptOnceItIsConfirmed() throws InterruptedException {
+        own.put('a', 6, 6);
+        other.put(incomplete(7));
+        feed.confirm(checked(6).block());
+        feed.reject(checked(7).block());
+        other.put('a', 7, 8);
+        for (int number = 7; number <= 12; number++) {
+            feed.confirm(checked(number).block());
+        }
+        assertThat(feed.next(List.of(Chains.info('a', 12)), ChangeScope.CHECKED_STATE, Duration.ZERO))
+                .isInstanceOf(FeedStep.Nothing.class);
+        node.grow('a', 13);
+        feed.confirm(checked(13).block());
+        assertThat(borrowed).containsExactly(7L, 8L, 9L, 10L, 11L, 12L);
     }
 
     @Test
