@@ -126,7 +126,9 @@ public final class FailureCodec {
             return "its release is too old for this call, or it is another kind of process ("
                     + description.substring(description.lastIndexOf('.') + 1) + ")";
         }
-        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && description.contains("deadline exceeded after")) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                && (description.contains("deadline exceeded after")
+                        || description.startsWith("ClientCall started after"))) {
             return "there is no answer in time: the process hangs or is overloaded, or the network drops its packets";
         }
         if (status.getCause() instanceof UnknownHostException) {

@@ -83,6 +83,10 @@ public final class MorphogenException extends RuntimeException {
     public String explain() {
         String message = String.valueOf(getMessage()).stripTrailing();
         boolean ended = message.endsWith(".") || message.endsWith("!") || message.endsWith("?");
+        if (advice == null && reason == FailureReason.UNAVAILABLE && facts.containsKey(FactNames.FAILED_GENERATION)) {
+            // The party has answered, and the message names the real cause.
+            return message;
+        }
         return message + (ended ? " " : ". ") + (advice == null ? reason.advice() : advice);
     }
 }

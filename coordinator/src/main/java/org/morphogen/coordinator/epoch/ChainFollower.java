@@ -14,6 +14,7 @@ import org.morphogen.coordinator.feed.ReadAheadFeed;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
@@ -71,6 +72,9 @@ final class ChainFollower implements AutoCloseable {
 
     /** The last head whose load was checked, or needed no check. */
     private Optional<Epoch> loadChecked = Optional.empty();
+
+    /** While every block is old, each would otherwise bring the same warning. */
+    private boolean warnedOfAge;
 
     private long oldestAnswered;
     private Stall stall = Stall.NONE;
@@ -221,7 +225,10 @@ final class ChainFollower implements AutoCloseable {
         try {
             step = feed.next(blocks(followed.window()), wanted, timings.blockWait());
         } catch (MorphogenException e) {
-            stallAndPause(StallReason.NO_BLOCKS, "No blocks come: " + e.explain());
+            // The advice of UNAVAILABLE is about a party's processes, and here the execution client has failed.
+            stallAndPause(
+                    StallReason.NO_BLOCKS,
+                    "No blocks come: " + (e.reason() == FailureReason.UNAVAILABLE ? e.getMessage() : e.explain()));
             return;
         }
         handle(followed, step);
@@ -254,12 +261,15 @@ final class ChainFollower implements AutoCloseable {
                 nothing.newest().isPresent() && nowSeconds - nothing.newest().getAsLong() > MAX_BLOCK_AGE.toSeconds();
         if (old) {
             refused.forget();
-            setStall(new Stall(StallReason.NO_BLOCKS, NO_NEW_BLOCK));
+            Stall outdated = new Stall(StallReason.NO_BLOCKS, NO_NEW_BLOCK);
+            stall = warnedOfAge ? outdated : stall;
+            setStall(outdated);
             position = HeadPosition.NEWEST;
             report();
         } else {
             setFollowing(HeadPosition.NEWEST);
         }
+        warnedOfAge = old;
     }
 
     private static String offChain(FollowedGeneration followed, FeedStep.TooDeep tooDeep) {

@@ -102,21 +102,21 @@ public final class JoinSnapshots implements AutoCloseable {
 
     private Optional<String> obstacle(JoinRules now) {
         if (now.awaitsRenewal()) {
-            return Optional.of("The party renews its tables at block "
+            return Optional.of("The other party renews its tables at block "
                     + now.renewal().getBlock()
                     + ". The join goes on once it serves the new ones."
                     + (now.renewal().getProblem().isEmpty() ? "" : " The renewal has a problem; tell its operator."));
         }
         if (clock.instant().isBefore(retryAt)) {
-            return Optional.of("The party could not save its rows, and will try again. Its log says why.");
+            return Optional.of("The other party could not save its rows, and will try again. Its log says why.");
         }
         if (saving.isPresent() || now.epochToSave().isPresent()) {
             return Optional.empty();
         }
         return Optional.of(
                 now.catchingUp()
-                        ? "The party is catching up with the chain."
-                        : "The party needs some more blocks of the chain before it can save its rows.");
+                        ? "The other party is catching up with the chain."
+                        : "The other party needs some more blocks of the chain before it can save its rows.");
     }
 
     private JoinPreparation.Builder request(JoinRules now) {
@@ -128,7 +128,7 @@ public final class JoinSnapshots implements AutoCloseable {
         }
         SaveProgress progress = running.orElse(SaveProgress.getDefaultInstance());
         return JoinPreparation.newBuilder()
-                .setWaiting("The party is saving its rows.")
+                .setWaiting("The other party is saving its rows.")
                 .setChunksDone(progress.getChunksDone())
                 .setChunks(progress.getChunks());
     }

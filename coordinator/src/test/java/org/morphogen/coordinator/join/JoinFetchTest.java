@@ -132,7 +132,7 @@ class JoinFetchTest {
                 .isEqualTo(new JoinOffer(
                         1, TestSnapshots.bytes(), fetched.manifest().block()));
         assertThat(fetched.first().digest()).isEqualTo(party.published.digest());
-        assertThat(notices).startsWith("The party is saving its rows.");
+        assertThat(notices).startsWith("The other party is saving its rows.");
     }
 
     @Test
