@@ -9,6 +9,7 @@ import org.morphogen.coordinator.blocks.ServedBlocks;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
+import org.morphogen.coordinator.otherparty.GenerationPair;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.probe.BlockAge;
@@ -29,6 +30,7 @@ final class ClientWatch implements AutoCloseable {
     private final LeaderTimings timings;
     private final OtherPartyWatch otherParty;
     private final Prober prober;
+    private final boolean probesOwn;
     private final BlockAgeWatch blockAge;
     private final ClosingStack parts = new ClosingStack(_ -> {});
     private volatile Optional<CoordinatorRegistration> self = Optional.empty();
@@ -42,6 +44,7 @@ final class ClientWatch implements AutoCloseable {
             LeaderTimings timings) {
         this.cluster = cluster;
         this.timings = timings;
+        this.probesOwn = settings.probe().parties().include(true);
         this.otherParty = new OtherPartyWatch(
                 settings.party(), settings.otherParty(), timings.otherPartyTimeout(), timings.clock());
         PartyDialer other =
@@ -84,6 +87,18 @@ final class ClientWatch implements AutoCloseable {
 
     ProbeResults probes() {
         return prober.results();
+    }
+
+    /** Whether clients reach a replica. Only the generation that they query is probed. */
+    boolean reaches(long generation, String nodeId) {
+        return !probesOwn
+                || sight().filter(now -> now.used()
+                                        .map(GenerationPair::own)
+                                        .orElse(now.own().getServing())
+                                        .getGeneration()
+                                == generation)
+                        .map(now -> probes().reaches(now.own().getParty(), nodeId))
+                        .orElse(true);
     }
 
     BlockAge blockAge() {

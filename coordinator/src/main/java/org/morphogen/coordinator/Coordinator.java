@@ -373,6 +373,7 @@ public final class Coordinator implements AutoCloseable {
                 chainFacts,
                 settings::isQuiet,
                 maintenance.renewal()::isCopying,
+                clients::reaches,
                 timings,
                 steps);
     }

@@ -37,6 +37,7 @@ import org.morphogen.node.query.QueryEndpoint;
 import org.morphogen.node.round.HeldRounds;
 import org.morphogen.node.round.RoundScans;
 import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.cluster.NodeIdHeader;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.listener.HealthEndpoint;
 import org.morphogen.server.listener.ListenerMetrics;
@@ -194,8 +195,9 @@ public final class ShardNode implements AutoCloseable {
                     .add(query.plainReads());
             parts.add(MonitoringServer.open(listen, listen.host(), metrics, health(), Map.of()));
         });
-        List<BindableService> open =
-                List.of(PartyHeader.withParty(settings.party(), query), new HealthEndpoint(health()));
+        List<BindableService> open = List.of(
+                PartyHeader.withParty(settings.party(), NodeIdHeader.guarding(settings.nodeId(), query)),
+                new HealthEndpoint(health()));
         Listeners listeners = Listeners.open(
                 settings, open, endpoints -> memberServices(endpoints, engine, generations, rounds, budget), calls);
         // Closed in the reverse order: no new calls on any port, then running queries end, then the ports close.

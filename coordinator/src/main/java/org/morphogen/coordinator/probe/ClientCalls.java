@@ -24,6 +24,7 @@ import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
+import org.morphogen.server.cluster.NodeIdHeader;
 import org.morphogen.server.grpc.CertificateInterceptor;
 import org.morphogen.server.listener.ListenerSettings;
 import org.morphogen.server.web.WebSocketSettings;
@@ -83,7 +84,10 @@ public final class ClientCalls implements ProbeCalls {
         }
         ManagedChannel channel = channel(node);
         try {
-            return QueryCall.send(node.endpoint(), watched(node, channel), request, deadline(node))
+            Channel named = node.party() == party
+                    ? ClientInterceptors.intercept(channel, NodeIdHeader.naming(node.id()))
+                    : channel;
+            return QueryCall.send(node.endpoint(), watched(node, named), request, deadline(node))
                     .get();
         } catch (ExecutionException e) {
             throw FailureCodec.fromStatus(node.endpoint(), Objects.requireNonNullElse(e.getCause(), e));

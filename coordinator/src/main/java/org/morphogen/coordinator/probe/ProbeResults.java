@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.morphogen.protocol.v1.PartyWarning;
 
 /**
@@ -28,5 +29,14 @@ public record ProbeResults(
         failed = Map.copyOf(failed);
         notChecked = Map.copyOf(notChecked);
         warnings = List.copyOf(warnings);
+    }
+
+    /** Whether a node has answered at its public addresses, or else nothing can be tried at its party. */
+    public boolean reaches(int party, String nodeId) {
+        Predicate<ClientAddress> its = address -> address.party() == party
+                && address.kind() == ClientAddress.Kind.NODE
+                && address.id().equals(nodeId);
+        return failed.keySet().stream().noneMatch(its)
+                && (notChecked.containsKey(party) || answered.stream().anyMatch(its.and(address -> !address.isWeb())));
     }
 }

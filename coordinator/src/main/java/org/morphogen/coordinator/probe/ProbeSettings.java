@@ -37,7 +37,7 @@ public record ProbeSettings(
         OTHER,
         NONE;
 
-        boolean include(boolean own) {
+        public boolean include(boolean own) {
             return this == BOTH || this == (own ? OWN : OTHER);
         }
     }

@@ -39,6 +39,7 @@ public final class PlacementKeeper {
     private final ReplicaGoal goal;
     private final BooleanSupplier quiet;
     private final BooleanSupplier copying;
+    private final BiPredicate<Long, String> reached;
     private final boolean followsChain;
     private final ChainFollowerStatuses statuses;
     private final NodeHealthTracker nodeHealth;
@@ -63,6 +64,7 @@ public final class PlacementKeeper {
         this.goal = new ReplicaGoal(store, context.replicas());
         this.quiet = context.quiet();
         this.copying = context.copying();
+        this.reached = context.reached();
         this.followsChain = context.chain().isFollowed();
         this.statuses = statuses;
         this.nodeHealth = nodeHealth;
@@ -177,6 +179,7 @@ public final class PlacementKeeper {
         // Before its first block, every node that holds the generation is at the head.
         boolean isFresh = store.window(generation).size() <= 1;
         return (node, shard) -> now.isLoaded(generation, shard, node)
+                && reached.test(generation, node)
                 && status.map(known -> known.atHead().contains(node)).orElse(!followsChain || isFresh);
     }
 
