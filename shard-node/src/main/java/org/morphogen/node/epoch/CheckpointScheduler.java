@@ -98,7 +98,7 @@ final class CheckpointScheduler implements AutoCloseable {
         }
     }
 
-    /** Has every chunk written at a later epoch than this one, whose delta is damaged. */
+    /** Has every chunk written at a later epoch than this one, up to which the log is damaged. */
     void writeAllAfter(long epoch) {
         damagedEpoch = epoch;
         wake();

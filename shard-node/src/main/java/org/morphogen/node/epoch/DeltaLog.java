@@ -221,7 +221,11 @@ final class DeltaLog implements AutoCloseable {
         add(DeltaLogRecord.newBuilder().setRewindTo(DeltaCodec.bytes(to)).build());
     }
 
-    /** Puts the next record into a new file. Opening reads the newest file whole, and fails if any of it is damaged. */
+    synchronized List<IndexedLogFile> files() {
+        return List.copyOf(files);
+    }
+
+    /** Puts the next record into a new file, so that all present ones can be deleted. */
     synchronized void rollOver() {
         rollsOver = true;
     }

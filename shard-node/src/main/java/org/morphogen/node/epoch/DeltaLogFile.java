@@ -27,7 +27,7 @@ final class DeltaLogFile implements AutoCloseable {
     /** Maximum size of a record's body: a delta of the largest size, its header and the message format's own bytes. */
     static final int MAX_BODY_BYTES = Delta.MAX_BYTES + (8 << 20);
 
-    private static final long MAGIC = 0x6d_6f_72_70_68_6c_67_32L; // "morphlg2"
+    static final long MAGIC = 0x6d_6f_72_70_68_6c_67_32L; // "morphlg2"
     private static final int MAGIC_BYTES = Long.BYTES;
     private static final int FRAME_BYTES = 2 * Integer.BYTES;
 

@@ -416,21 +416,26 @@ public final class EpochStore implements AutoCloseable {
     }
 
     /**
-     * Reads the delta log slowly. If a delta is damaged, has all chunks written from memory once it has left the window,
+     * Reads the delta log slowly. If a file is damaged or gone, has all chunks written from memory once the head has left the window,
      * so that no restart needs it.
      *
      * @return whether the log was right
      */
     public boolean checkLog(long bytesPerSecond) throws InterruptedException {
         FileCheck check = new FileCheck(bytesPerSecond);
-        for (DeltaLogEntry delta : log.chain().reversed()) {
-            if (!check.isIntact(delta)) {
-                log.rollOver();
-                checkpoints.writeAllAfter(delta.epoch().number());
+        for (IndexedLogFile file : log.files()) {
+            if (!check.isLog(file)
+                    || (Files.notExists(file.path()) && log.files().contains(file))) {
+                replaceLog();
                 return false;
             }
         }
         return true;
+    }
+
+    private synchronized void replaceLog() {
+        log.rollOver();
+        checkpoints.writeAllAfter(timeline.head().number());
     }
 
     /** Whether no checkpoint is due, and the log is as short as the chunks' files allow. */

@@ -56,10 +56,20 @@ record FileCheck(long bytesPerSecond) {
         });
     }
 
-    boolean isIntact(DeltaLogEntry delta) throws InterruptedException {
-        pace(delta.step().end() - delta.step().at());
-        Path path = delta.file().path();
-        return passes(path, _ -> DeltaLogFile.read(path, delta.step().at()).isPresent());
+    /** Whether a file of the delta log is intact as far as it has been written. */
+    boolean isLog(IndexedLogFile log) throws InterruptedException {
+        long bytes = log.end() - log.start();
+        return passes(log.path(), file -> {
+            for (long at = DeltaLogFile.firstRecord(); at < bytes; ) {
+                Optional<DeltaLogFile.Found> record = DeltaLogFile.read(log.path(), at);
+                if (record.isEmpty()) {
+                    return false;
+                }
+                pace(record.get().next() - at);
+                at = record.get().next();
+            }
+            return read(file, 0, Long.BYTES).getLong() == DeltaLogFile.MAGIC;
+        });
     }
 
     private static boolean passes(Path path, Check check) throws InterruptedException {

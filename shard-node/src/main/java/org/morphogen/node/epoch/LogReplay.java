@@ -128,7 +128,7 @@ final class LogReplay {
 
     /**
      * Returns the newest epoch at which a chunk is on disk, or 0 if no chunk has a file at a later epoch than the
-     * snapshot's. That chunk cannot go back to older epochs. Ignores damaged files and files of undone epochs, which
+     * snapshot's. That chunk cannot go back to older epochs. Ignores unreadable or damaged files and files of undone epochs, which
      * are reported when their chunk is loaded.
      */
     private long newestCheckpoint(GenerationFolder folder) {
@@ -141,7 +141,7 @@ final class LogReplay {
                     newest = Math.max(newest, rowsEpoch.number());
                 }
             } catch (MorphogenException e) {
-                if (e.reason() != FailureReason.SNAPSHOT_INVALID) {
+                if (e.reason() != FailureReason.SNAPSHOT_INVALID && e.reason() != FailureReason.STORAGE_FAILED) {
                     throw e;
                 }
             }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
@@ -238,11 +239,16 @@ class EpochStoreRestartTest {
         assertThat(store().checkFile(id, Long.MAX_VALUE)).isTrue();
     }
 
-    @Test
-    void aRestartNeedsNoDeltaThatScrubbingHasFoundDamaged() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"delta", "magic", "file"})
+    void aRestartNeedsNoDeltaThatScrubbingHasFoundDamaged(String lost) throws Exception {
         apply(4);
         assertThat(store().checkLog(Long.MAX_VALUE)).isTrue();
-        flipBit(files(".log").getLast(), (int) logBytes() / 3);
+        if (lost.equals("file")) {
+            Files.delete(files(".log").getLast());
+        } else {
+            flipBit(files(".log").getLast(), lost.equals("magic") ? 3 : (int) logBytes() / 3);
+        }
         assertThat(store().checkLog(Long.MAX_VALUE)).isFalse();
         apply(WINDOW + 1);
         await().until(store()::isCheckpointed);
