@@ -33,10 +33,24 @@ public record ProbeResults(
 
     /** Whether a node has answered at its public addresses, or else nothing can be tried at its party. */
     public boolean reaches(int party, String nodeId) {
-        Predicate<ClientAddress> its = address -> address.party() == party
-                && address.kind() == ClientAddress.Kind.NODE
-                && address.id().equals(nodeId);
-        return failed.keySet().stream().noneMatch(its)
-                && (notChecked.containsKey(party) || answered.stream().anyMatch(its.and(address -> !address.isWeb())));
+        Predicate<ClientAddress> ofNode =
+                address -> address.party() == party && address.kind() == ClientAddress.Kind.NODE;
+        List<ClientAddress> nodes = answered.stream().filter(ofNode).toList();
+        List<ClientAddress> its =
+                nodes.stream().filter(address -> address.id().equals(nodeId)).toList();
+        // A browser's call names no node, so another one may have answered it.
+        boolean sharesWebAddress = its.stream()
+                .filter(ClientAddress::isWeb)
+                .anyMatch(web -> nodes.stream()
+                        .anyMatch(other ->
+                                !other.id().equals(nodeId) && other.endpoint().equals(web.endpoint())));
+        if (sharesWebAddress
+                || failed.keySet().stream()
+                        .filter(ofNode)
+                        .anyMatch(address -> address.id().equals(nodeId))) {
+            return false;
+        }
+        return its.stream().anyMatch(address -> !address.isWeb())
+                || (nodes.stream().allMatch(ClientAddress::isWeb) && notChecked.containsKey(party));
     }
 }

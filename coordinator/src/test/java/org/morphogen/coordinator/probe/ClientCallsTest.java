@@ -128,8 +128,8 @@ class ClientCallsTest {
             assertThat(failure).hasMessageContaining("leads to node-a");
             assertThat(calls.excuse(second, failure)).isEmpty();
 
-            ProbeResults results =
-                    new ProbeResults(Set.of(first), Map.of(second, ""), Map.of(), Optional.empty(), List.of());
+            ProbeResults results = new ProbeResults(
+                    Set.of(first), Map.of(second, ""), Map.of(0, "web ports are excused"), Optional.empty(), List.of());
             assertThat(List.of("node-a", "node-b", "not probed yet"))
                     .filteredOn(node -> results.reaches(0, node))
                     .containsExactly("node-a");

@@ -3,6 +3,7 @@ package org.morphogen.coordinator.generation.nodes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -45,6 +46,10 @@ public final class PlacementKeeper {
     private final NodeHealthTracker nodeHealth;
     private Optional<SizedSnapshot> snapshot = Optional.empty();
     private final Map<Long, Handover> handovers = new HashMap<>();
+
+    /** By node id, the last generation in which clients have reached it. A leaving replica must not lose its grace over one probe. */
+    private final Map<String, Long> reachedIn = new HashMap<>();
+
     private String problem = "";
 
     /** The chunks of the generation that was looked at last, so that its manifest is read once. */
@@ -76,6 +81,12 @@ public final class PlacementKeeper {
             return;
         }
         handovers.keySet().retainAll(store.followed());
+        reachedIn.keySet().retainAll(now.nodes().keySet());
+        store.served()
+                .ifPresent(served -> now.nodes().keySet().stream()
+                        .filter(node -> !Objects.equals(reachedIn.get(node), served.generation())
+                                && reached.test(served.generation(), node))
+                        .forEach(node -> reachedIn.put(node, served.generation())));
         store.wanted().stream()
                 .map(record -> store.assignment(record.generation()).orElseThrow())
                 .filter(AssignmentRecord::hasFormer)
@@ -179,8 +190,12 @@ public final class PlacementKeeper {
         // Before its first block, every node that holds the generation is at the head.
         boolean isFresh = store.window(generation).size() <= 1;
         return (node, shard) -> now.isLoaded(generation, shard, node)
-                && reached.test(generation, node)
+                && hasBeenReached(generation, node)
                 && status.map(known -> known.atHead().contains(node)).orElse(!followsChain || isFresh);
+    }
+
+    private boolean hasBeenReached(long generation, String node) {
+        return Objects.equals(reachedIn.get(node), generation) || reached.test(generation, node);
     }
 
     /** Returns the generation's chunks; empty if this coordinator does not have its snapshot's manifest. */
