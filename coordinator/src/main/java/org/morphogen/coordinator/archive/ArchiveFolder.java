@@ -110,14 +110,19 @@ final class ArchiveFolder {
         // newest.
         if (number > lastBackfilled || !has(block.header())) {
             write(block, afterGap);
+            newest = OptionalLong.of(number);
         }
         afterGap = false;
-        newest = OptionalLong.of(number);
     }
 
     /** Adds a block of the chain that the folder may lack, wherever it belongs. */
     synchronized void backfill(CompressedBlock block) throws IOException {
         long number = block.header().block().number();
+        Map.@Nullable Entry<Long, ArchiveFile> file = files.floorEntry(number);
+        if (lastBackfilled == 0 && file != null) {
+            // Opening repairs only the newest files, and a crash may have interrupted a backfill of this one.
+            file.getValue().repair();
+        }
         boolean followsGap = !has(number - 1);
         // A file after a gap must not look like one without.
         if (!has(block.header()) && !(followsGap && number % FILE_BLOCKS == 0)) {

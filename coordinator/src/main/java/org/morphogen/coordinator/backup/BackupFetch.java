@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.concurrent.locks.LockSupport;
 import org.morphogen.coordinator.building.progress.BuildListener;
@@ -27,6 +28,7 @@ import org.morphogen.snapshot.ManifestCodec;
  */
 public record BackupFetch(String place, SnapshotStore store, String own, SnapshotLibrary library) {
     private static final int CONNECTIONS = 4;
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /**
@@ -64,9 +66,12 @@ public record BackupFetch(String place, SnapshotStore store, String own, Snapsho
     }
 
     private String newest() throws IOException {
+        // A wrong clock may have dated an old backup in the future.
+        Instant plausible = Instant.now().plus(MAX_CLOCK_SKEW);
         return store.list(own).stream()
                 .filter(Stored::whole)
-                .max(Comparator.comparing(Stored::changed))
+                .max(Comparator.comparing((Stored backup) -> backup.changed().isBefore(plausible))
+                        .thenComparing(Stored::changed))
                 .map(Stored::name)
                 .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("There is no whole backup " + own + "... in "
                         + place + ". Name another party's, or publish a snapshot that you have."));

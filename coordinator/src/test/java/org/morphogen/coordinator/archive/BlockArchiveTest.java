@@ -119,7 +119,9 @@ class BlockArchiveTest {
             assertThat(archive.oldest()).hasValue(number < 1010 ? 1010 : 986);
             archive.backfill(ForgetfulNode.block('a', number, Chains.info('a', number - 1)));
         }
-        add(archive, 'a', 1013, 1015);
+        add(archive, 'a', 1013, 1013);
+        assertThat(archive.newest()).hasValue(1014);
+        add(archive, 'a', 1014, 1015);
 
         archive = new BlockArchive(folder);
         assertThat(archive.oldest()).hasValue(986);
