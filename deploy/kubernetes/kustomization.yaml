@@ -23,6 +23,8 @@
 #   the claim "backups"                 its storage class
 #   image, replicas, memory, storage
 #
+# With the Prometheus Operator, also run `kubectl --namespace morphogen apply -f monitoring.yaml`.
+#
 # When the party runs, have one coordinator fetch a snapshot, and publish it. The other coordinator takes it from there.
 #
 #   kubectl --namespace morphogen exec coordinator-0 -- morphogen snapshot fetch https://example.org/snapshots/mainnet \
@@ -36,7 +38,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: morphogen
-resources: [zookeeper.yaml, coordinator.yaml, node.yaml, clients.yaml, network.yaml, monitoring.yaml]
+resources: [zookeeper.yaml, coordinator.yaml, node.yaml, clients.yaml, network.yaml]
 configMapGenerator:
   - name: settings
     files: [settings/coordinator.yaml, settings/node.yaml, settings/admin.yaml]

@@ -1,5 +1,5 @@
 # Has the Prometheus Operator scrape the party, as the job that monitoring/alerts.yaml expects. Prometheus must run in the
-# namespace "monitoring" (network.yaml). Without the operator, leave this file out and use monitoring/prometheus.yaml.
+# namespace "monitoring" (network.yaml). Without the operator, use monitoring/prometheus.yaml.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata: {name: party}

@@ -33,10 +33,18 @@ spec:
       labels: {app.kubernetes.io/name: zookeeper}
     spec:
       automountServiceAccountToken: false
-      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: zookeeper
-          image: zookeeper:3.9.4
+          image: zookeeper:3.9.7
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           # Each server is told its number, which is the end of its name and one more.
           command: [bash, -c, "export ZOO_MY_ID=$((${HOSTNAME##*-} + 1)); exec /docker-entrypoint.sh zkServer.sh start-foreground"]
           env:

@@ -175,7 +175,14 @@ class DeploymentFilesTest {
         int code = kustomize.waitFor();
         String documents = Files.readString(out);
         assertThat(code).as(documents).isZero();
-        assertThat(documents).contains("kind: StatefulSet", "kind: PodMonitor", "name: node-3", "image: morphogen:");
+        assertThat(documents).contains("kind: StatefulSet", "name: node-3", "image: morphogen:");
+        assertThat(documents).as("only the Prometheus Operator knows this kind").doesNotContain("kind: PodMonitor");
+        assertThat(Path.of("kubernetes/monitoring.yaml")).content().contains("kind: PodMonitor");
+        assertThat(documents.split("\n---\n", -1))
+                .filteredOn(document -> document.contains("kind: StatefulSet"))
+                .hasSize(3)
+                .allSatisfy(pods -> assertThat(pods)
+                        .contains("runAsNonRoot: true", "RuntimeDefault", "allowPrivilegeEscalation: false", "- ALL"));
         requireOpenPorts(out);
     }
 
