@@ -119,7 +119,7 @@ class ThreeCommandsIT implements ClosedNetwork.Scenario {
                 geth.mine(List.of(Map.of("to", WalletPrograms.ACCOUNT, "value", ether, "gas", Anvil.hex(300_000))));
             }
         }
-        first.paste(pasted("cp -a"));
+        first.paste(pasted("cp -a").replace("reflink=always", "reflink=auto"));
         Geth geth = Geth.start(program, folder, GETH, (pasted("--gcmode") + " --dev.period 4").split(" ", -1));
         // In archive mode geth first indexes its history.
         await().atMost(Waits.TIMEOUT)
