@@ -30,7 +30,9 @@ import org.morphogen.coordinator.condition.DiskSpace;
 import org.morphogen.coordinator.condition.NewestBlockWatch;
 import org.morphogen.coordinator.condition.PartyMetrics;
 import org.morphogen.coordinator.condition.RecentBlocks;
+import org.morphogen.coordinator.condition.SupervisedAdvice;
 import org.morphogen.coordinator.epoch.ChainStepListener;
+import org.morphogen.coordinator.epoch.NextBlock;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.LeaderTimings;
@@ -40,6 +42,7 @@ import org.morphogen.coordinator.membership.Membership;
 import org.morphogen.coordinator.membership.NodeWatch;
 import org.morphogen.coordinator.membership.SelfRegistration;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.renewal.RenewalEndpoint;
 import org.morphogen.coordinator.round.NoRounds;
 import org.morphogen.coordinator.round.PublicationFolder;
 import org.morphogen.coordinator.round.RoundChanges;
@@ -145,10 +148,11 @@ public final class Coordinator implements AutoCloseable {
                     leader::commands,
                     codeLimit,
                     chainFacts,
+                    new NextBlock(settings.chain(), archiving.sources()),
                     timings.clock(),
                     metrics.registry());
             this.joining = new Joining(settings, state, library, maintenance, archiving);
-            this.report = report(state, maintenance, settings.snapshots(), library);
+            this.report = report(state, maintenance, settings, library);
             Listeners listeners =
                     Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);
             // Calls may still run while everything else closes.
@@ -243,12 +247,13 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private static PartyReport report(
-            PartyStateReader state, Maintenance maintenance, Path snapshots, SnapshotLibrary library) {
+            PartyStateReader state, Maintenance maintenance, CoordinatorSettings settings, SnapshotLibrary library) {
         ConditionWatch condition = new ConditionWatch(
                 () -> state.observe(maintenance.state()),
-                view -> DiskSpace.of(snapshots, library, view),
+                view -> DiskSpace.of(settings.snapshots(), library, view),
                 InstantSource.system());
-        return new PartyReport(state, condition, maintenance::state);
+        return new PartyReport(
+                state, condition, maintenance::state, settings.supervisedBy().map(SupervisedAdvice::new));
     }
 
     private void createSnapshotDirectory() {
@@ -266,6 +271,8 @@ public final class Coordinator implements AutoCloseable {
         List<BindableService> open = new ArrayList<>(List.of(
                 PartyHeader.withParty(settings.party(), views),
                 PartyHeader.withParty(settings.party(), new SnapshotEndpoint(library)),
+                PartyHeader.withParty(
+                        settings.party(), new RenewalEndpoint(maintenance.switchover(), cluster.view()::known)),
                 new HealthEndpoint(health())));
         BindableService rounds = settings.rounds().isOn()
                 ? RoundToken.guarding(

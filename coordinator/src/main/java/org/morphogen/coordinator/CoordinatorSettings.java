@@ -172,7 +172,10 @@ public record CoordinatorSettings(
         RoundSettings rounds,
 
         @Setting("Address for the status page, health checks and metrics over plain HTTP; none if absent.")
-        Optional<Endpoint> httpListen)
+        Optional<Endpoint> httpListen,
+
+        @Setting("Set by 'morphogen party' to its admin.yaml, so that advice leaves out what the party does by itself.")
+        Optional<Path> supervisedBy)
         implements ListenerSettings {
 
     private static final int MAX_REPLICAS = 8;

@@ -11,6 +11,7 @@ import org.morphogen.coordinator.join.JoinCopy;
 import org.morphogen.coordinator.join.JoinEndpoint;
 import org.morphogen.coordinator.join.JoinRules;
 import org.morphogen.coordinator.join.JoinSnapshots;
+import org.morphogen.coordinator.join.JoinToken;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -50,7 +51,13 @@ final class Joining implements AutoCloseable {
 
     /** Returns the service, if the settings permit joins; fails with SETTINGS_INVALID if the token cannot be read. */
     Optional<BindableService> service() {
-        return settings.joinToken().map(file -> JoinEndpoint.guarded(settings.party(), snapshots, file));
+        return settings.joinToken()
+                .map(file -> JoinEndpoint.guarded(
+                        settings.party(),
+                        snapshots,
+                        file,
+                        JoinToken.receivedIn(settings.snapshots()),
+                        maintenance.switchover()::noteJoin));
     }
 
     private Optional<JoinRules> rules() {

@@ -17,11 +17,14 @@ import org.morphogen.coordinator.comparison.ReplicaAuditor;
 import org.morphogen.coordinator.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.condition.Fallbacks;
 import org.morphogen.coordinator.condition.MaintenanceState;
+import org.morphogen.coordinator.condition.SnapshotReach;
+import org.morphogen.coordinator.epoch.NextBlock;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.coordinator.renewal.RenewalContext;
+import org.morphogen.coordinator.renewal.Switchover;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.transfer.MissingSnapshots;
@@ -50,7 +53,9 @@ final class Maintenance implements AutoCloseable {
     private final SnapshotLibrary library;
     private final Supplier<Optional<LeaderCommands>> control;
     private final SnapshotSaver saver;
+    private final Switchover switchover;
     private final Renewal renewal;
+    private final SnapshotReach reach;
     private final ReplicaAuditor comparison;
     private final MissingSnapshots missing;
     private final Optional<Backups> backups;
@@ -69,6 +74,7 @@ final class Maintenance implements AutoCloseable {
             Supplier<Optional<LeaderCommands>> control,
             CodeLimit codeLimit,
             ChainFactsWatch chainFacts,
+            NextBlock nextBlock,
             MonotonicClock clock,
             MeterRegistry registry) {
         this.executionClients = new ExecutionClientWatch(settings.chain().probes(), codeLimit::allowAmsterdam);
@@ -86,6 +92,14 @@ final class Maintenance implements AutoCloseable {
                 library,
                 settings.snapshots().resolve(".saving-%d-%s".formatted(settings.party(), settings.coordinatorId())));
         saver.removeLeftovers();
+        this.switchover = new Switchover(state.otherParty()::readiness, nextBlock::problem, clock);
+        this.reach = new SnapshotReach(
+                cluster.view()::known,
+                generation -> state.wanted().stream()
+                        .filter(record -> record.generation() == generation && library.has(record.digest()))
+                        .findFirst()
+                        .map(record -> library.find(record.digest()).manifest()),
+                nextBlock::problem);
         this.renewal = new Renewal(renewalContext(), settings.snapshots(), clock);
         this.comparison = new ReplicaAuditor(
                 settings.party(),
@@ -120,6 +134,7 @@ final class Maintenance implements AutoCloseable {
                                 || settings.joinToken().isPresent()),
                 library,
                 saver,
+                switchover,
                 state::notLeader,
                 control);
     }
@@ -176,6 +191,10 @@ final class Maintenance implements AutoCloseable {
         return saver;
     }
 
+    Switchover switchover() {
+        return switchover;
+    }
+
     Renewal renewal() {
         return renewal;
     }
@@ -205,7 +224,8 @@ final class Maintenance implements AutoCloseable {
                         .map(backup -> new Fallbacks.Copy(
                                 backup.name(), backup.block(), Duration.between(backup.made(), Instant.now()))),
                 state.wanted().stream()
-                        .filter(generation -> generation.generation() == served)
+                        .filter(generation -> generation.generation() == served
+                                && reach.catchesUp().orElse(true))
                         .filter(generation ->
                                 Files.isDirectory(settings.snapshots().resolve(generation.snapshot())))
                         .filter(generation -> !generation.snapshot().isEmpty())
@@ -222,6 +242,7 @@ final class Maintenance implements AutoCloseable {
                 PeriodicTask.start("execution-clients", clock, ExecutionClientWatch.INTERVAL, executionClients::poll));
         tasks.add(PeriodicTask.start("missing-snapshots", clock, INTERVAL, missing::fetchAll));
         tasks.add(PeriodicTask.start("renewal", clock, Renewal.INTERVAL, renewal::tryStep));
+        tasks.add(PeriodicTask.start("snapshot-reach", clock, SnapshotReach.INTERVAL, reach::poll));
         Duration every = settings.compareEvery();
         if (every.isPositive()) {
             tasks.add(PeriodicTask.start("compare-rows", clock, every, every, comparison::audit));

@@ -123,6 +123,7 @@ class LostRowsTest {
                         usual.backups(),
                         WINDOW,
                         usual.rounds(),
+                        Optional.empty(),
                         Optional.empty()),
                 party.timings(),
                 ChainStepListener.NONE);

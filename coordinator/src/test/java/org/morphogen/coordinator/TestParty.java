@@ -416,6 +416,7 @@ public final class TestParty implements AutoCloseable {
                 Optional.empty(),
                 windowEpochs,
                 RoundSettings.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -7,8 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.condition.ConditionWatch;
+import org.morphogen.coordinator.condition.Fallbacks;
 import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.condition.ObservedParty;
+import org.morphogen.coordinator.condition.SupervisedAdvice;
 import org.morphogen.coordinator.condition.UnrecordedGeneration;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
@@ -23,7 +25,11 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 
 /** What a coordinator knows of its party, for administrators and for the status page. Thread-safe. */
-public record PartyReport(PartyStateReader party, ConditionWatch condition, Supplier<MaintenanceState> maintenance) {
+public record PartyReport(
+        PartyStateReader party,
+        ConditionWatch condition,
+        Supplier<MaintenanceState> maintenance,
+        Optional<SupervisedAdvice> supervised) {
     private static final Set<Problem.Kind> DOUBTFUL = Set.of(Problem.Kind.ZOOKEEPER_AWAY, Problem.Kind.RECORDS_LOST);
 
     /** Returns the party's condition and what it serves. */
@@ -38,7 +44,8 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition, Supp
                 .setLeaderId(leader.map(CoordinatorRegistration::coordinatorId).orElse(""))
                 .setLeaderEndpoint(leader.map(CoordinatorRegistration::endpoint).orElse(""))
                 .setTerm(party.cluster().leaders().term())
-                .setCondition(checked)
+                .setCondition(
+                        supervised.map(advice -> advice.applyTo(checked, view)).orElse(checked))
                 .setView(view)
                 .addAllCoordinators(coordinators())
                 .putAllStalled(party.stalled())
@@ -46,6 +53,7 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition, Supp
         Optional.of(maintenance.get().renewal())
                 .filter(renewal -> renewal.getBlock() > 0)
                 .ifPresent(status::setRenewal);
+        maintenance.get().fallbacks().snapshot().map(Fallbacks.Copy::name).ifPresent(status::setReloadableSnapshot);
         party.staged().map(PublicationReport::message).ifPresent(status::setStaged);
         return status.build();
     }

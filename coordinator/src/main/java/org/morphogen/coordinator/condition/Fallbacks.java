@@ -7,7 +7,7 @@ import java.util.Optional;
  * What a party has to come back with, so that advice names nothing else.
  *
  * @param backup the newest one
- * @param snapshot the served generation's, if this coordinator's disk has it
+ * @param snapshot the served generation's, if this coordinator's disk has it, unless the block after it cannot be read
  * @param healAfter how long a node is away before others take over its rows
  */
 public record Fallbacks(Optional<Copy> backup, Optional<Copy> snapshot, boolean followsChain, Duration healAfter) {
@@ -27,8 +27,9 @@ public record Fallbacks(Optional<Copy> backup, Optional<Copy> snapshot, boolean 
                             snapshot.orElseThrow().block());
         }
         return restore()
-                .orElse("have the other party run 'morphogen admin save', take that snapshot with 'morphogen snapshot"
-                        + " fetch', and publish it: this coordinator has neither a backup nor the served snapshot.");
+                .orElse(
+                        "have the other party run 'morphogen admin save', take that snapshot with 'morphogen snapshot"
+                                + " fetch', and publish it: this coordinator has neither a backup nor a snapshot that can catch up.");
     }
 
     Optional<String> restore() {

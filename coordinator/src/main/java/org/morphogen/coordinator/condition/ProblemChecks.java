@@ -86,6 +86,13 @@ final class ProblemChecks {
     }
 
     private static Stream<Problem> generation(ObservedParty party) {
+        if (!party.view().hasServing() && party.maintenance().renewal().getPhase() == RenewalStatus.Phase.PUBLISHING) {
+            return Stream.of(problem(
+                    Kind.NO_GENERATION,
+                    "",
+                    "The party has paused to load its next generation.",
+                    "This needs only time."));
+        }
         return party.view().hasServing()
                 ? Stream.empty()
                 : Stream.of(problem(
@@ -197,8 +204,9 @@ final class ProblemChecks {
                 Kind.RENEWAL_FAILED,
                 party.coordinatorId(),
                 due + renewal.getProblem(),
-                "The generation before is served meanwhile." + (isDue ? " It is tried again within an hour." : "")
-                        + " See 'Renew generations' in docs/operating/snapshots.md."));
+                (party.view().hasServing() ? "The generation before is served meanwhile. " : "")
+                        + (isDue ? "It is tried again within an hour. " : "")
+                        + "See 'Renew generations' in docs/operating/snapshots.md."));
     }
 
     private static Stream<Problem> backups(ObservedParty party) {

@@ -22,6 +22,7 @@ import org.morphogen.protocol.v1.DescribeJoinRequest;
 import org.morphogen.protocol.v1.JoinDescription;
 import org.morphogen.protocol.v1.JoinPreparation;
 import org.morphogen.protocol.v1.JoinServiceGrpc;
+import org.morphogen.protocol.v1.PairRequest;
 import org.morphogen.protocol.v1.PrepareJoinRequest;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
@@ -61,6 +62,13 @@ public final class JoinClient implements AutoCloseable {
                     answer.getMatrixBytes(),
                     DeltaCodec.read(answer.getSettled()).block());
         });
+    }
+
+    /** Hands the token in this file to the party, so that it can join back. Fails like {@link #describe}. */
+    public void pair(Path ownToken) {
+        String token = JoinToken.read("joinToken", ownToken);
+        var _ = call(service ->
+                service.pair(PairRequest.newBuilder().setJoinToken(token).build()));
     }
 
     JoinPreparation prepare(Optional<Bytes32> begun) {

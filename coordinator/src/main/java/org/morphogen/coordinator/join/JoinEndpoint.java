@@ -13,6 +13,8 @@ import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.protocol.v1.JoinDescription;
 import org.morphogen.protocol.v1.JoinPreparation;
 import org.morphogen.protocol.v1.JoinServiceGrpc;
+import org.morphogen.protocol.v1.PairRequest;
+import org.morphogen.protocol.v1.PairResponse;
 import org.morphogen.protocol.v1.PrepareJoinRequest;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
@@ -36,17 +38,22 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
 
     private final int party;
     private final JoinSnapshots snapshots;
+    private final Path receivedToken;
+    private final Runnable onPrepare;
     private final FairShares transfers = new FairShares(MAX_TRANSFERS, FairShares.Victim.IDLEST);
     private final Uplink line = new Uplink(Optional.of(MAX_RATE), Optional.empty(), MonotonicClock.SYSTEM);
 
-    private JoinEndpoint(int party, JoinSnapshots snapshots) {
+    private JoinEndpoint(int party, JoinSnapshots snapshots, Path receivedToken, Runnable onPrepare) {
+        this.receivedToken = receivedToken;
+        this.onPrepare = onPrepare;
         this.party = party;
         this.snapshots = snapshots;
     }
 
     /** Returns the service for callers with the file's token; fails with SETTINGS_INVALID if it has none. */
-    public static BindableService guarded(int party, JoinSnapshots snapshots, Path tokenFile) {
-        return JoinToken.guarding(new JoinEndpoint(party, snapshots), tokenFile);
+    public static BindableService guarded(
+            int party, JoinSnapshots snapshots, Path tokenFile, Path receivedToken, Runnable onPrepare) {
+        return JoinToken.guarding(new JoinEndpoint(party, snapshots, receivedToken, onPrepare), tokenFile);
     }
 
     @Override
@@ -62,9 +69,17 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
 
     @Override
     public void prepare(PrepareJoinRequest request, StreamObserver<JoinPreparation> reply) {
+        onPrepare.run();
         reply.onNext(snapshots.prepare(Optional.of(request.getBegunDigest())
                 .filter(digest -> !digest.isEmpty())
                 .map(DeltaCodec::snapshotDigest)));
+        reply.onCompleted();
+    }
+
+    @Override
+    public void pair(PairRequest request, StreamObserver<PairResponse> reply) {
+        JoinToken.store(request.getJoinToken(), receivedToken);
+        reply.onNext(PairResponse.getDefaultInstance());
         reply.onCompleted();
     }
 

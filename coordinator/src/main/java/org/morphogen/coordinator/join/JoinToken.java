@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.settings.TextFile;
 import org.morphogen.transport.ReloadingFiles;
 
@@ -60,6 +61,25 @@ public final class JoinToken {
                             + " letters, digits or characters of ._~+/=:-");
         }
         return lines.getFirst();
+    }
+
+    /** Returns where a coordinator keeps the token that the other party has handed over. */
+    public static Path receivedIn(Path snapshots) {
+        return snapshots.resolve(".other-join-token");
+    }
+
+    /** Stores a token in a file that only this user can read. */
+    static synchronized void store(String token, Path file) {
+        if (!TOKEN.matcher(token).matches()) {
+            throw FailureReason.REQUEST_INVALID.because("join_token: is no token.");
+        }
+        try {
+            DurableFile.writePrivate(file, token + "\n");
+        } catch (IOException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("The party cannot store the token.")
+                    .causedBy(e);
+        }
     }
 
     static ClientInterceptor sending(Path file) {

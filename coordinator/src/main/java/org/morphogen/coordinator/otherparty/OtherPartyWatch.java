@@ -1,6 +1,8 @@
 package org.morphogen.coordinator.otherparty;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,18 +11,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.morphogen.coordinator.membership.QueryCall;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.GetReadinessRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.protocol.v1.RenewalServiceGrpc;
+import org.morphogen.protocol.v1.Replica;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.PartyHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,6 +131,41 @@ public final class OtherPartyWatch {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    /** Asks every coordinator now, since only the leader knows. */
+    public OtherPartyReadiness readiness(Bytes32 snapshot) {
+        boolean manual = settings.isEmpty();
+        for (Endpoint coordinator :
+                settings.map(OtherPartySettings::coordinators).orElse(List.of())) {
+            ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
+            try {
+                if (RenewalServiceGrpc.newBlockingStub(channel)
+                        .withInterceptors(PartyHeader.expecting(1 - party))
+                        .withDeadlineAfter(dialer.route().stretched(Limits.UNARY_DEADLINE))
+                        .getReadiness(GetReadinessRequest.newBuilder()
+                                .setSnapshotDigest(DeltaCodec.bytes(snapshot))
+                                .build())
+                        .getReady()) {
+                    return OtherPartyReadiness.READY;
+                }
+            } catch (StatusRuntimeException e) {
+                manual |= e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+        if (manual) {
+            return OtherPartyReadiness.MANUAL;
+        }
+        return reach.views().stream()
+                        .anyMatch(view -> view.hasServing()
+                                && view.getServing().getStalled().isEmpty()
+                                && view.getServing().getShardsList().stream()
+                                        .allMatch(shard ->
+                                                shard.getReplicasList().stream().anyMatch(Replica::getReady)))
+                ? OtherPartyReadiness.NOT_READY
+                : OtherPartyReadiness.DOWN;
     }
 
     private void requireUsable(Endpoint coordinator) {

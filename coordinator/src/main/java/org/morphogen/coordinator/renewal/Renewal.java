@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.morphogen.coordinator.building.SnapshotBuilder;
@@ -14,8 +15,7 @@ import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
-import org.morphogen.coordinator.generation.publication.PublishOptions;
-import org.morphogen.coordinator.generation.publication.PublishStrategy;
+import org.morphogen.coordinator.generation.publication.Room;
 import org.morphogen.coordinator.renewal.CopiedBlock.Fate;
 import org.morphogen.coordinator.saving.SnapshotTarget;
 import org.morphogen.epoch.DeltaCodec;
@@ -47,14 +47,11 @@ public final class Renewal implements AutoCloseable {
 
     private static final Duration PAUSE_BETWEEN_TIDYING = Duration.ofMinutes(1);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
-    /** Nodes that get other chunks can go back a few blocks only, so there is little time to copy one. */
-    private static final Backoff WHILE_SAVING = new Backoff(Duration.ofSeconds(2), PAUSE_AFTER_FAILURE);
+    /** Nodes that get other chunks can go back a few blocks only, so there is little time to copy one. And the other party may have paused. */
+    private static final Backoff WHILE_URGENT = new Backoff(Duration.ofSeconds(2), PAUSE_AFTER_FAILURE);
 
     /** How long others wait for the copies that a renewal makes. */
     private static final Duration LONGEST_COPYING = Duration.ofHours(1);
-
-    /** Each attempt to publish may read the whole snapshot from disk, so one that has failed is not repeated at once. */
-    private static final Duration BETWEEN_PUBLICATIONS = Duration.ofHours(1);
 
     private static final long NOTICE = 50;
     private static final long ROUND = 100;
@@ -183,7 +180,9 @@ public final class Renewal implements AutoCloseable {
     }
 
     private Duration pauseAfterFailure() {
-        return status.getPhase() == Phase.SAVING ? WHILE_SAVING.after(failures) : PAUSE_AFTER_FAILURE;
+        return status.getPhase() == Phase.SAVING || status.getPhase() == Phase.PUBLISHING
+                ? WHILE_URGENT.after(failures)
+                : PAUSE_AFTER_FAILURE;
     }
 
     private void failed(String problem) {
@@ -205,7 +204,7 @@ public final class Renewal implements AutoCloseable {
         Optional<ServedGeneration> serving = context.serving()
                 .filter(now -> context.library().hasManifest(DeltaCodec.snapshotDigest(now.getSnapshotDigest())));
         if (serving.isEmpty()) {
-            status = RenewalStatus.getDefaultInstance();
+            resumePause();
             return;
         }
         NextSnapshot rule = next(serving.get());
@@ -217,13 +216,16 @@ public final class Renewal implements AutoCloseable {
             tidiedNanos = clock.nanos();
             folders.tidy(block.orElse(0), context.isOver());
         }
+        if (block.isEmpty() || Files.notExists(folders.next(block.getAsLong()))) {
+            context.switchover().reset();
+        }
         if (block.isEmpty()) {
             status = RenewalStatus.getDefaultInstance();
             return;
         }
         Path next = folders.next(block.getAsLong());
         if (Files.exists(next)) {
-            publish(block.getAsLong(), SnapshotDirectory.open(next));
+            publish(SnapshotDirectory.open(next), LeaderCommands::roomFor);
         } else {
             build(serving.get(), block.getAsLong(), next);
         }
@@ -359,14 +361,36 @@ public final class Renewal implements AutoCloseable {
                         .formatted(context.coordinatorId(), block, block));
     }
 
-    /** Has the next snapshot served if this coordinator leads. Asks again until it is; the leader knows the attempt by its name. */
-    private void publish(long block, SnapshotDirectory next) {
-        report(block, Phase.PUBLISHING, "", 0, 0);
-        String attempt = "renewal-%d-%d".formatted(block, System.currentTimeMillis() / BETWEEN_PUBLICATIONS.toMillis());
-        context.control()
-                .get()
-                .ifPresent((LeaderCommands leading) ->
-                        leading.publish(next, new PublishOptions(false, false, PublishStrategy.ROLLING, attempt)));
+    /** A party that has dropped its generation serves nothing until a load of the next one succeeds. */
+    private void resumePause() throws IOException {
+        boolean isPaused =
+                context.view().get().filter(view -> !view.getPaused().isEmpty()).isPresent();
+        Optional<SnapshotDirectory> next =
+                isPaused ? folders.newest().filter(context.isOver().negate()) : Optional.empty();
+        if (next.isPresent()) {
+            publish(next.get(), (_, _) -> Room.PAUSING);
+        } else {
+            status = RenewalStatus.getDefaultInstance();
+        }
+    }
+
+    /** Has the next snapshot served if this coordinator leads. */
+    private void publish(SnapshotDirectory next, BiFunction<LeaderCommands, SnapshotDirectory, Room> room) {
+        long block = next.manifest().block().number();
+        if (status.getPhase() != Phase.PUBLISHING) {
+            report(block, Phase.PUBLISHING, "", 0, 0);
+        }
+        Optional<LeaderCommands> leader = context.control().get();
+        if (leader.isEmpty()) {
+            context.switchover().reset();
+        }
+        boolean waits = leader.isPresent()
+                && context.switchover()
+                        .step(
+                                next,
+                                room.apply(leader.get(), next),
+                                options -> leader.get().publish(next, options));
+        report(block, Phase.PUBLISHING, waits ? "waiting until the other party is ready too" : "", 0, 0);
     }
 
     private void report(long block, Phase phase, String step, long done, long total) {

@@ -41,6 +41,7 @@ public record RenewalContext(
         boolean automatic,
         SnapshotLibrary library,
         SnapshotSaver saver,
+        Switchover switchover,
         Supplier<MorphogenException> notLeader,
         Supplier<Optional<LeaderCommands>> control) {
     Optional<ServedGeneration> serving() {

@@ -3,7 +3,9 @@ package org.morphogen.coordinator.renewal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,6 +45,18 @@ record RenewalFolders(Path directory) {
     /** Returns the folder for the snapshot that is built from it. */
     Path next(long block) {
         return directory.resolve("renewed-" + block);
+    }
+
+    /** Returns the snapshot of the latest renewal that has been built. */
+    Optional<SnapshotDirectory> newest() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.map(folder -> OWN.matcher(String.valueOf(folder.getFileName())))
+                    .filter(Matcher::matches)
+                    .map(own -> Long.parseLong(own.group(2)))
+                    .filter(block -> Files.exists(next(block)))
+                    .max(Comparator.naturalOrder())
+                    .map(block -> SnapshotDirectory.open(next(block)));
+        }
     }
 
     /** Whether something of a block's renewal is here. */

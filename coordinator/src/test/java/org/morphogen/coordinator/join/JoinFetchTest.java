@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,7 @@ class JoinFetchTest {
                 return next.startCall(call, headers);
             }
         };
-        BindableService service = JoinEndpoint.guarded(1, snapshots, token);
+        BindableService service = JoinEndpoint.guarded(1, snapshots, token, JoinToken.receivedIn(folder), () -> {});
         serve(List.of(() -> ServerInterceptors.intercept(service, counting)));
     }
 
@@ -117,6 +118,20 @@ class JoinFetchTest {
             assertThat(failure.explain()).contains(words);
             assertThat(failure.reason()).isEqualTo(reason);
         });
+    }
+
+    @Test
+    void onlyWhoHasTheTokenCanHandOverItsOwn() throws IOException {
+        Path own = Files.writeString(folder.resolve("own"), "fedcba9876543210");
+        Path received = JoinToken.receivedIn(folder);
+        try (JoinClient stranger = new JoinClient(endpoint, TrustSettings.NONE, own)) {
+            assertFails(() -> stranger.pair(own), FailureReason.NOT_ALLOWED, "token");
+        }
+        assertThat(received).doesNotExist();
+        client.pair(own);
+        assertThat(received).hasContent("fedcba9876543210");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(received)))
+                .isEqualTo("rw-------");
     }
 
     @Test

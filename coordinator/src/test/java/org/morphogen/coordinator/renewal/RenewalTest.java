@@ -22,6 +22,7 @@ import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.epoch.TableLoad;
+import org.morphogen.coordinator.otherparty.OtherPartyReadiness;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.epoch.DeltaCodec;
@@ -71,6 +72,7 @@ class RenewalTest {
                         true,
                         library,
                         new SnapshotSaver(0, () -> 1, _ -> Optional.empty(), library, folder.resolve("work")),
+                        new Switchover(_ -> OtherPartyReadiness.MANUAL, _ -> Optional.empty(), () -> nanos),
                         () -> FailureReason.NOT_LEADER.because("Nobody leads."),
                         Optional::empty),
                 snapshots(),

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,7 +56,7 @@ record PartyFolder(Path root) {
         if (!Files.exists(joinToken())) {
             byte[] token = new byte[TOKEN_BYTES];
             new SecureRandom().nextBytes(token);
-            writePrivate(joinToken(), HexFormat.of().formatHex(token) + "\n");
+            DurableFile.writePrivate(joinToken(), HexFormat.of().formatHex(token) + "\n");
         }
         return lock;
     }
@@ -90,15 +89,6 @@ record PartyFolder(Path root) {
 
     void write(PartyRecord record) throws IOException {
         DurableFile.write(recordFile(), JSON.writeValueAsBytes(record));
-    }
-
-    /** Replaces a file atomically by one that only this user can read. */
-    static Path writePrivate(Path file, String text) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.deleteIfExists(temporary);
-        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        DurableFile.commit(Files.writeString(temporary, text), file);
-        return file;
     }
 
     /** Returns whether the party has its snapshot, so that its number and its chain are settled. */

@@ -16,6 +16,7 @@ import org.morphogen.deploy.party.PrivatePorts.Port;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.NodeSettings;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.settings.SettingsFile;
 
 /** Derives the settings files of a party's servers from its options. */
@@ -37,7 +38,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
             apply(setting, servers);
         }
         for (Map.Entry<String, ObjectNode> server : servers.entrySet()) {
-            PartyFolder.writePrivate(
+            DurableFile.writePrivate(
                     file(directory, server.getKey()),
                     "# " + comment + "\n" + YAML.writeValueAsString(server.getValue()));
         }
@@ -50,7 +51,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
     }
 
     void writeAdmin(Path file) throws IOException {
-        PartyFolder.writePrivate(file, "coordinators: [\"" + at(Port.COORDINATOR) + "\"]\n");
+        DurableFile.writePrivate(file, "coordinators: [\"" + at(Port.COORDINATOR) + "\"]\n");
     }
 
     static Path file(Path directory, String server) {

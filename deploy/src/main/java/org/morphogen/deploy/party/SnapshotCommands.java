@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.DurableFile;
 
 /** Runs {@code morphogen snapshot} in a process of its own, which returns its large heap when it ends. */
 record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
@@ -16,7 +17,7 @@ record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
         if (client.isPresent()) {
             // The URL may hold a password, and every user can read a command line.
             command.add("@"
-                    + PartyFolder.writePrivate(
+                    + DurableFile.writePrivate(
                             folder.run().resolve("snapshot.args"), "\"--ethereum-node=" + client.get() + "\"\n"));
         }
         return supervisor.run(command);

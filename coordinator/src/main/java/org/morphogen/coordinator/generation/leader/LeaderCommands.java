@@ -10,6 +10,7 @@ import org.morphogen.coordinator.generation.nodes.PartyObserver;
 import org.morphogen.coordinator.generation.nodes.PlacementKeeper;
 import org.morphogen.coordinator.generation.publication.Publications;
 import org.morphogen.coordinator.generation.publication.PublishOptions;
+import org.morphogen.coordinator.generation.publication.Room;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
 import org.morphogen.coordinator.generation.records.RebuiltRecords;
@@ -86,6 +87,10 @@ public final class LeaderCommands {
      */
     public Broadcast<PublishProgress> publish(SnapshotDirectory snapshot, PublishOptions options) {
         return change(() -> publications.startOrJoin(snapshot, options));
+    }
+
+    public Room roomFor(SnapshotDirectory snapshot) {
+        return change(() -> publications.roomFor(snapshot));
     }
 
     /**

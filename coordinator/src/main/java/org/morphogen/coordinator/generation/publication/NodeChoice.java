@@ -49,6 +49,15 @@ final class NodeChoice {
         }
     }
 
+    boolean haveRoomAlone(PartyObservation now, List<SizedChunk> chunks) {
+        try {
+            requireRoomAlone(now, chunks);
+            return true;
+        } catch (MorphogenException _) {
+            return false;
+        }
+    }
+
     /** Fails with CAPACITY_LACKING if the generation has no room even where nodes hold nothing else. */
     void requireRoomAlone(PartyObservation now, List<SizedChunk> chunks) {
         var _ = place(CandidateNodes.emptied(now, unable.keySet()), chunks);

@@ -224,8 +224,9 @@ final class Publication {
                         ? " With 'publish --rolling', the new generation takes the place of the served one replica by"
                                 + " replica."
                         : store.served().isPresent()
-                                ? " With 'publish --pause', the party stops to answer until the new generation has taken"
-                                        + " the place of the served one."
+                                ? " With 'morphogen admin publish " + record.snapshot()
+                                        + " --pause', the party answers nothing until the new generation"
+                                        + " has taken the place of the served one."
                                 : "");
         return lacking.reason()
                 .because(lacking.getMessage() + advice)

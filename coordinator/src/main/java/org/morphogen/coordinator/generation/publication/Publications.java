@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.generation.publication;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.morphogen.coordinator.broadcast.Broadcast;
@@ -94,6 +95,29 @@ public final class Publications {
         }
         LOG.info("Publishing snapshot {} as generation {}", record.snapshot(), record.generation());
         return join(record, options);
+    }
+
+    public Room roomFor(SnapshotDirectory snapshot) {
+        Optional<GenerationRecord> staging = store.staging();
+        if (staging.isPresent()) {
+            boolean pausing = staging.get().digest().equals(snapshot.digest())
+                    && store.goal().pausing() == staging.get().generation();
+            return pausing ? Room.PAUSING : Room.NO_PAUSE;
+        }
+        PartyObservation now = party.observe();
+        // No generation has the number 0, so all that nodes hold counts as taken.
+        NodeChoice nodes = new NodeChoice(0, context.replicas());
+        List<SizedChunk> chunks = SizedChunk.of(snapshot.manifest());
+        boolean needsPause = store.served()
+                        .filter(served -> !served.digest().equals(snapshot.digest()))
+                        .isPresent()
+                && store.superseded().isEmpty()
+                && now.complete()
+                && !now.hasSurplus()
+                && !new ReplicaGoal(store, context.replicas()).canRoll()
+                && !nodes.haveRoom(now, chunks)
+                && nodes.haveRoomAlone(now, chunks);
+        return needsPause ? Room.NEEDS_PAUSE : Room.NO_PAUSE;
     }
 
     private Broadcast<PublishProgress> join(GenerationRecord staging, PublishOptions options) {

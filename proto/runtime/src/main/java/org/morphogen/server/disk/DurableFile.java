@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 
 /** Writes and removes files so that after a crash each is either complete or unchanged. Thread-safe. */
@@ -21,6 +22,15 @@ public final class DurableFile {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         Files.write(temporary, bytes);
         commit(temporary, file);
+    }
+
+    /** Replaces a file atomically by one that only this user can read. */
+    public static Path writePrivate(Path file, String text) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        commit(Files.writeString(temporary, text), file);
+        return file;
     }
 
     /** Copies a file of any size with the guarantees of {@link #write}. Only one caller may write the same target. */

@@ -1,0 +1,11 @@
+package org.morphogen.coordinator.generation.publication;
+
+/** What a party must give up to publish a snapshot. */
+public enum Room {
+    /** A pause is not needed, or would not help. */
+    NO_PAUSE,
+    /** The snapshot fits only in the served generation's place. */
+    NEEDS_PAUSE,
+    /** Its publication is under way, and may pause the party. */
+    PAUSING
+}
