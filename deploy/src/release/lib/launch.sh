@@ -88,7 +88,7 @@ is_good() {
     [ -f "$1" ] && [ -z "$(find "$home/lib" -newer "$1" -print 2>/dev/null | head -n 1)" ]
 }
 
-# server_sizes COMMAND...: prints the heap and the collector for a node or a coordinator.
+# server_sizes COMMAND...: prints a server's heap, and the collector of a node or a coordinator.
 server_sizes() (
     explicit="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MORPHOGEN_JAVA_OPTS:-}"
     # The operator's agents and logs are meant for the server alone.
@@ -127,7 +127,10 @@ launch() {
             memory="$memory -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000"
             ;;
         # Every lookup passes through its ingress. Java's helper for starting processes fails once Java has been updated on disk.
-        party) memory="-Djdk.lang.Process.launchMechanism=FORK -Xms64m -Xmn32m -Xmx1g -XX:+UseSerialGC $unprofiled" ;;
+        party)
+            sizes=$(server_sizes party) || sizes=-Xmx1g
+            memory="-Djdk.lang.Process.launchMechanism=FORK -Xms64m -Xmn32m $sizes -XX:+UseSerialGC $unprofiled"
+            ;;
         zookeeper) memory="-Xms32m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
         snapshot)
             memory="-XX:MaxRAMPercentage=60 -XX:+UseSerialGC $unprofiled"

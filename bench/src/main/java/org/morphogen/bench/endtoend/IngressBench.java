@@ -111,7 +111,7 @@ public final class IngressBench implements AutoCloseable {
         Upstream upstream = new Upstream(node, node);
         IngressSettings settings = new IngressSettings(
                 new Endpoint("127.0.0.1", 0), files.certificate(), files.privateKey(), List.of(), upstream, upstream);
-        Ingress ingress = Ingress.open(settings, () -> "", _ -> Optional.empty());
+        Ingress ingress = Ingress.open(settings, () -> "", () -> true, _ -> Optional.empty());
         opened.register((Closeable) ingress::close);
         return ingress.endpoint();
     }

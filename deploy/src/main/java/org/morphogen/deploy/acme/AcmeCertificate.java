@@ -61,6 +61,11 @@ public final class AcmeCertificate implements AutoCloseable {
         return folder.certificateFile();
     }
 
+    /** Returns where {@link #file} is, and leaves the folder to the process that uses it. */
+    public static Path fileOf(AcmeSettings settings) {
+        return new AcmeFolder(settings).certificateFile();
+    }
+
     /** Returns what a handshake for {@code acme-tls/1} must present, while the authority validates this name. */
     public Optional<PrivateKeyEntry> challenge(String name) {
         return settings.domain().equalsIgnoreCase(name) ? client.challenge() : Optional.empty();

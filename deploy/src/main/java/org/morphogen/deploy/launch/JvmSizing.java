@@ -31,6 +31,11 @@ public final class JvmSizing {
     /** The serial collector takes the least memory, but its pauses grow with the heap, and the leader's poll allows 2 s. */
     private static final long MAX_SERIAL_HEAP = 2L << 30;
 
+    /** Enough for as many connections as the ingress has local ports for. */
+    private static final long MAX_INGRESS_HEAP = 3L << 30;
+
+    private static final int MACHINE_BYTES_PER_INGRESS_BYTE = 32;
+
     /** Direct buffers, the JVM itself and the system. */
     private static final long RESERVED = 2L << 30;
 
@@ -45,7 +50,7 @@ public final class JvmSizing {
 
     private JvmSizing() {}
 
-    /** Takes the operator's own JVM options as one argument, and then the command line of a node or a coordinator. */
+    /** Takes the operator's own JVM options as one argument, and then the command line of a node, a coordinator or a party. */
     public static void main(String[] arguments) {
         long machine =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
@@ -53,6 +58,11 @@ public final class JvmSizing {
     }
 
     static String options(List<String> command, String explicit, long machineBytes) {
+        if (command.getFirst().equals("party")) {
+            return "-Xmx"
+                    + (Math.clamp(machineBytes / MACHINE_BYTES_PER_INGRESS_BYTE, MIN_HEAP, MAX_INGRESS_HEAP) >> 20)
+                    + "m";
+        }
         boolean isNode = command.getFirst().equals("node");
         long heap = explicitHeap(explicit).orElseGet(() -> derivedHeap(command, isNode, machineBytes));
         String size = "-Xmx" + (heap >> 20) + "m";

@@ -4,15 +4,21 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.transport.Endpoint;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen zookeeper}: runs one standalone ZooKeeper server, for a party on one machine. */
 @Command(
         name = "zookeeper",
         description = {"Run one ZooKeeper server for a party on one machine.", "Larger parties run their own ensemble."
         },
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {"1:it cannot write its files", "2:usage", "3:its files are damaged"},
         mixinStandardHelpOptions = true)
 final class ZooKeeperCommand implements Callable<Integer> {
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "Data folder; created if missing.")
@@ -32,9 +38,20 @@ final class ZooKeeperCommand implements Callable<Integer> {
             description = "Tick in milliseconds. Default: ${DEFAULT-VALUE}.")
     private int tickMillis;
 
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     @Override
     public Integer call() {
-        StandaloneZooKeeper server = StandaloneZooKeeper.start(data, Endpoint.parse(listen), tickMillis);
+        StandaloneZooKeeper server;
+        try {
+            server = StandaloneZooKeeper.start(data, Endpoint.parse(listen), tickMillis);
+        } catch (MorphogenException e) {
+            if (e.reason() == FailureReason.RECORDS_LOST) {
+                spec.exitCodeOnExecutionException(ExitCode.DEGRADED);
+            }
+            throw e;
+        }
         ServerProcess.run(server::awaitTermination, server::close);
         return ExitCode.OK;
     }

@@ -93,16 +93,16 @@ record Capacity(long memoryBytes, long diskBytes) {
         long forTwo = memoryFor(rows * (1 + GROWTH));
         if (forTwo > memoryBytes) {
             warnings.add(
-                    "Memory holds only one generation. At each renewal, about twice a year, you must run 'morphogen"
-                            + " admin --config FILE publish renewed-BLOCK --pause' within days, and wallets get no answers until "
+                    "Memory holds only one generation. At each renewal, which comes when the state has grown by about a tenth,"
+                            + " wallets get no answers until "
                             + text(rows)
                             + " are loaded and have caught up. With a --memory of " + text(forTwo) + " in place of "
                             + text(memoryBytes)
-                            + ", renewals need neither you nor a pause.");
+                            + ", renewals need no pause.");
         }
         if (diskFor(rows, RENEWAL_COPIES) > diskBytes) {
-            warnings.add("A renewal, about twice a year, needs " + text(diskFor(rows, RENEWAL_COPIES))
-                    + " of disk, and the party has " + text(diskBytes) + ". Enlarge the disk before then.");
+            warnings.add("A renewal needs " + text(diskFor(rows, RENEWAL_COPIES)) + " of disk, and the party has "
+                    + text(diskBytes) + ". Enlarge the disk before the state has grown by a twentieth.");
         }
         return warnings;
     }

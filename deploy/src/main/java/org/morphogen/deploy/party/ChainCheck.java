@@ -2,12 +2,14 @@ package org.morphogen.deploy.party;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Tries the execution clients before a party relies on them. */
@@ -27,7 +29,7 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
         for (URI url : options.executionClients()) {
             ExecutionClientReport report;
             try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
-                report = probe.report();
+                report = probe.report(isNew && options.state.isPresent());
             }
             if (isNew && url.equals(options.executionClients().getFirst())) {
                 requireFeeds(report);
@@ -78,10 +80,42 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
                 throw FailureReason.SETTINGS_INVALID
                         .because("The snapshot is of block " + block + ", and only the last " + fed
                                 + " blocks can be fed.")
-                        .advising("Name an execution client with more history. Or delete " + snapshot + ", and "
-                                + (joined ? "join again." : "export the state again."));
+                        .advising(
+                                "Name an execution client with more history. Or delete " + snapshot + ", and "
+                                        + (joined
+                                                ? "join again."
+                                                : "export the state again. If the other party serves, give --join in place of --state."));
             }
         }
+    }
+
+    /** Returns a client that answers, is on this chain, and is not syncing. */
+    Optional<URI> inSync(String chain) throws InterruptedException {
+        for (URI url : options.executionClients()) {
+            try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
+                if (!probe.isSyncing() && probe.chainId().map(String::valueOf).equals(Optional.of(id(chain)))) {
+                    return Optional.of(url);
+                }
+            } catch (MorphogenException _) {
+                // A spare may do.
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether all clients are in sync, and none can feed the block after this one any more. */
+    boolean isBeyondHistory(long block) throws InterruptedException {
+        for (URI url : options.executionClients()) {
+            try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
+                long behind = probe.newestBlock() - block;
+                if (behind <= 0 || probe.isSyncing() || probe.report().fedBlocks() >= behind) {
+                    return false;
+                }
+            } catch (MorphogenException _) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String id(String chain) {

@@ -21,7 +21,7 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Backoff;
 import org.morphogen.transport.PartyName;
 
-/** The second party's snapshot, fetched from the first and verified against the operator's own execution client. */
+/** A snapshot that is fetched from the other party, and verified against the operator's own execution client. */
 record JoinedSnapshot(
         PartyName first, Path token, Optional<URI> client, SnapshotCommands commands, PartyProgress progress)
         implements FirstSnapshot {
@@ -55,7 +55,7 @@ record JoinedSnapshot(
         }
     }
 
-    private void requireOnChain(BlockInfo block, URI url) {
+    void requireOnChain(BlockInfo block, URI url) {
         try (StateLookup lookup = new StateLookup(url)) {
             if (!lookup.block(block.number()).equals(Optional.of(block))) {
                 throw FailureReason.SETTINGS_INVALID
@@ -69,37 +69,64 @@ record JoinedSnapshot(
     @Override
     public void make() throws IOException, InterruptedException {
         PartyFolder folder = commands.folder();
-        Path fetched = Files.createDirectories(folder.unverified()).resolve(PartyFolder.FIRST_SNAPSHOT);
+
         // A service manager starts the party again and again, and a verification takes hours.
         Path verdict = folder.unverified().resolve("refused.txt");
         if (Files.exists(verdict)) {
-            throw refusal(verdict);
+            throw lastingRefusal(verdict);
         }
-        if (!Files.exists(fetched)) {
+        fetch();
+        Optional<String> wrong = verify();
+        if (wrong.isPresent()) {
+            DurableFile.write(verdict, wrong.get().getBytes(StandardCharsets.UTF_8));
+            throw lastingRefusal(verdict);
+        }
+        DurableFile.move(fetched(), folder.firstSnapshot());
+    }
+
+    Path fetched() {
+        return commands.folder().unverified().resolve(PartyFolder.FIRST_SNAPSHOT);
+    }
+
+    void fetch() throws IOException, InterruptedException {
+        Files.createDirectories(commands.folder().unverified());
+        if (!Files.exists(fetched())) {
             progress.phase("Fetching the snapshot.");
             SnapshotCommands.requireDone(
                     "The fetch",
                     commands.run(
-                            Optional.empty(), "fetch", first.toString(), "--token-file=" + token, "--out=" + fetched));
+                            Optional.empty(),
+                            "fetch",
+                            first.toString(),
+                            "--token-file=" + token,
+                            "--out=" + fetched()));
         }
+    }
+
+    /** Returns what is wrong with the snapshot. Fails if the check could not be made. */
+    Optional<String> verify() throws IOException, InterruptedException {
         progress.phase("Verifying the snapshot.");
-        List<String> verify = new ArrayList<>(
-                List.of("verify", fetched.toString(), "--work=" + Files.createDirectories(folder.scratch())));
+        List<String> verify = new ArrayList<>(List.of(
+                "verify",
+                fetched().toString(),
+                "--work=" + Files.createDirectories(commands.folder().scratch())));
         // A trial without a chain has nothing to prove the state root by.
         client.ifPresent(_ -> verify.add("--strict"));
         Supervisor.Exit verified = commands.run(client, verify.toArray(String[]::new));
         if (verified.code() == ExitCode.DEGRADED) {
-            DurableFile.write(verdict, verified.error().getBytes(StandardCharsets.UTF_8));
-            throw refusal(verdict);
+            return Optional.of(verified.error());
         }
         SnapshotCommands.requireDone("The verification", verified);
-        DurableFile.move(fetched, folder.firstSnapshot());
+        return Optional.empty();
     }
 
-    private MorphogenException refusal(Path verdict) throws IOException {
-        return FailureReason.SNAPSHOT_INVALID
-                .because("The snapshot from " + first + " is falsified or damaged, and is not served: "
-                        + Files.readString(verdict))
+    MorphogenException refusal(String why) {
+        return FailureReason.SNAPSHOT_INVALID.because(
+                "The snapshot from " + first + " is falsified or damaged, and is not served: " + why);
+    }
+
+    private MorphogenException lastingRefusal(Path verdict) throws IOException {
+        return refusal(Files.readString(verdict))
                 .advising("Tell the other operator. To fetch it again, delete "
                         + commands.folder().unverified() + ".");
     }

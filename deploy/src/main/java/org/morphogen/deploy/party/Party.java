@@ -1,21 +1,31 @@
 package org.morphogen.deploy.party;
 
+import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.deploy.party.PrivatePorts.Port;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.server.metrics.Health;
+import org.morphogen.server.metrics.MonitoringServer;
+import org.morphogen.server.metrics.ProcessMetrics;
 import org.morphogen.settings.SettingsFile;
 
 /**
@@ -29,8 +39,14 @@ public final class Party implements AutoCloseable {
     private final Path launcher;
     private final PartyFolder folder;
     private final PartyProgress progress;
+    private final Optional<Notifier> notifier;
+    private final ProcessMetrics metrics;
     private final ClosingStack parts;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private Optional<SelfHealing> healing = Optional.empty();
+
+    /** The party's number, once it has served and this process holds its folder. Until then, nobody is called. */
+    private volatile OptionalInt served = OptionalInt.empty();
 
     /** Starts nothing yet; fails with SETTINGS_INVALID if the options contradict each other. */
     public Party(PartyOptions options, Path launcher, PrintWriter out) {
@@ -39,6 +55,9 @@ public final class Party implements AutoCloseable {
         this.launcher = launcher;
         this.folder = new PartyFolder(options.folder);
         this.progress = new PartyProgress(options, out);
+        this.notifier = options.webhook()
+                .map(hook -> new Notifier(hook, folder.notified(), progress::warnOnce, InstantSource.system()));
+        this.metrics = new ProcessMetrics(folder.root());
         this.parts = new ClosingStack(e -> progress.say("warning: A part of the party could not be stopped: " + e));
     }
 
@@ -51,12 +70,14 @@ public final class Party implements AutoCloseable {
                 watch(options.ingressOnly.isPresent() ? startIngress(options.ingressOnly.get()) : start());
             }
         } catch (IOException | UncheckedIOException e) {
+            notifyOfFailure();
             throw FailureReason.STORAGE_FAILED
                     .because("The party cannot use its files: " + e + ".")
                     .causedBy(e);
         } catch (MorphogenException e) {
             // Stopping the party ends its build or fetch, which is no failure.
             if (closed.getCount() > 0) {
+                notifyOfFailure();
                 throw e;
             }
         } finally {
@@ -64,12 +85,53 @@ public final class Party implements AutoCloseable {
         }
     }
 
+    private void notifyOfFailure() throws InterruptedException {
+        if (notifier.isPresent() && served.isPresent()) {
+            notifier.get().startFailed(served.getAsInt());
+        }
+    }
+
+    private void openFolder() throws IOException {
+        parts.add(folder.open());
+        noteIfServed();
+        notifier.ifPresent(operator ->
+                parts.add(PeriodicTask.start("notify", MonotonicClock.SYSTEM, POLL_INTERVAL, () -> {
+                    if (served.isPresent() && closed.getCount() > 0) {
+                        operator.observe(served.getAsInt(), progress.health());
+                    }
+                })));
+    }
+
+    private void noteIfServed() throws IOException {
+        if (served.isEmpty()
+                && (Files.exists(folder.paired()) || options.other().isEmpty())
+                && folder.read().published()) {
+            served = OptionalInt.of(folder.read().party());
+        }
+    }
+
+    private PublicPort openPorts() {
+        PublicPort port = parts.add(PublicPort.open(options, folder, progress));
+        port.ingress().measure(metrics.registry());
+        Gauge.builder("morphogen.supervisor.ready", () -> progress.isReady() ? 1 : 0)
+                .description("1 while lookups work.")
+                .register(metrics.registry());
+        Health health = new Health(
+                List::of,
+                () -> progress.isReady()
+                        ? List.of()
+                        : List.copyOf(progress.health().reasons()));
+        options.httpListen()
+                .ifPresent(at -> parts.add(MonitoringServer.open(at, at.host(), metrics, health, Map.of())));
+        return port;
+    }
+
     private AdminSettings start() throws IOException, InterruptedException {
         Supervisor supervisor = new Supervisor(launcher, folder, progress::say);
         Optional<FirstSnapshot> named = folder.isSetUp()
                 ? Optional.empty()
                 : Optional.of(FirstSnapshot.of(options, new SnapshotCommands(supervisor, folder), progress));
-        parts.add(folder.open());
+        openFolder();
         supervisor.endOrphans();
         // An orphaned build may have finished meanwhile.
         Optional<FirstSnapshot> source = folder.isSetUp() ? Optional.empty() : named;
@@ -82,7 +144,7 @@ public final class Party implements AutoCloseable {
         PartyRecord last = folder.read();
         Capacity capacity = new Capacity(Capacity.memoryBytes(options.memory(), last), folder.diskBytes());
         writeOwnSettings(last.party(), capacity);
-        PublicPort port = parts.add(PublicPort.open(options, folder, progress));
+        PublicPort port = openPorts();
         // The servers stop before the port does, so that running lookups get their answers.
         parts.add(supervisor);
 
@@ -94,8 +156,7 @@ public final class Party implements AutoCloseable {
         } else {
             folder.write(new PartyRecord(last.party(), last.joined(), chain, capacity.memoryBytes(), last.published()));
         }
-        startServers(supervisor, capacity);
-        return SettingsFile.load(folder.adminSettings(), AdminSettings.class);
+        return startServers(supervisor, capacity);
     }
 
     private void obtainCertificate(PublicPort port) {
@@ -118,7 +179,8 @@ public final class Party implements AutoCloseable {
         source.make();
     }
 
-    private void startServers(Supervisor supervisor, Capacity capacity) throws IOException, InterruptedException {
+    private AdminSettings startServers(Supervisor supervisor, Capacity capacity)
+            throws IOException, InterruptedException {
         PartyRecord record = folder.read();
         if (!record.published()) {
             folder.removeUnfinished();
@@ -132,14 +194,17 @@ public final class Party implements AutoCloseable {
         }
         writeOwnSettings(record.party(), capacity);
         progress.phase("Starting the servers of party " + record.party() + ".");
-        supervisor.keepRunning(
-                "zookeeper",
-                "--data=" + folder.zooKeeper(),
-                "--listen=" + options.ports().of(Port.ZOOKEEPER));
-        for (String server : List.of(PartySettings.COORDINATOR, PartySettings.NODE)) {
-            supervisor.keepRunning(server, "--config=" + PartySettings.file(folder.run(), server));
-        }
+        AdminSettings admin = SettingsFile.load(folder.adminSettings(), AdminSettings.class);
+        PartyServers servers = new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry());
+        servers.start();
+        healing = Optional.of(parts.add(new SelfHealing(
+                options, new SnapshotCommands(supervisor, folder), servers, admin, progress, metrics.registry())));
+        healing.get().start();
+        // A healing that waits for a command ends only with that.
+        parts.add(supervisor);
+        parts.add(servers, PartyServers::shutDown);
         progress.say("For details: morphogen admin --config " + folder.adminSettings() + " status");
+        return admin;
     }
 
     private void warn(Capacity capacity, long rowBytes) {
@@ -159,7 +224,15 @@ public final class Party implements AutoCloseable {
     private void watch(AdminSettings admin) throws IOException, InterruptedException {
         PartyWatch watch = new PartyWatch(admin, folder, progress);
         while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-            watch.poll();
+            Optional<PartyStatus> status =
+                    healing.filter(SelfHealing::hasStoppedServers).isPresent() ? Optional.empty() : watch.poll();
+            healing.filter(_ -> watch.hasPublished()).ifPresent(own -> own.observe(status));
+            PartyHealth health = status.map(now -> PartyHealth.of(now.getCondition()))
+                    .orElse(PartyHealth.down(PartyHealth.Code.COORDINATOR_UNREACHABLE));
+            progress.health(healing.map(own -> own.complete(health))
+                    .orElse(health)
+                    .with(PartyHealth.Code.DISK_FULL, folder.isFull()));
+            noteIfServed();
         }
     }
 
@@ -173,12 +246,14 @@ public final class Party implements AutoCloseable {
         PartySettings settings = settings(record.party(), new Capacity(record.memoryBytes(), 0));
         settings.write(Files.createDirectories(directory), "'morphogen check FILE' finds mistakes in this file.");
         settings.writeAdmin(directory.resolve("admin.yaml"));
+        settings.writeFurtherNode(directory);
         progress.say("""
                 Wrote the settings. Stop the party, and run these in its place:
                   morphogen zookeeper --data %2$s --listen %3$s
                   morphogen coordinator --config %1$s/coordinator.yaml
                   morphogen node --config %1$s/node.yaml
-                and your 'morphogen party' command with --ingress-only %1$s/admin.yaml\
+                and your 'morphogen party' command with --ingress-only %1$s/admin.yaml
+                %1$s/node-b.yaml is for a further node.\
                 """.formatted(
                 directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
     }
@@ -186,8 +261,8 @@ public final class Party implements AutoCloseable {
     private AdminSettings startIngress(Path adminSettings) throws IOException {
         AdminSettings admin = SettingsFile.load(adminSettings, AdminSettings.class);
         progress.chain(requirePublished().chain());
-        parts.add(folder.open());
-        obtainCertificate(parts.add(PublicPort.open(options, folder, progress)));
+        openFolder();
+        obtainCertificate(openPorts());
         return admin;
     }
 

@@ -3,25 +3,37 @@ package org.morphogen.deploy.party;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.disk.WriteLock;
-import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.ManifestCodec;
 import org.shredzone.acme4j.toolbox.JSON;
 
 /** The one folder of a party; docs/operating/first-party.md lists what it holds. */
 record PartyFolder(Path root) {
     static final String FIRST_SNAPSHOT = "first";
+
+    /** Less than the files of a few blocks. */
+    private static final long MIN_FREE_BYTES = 8 << 20;
+
+    /** What the coordinator keeps of generations beside their snapshots. The block archive does not depend on them. */
+    private static final Pattern OF_GENERATIONS = Pattern.compile("first|\\.(last-view|join|change-lists)-.*");
 
     private static final int TOKEN_BYTES = 32;
     private static final ObjectMapper JSON = new ObjectMapper()
@@ -98,18 +110,11 @@ record PartyFolder(Path root) {
 
     /** Returns the bytes of rows in the largest snapshot that can be read; 0 if there is none. */
     long snapshotBytes() throws IOException {
-        try (Stream<Path> folders = Files.list(snapshots())) {
-            return folders.mapToLong(PartyFolder::rowBytes).max().orElse(0);
-        }
-    }
-
-    private static long rowBytes(Path snapshot) {
-        try {
-            return SnapshotDirectory.open(snapshot).manifest().matrixBytes();
-        } catch (MorphogenException _) {
-            // Archives and unfinished builds lie there too.
-            return 0;
-        }
+        return list(snapshots()).stream()
+                .flatMap(folder -> manifest(folder).stream())
+                .mapToLong(Manifest::matrixBytes)
+                .max()
+                .orElse(0);
     }
 
     /** Deletes what builds and fetches have left, once the party has its snapshot. */
@@ -125,6 +130,67 @@ record PartyFolder(Path root) {
                         .filter(Files::exists)
                         .mapToLong(folder -> FileUtils.sizeOfDirectory(folder.toFile()))
                         .sum();
+    }
+
+    /** Whether the disk has next to no room. One that tells no size never counts as full. */
+    boolean isFull() {
+        return root.toFile().getTotalSpace() > 0 && root.toFile().getUsableSpace() < MIN_FREE_BYTES;
+    }
+
+    /**
+     * Replaces the servers' data with {@link #rejoined}, if that exists. The snapshot moves last, so the next call finishes
+     * what a crash has interrupted. Snapshots that the operator has saved stay. Call it while no server runs.
+     */
+    void finishRejoin() throws IOException {
+        if (!Files.exists(rejoined())) {
+            return;
+        }
+        // These two may be mount points or links.
+        removeFrom(node(), file -> !file.endsWith("lost+found"));
+        removeFrom(zooKeeper(), file -> !file.endsWith("lost+found"));
+        removeFrom(
+                snapshots(),
+                file -> Renewal.makes(file)
+                        || OF_GENERATIONS
+                                .matcher(String.valueOf(file.getFileName()))
+                                .matches());
+        DurableFile.move(rejoined(), firstSnapshot());
+    }
+
+    private static void removeFrom(Path folder, Predicate<Path> unwanted) throws IOException {
+        for (Path file : list(folder).stream().filter(unwanted).toList()) {
+            WorkFolder.remove(file);
+            DurableFile.syncFolderOf(file);
+        }
+    }
+
+    /** Returns all manifests that the coordinator and the node have, but for damaged ones. */
+    List<Manifest> manifests() throws IOException {
+        return Stream.concat(list(snapshots()).stream(), list(node().resolve("generations")).stream())
+                .flatMap(folder -> manifest(folder).stream())
+                .toList();
+    }
+
+    private static Optional<Manifest> manifest(Path folder) {
+        try {
+            return Optional.of(ManifestCodec.decode(Files.readAllBytes(folder.resolve(Manifest.FILE))));
+        } catch (IOException | MorphogenException _) {
+            // Archives and unfinished builds lie there too.
+            return Optional.empty();
+        }
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        return Files.isDirectory(folder) ? MoreFiles.listFiles(folder) : List.of();
+    }
+
+    /** Returns where the other party's snapshot lies once it is verified, until it has replaced the servers' data. */
+    Path rejoined() {
+        return root.resolve("rejoined");
+    }
+
+    Path notified() {
+        return root.resolve("notified.json");
     }
 
     Path snapshots() {

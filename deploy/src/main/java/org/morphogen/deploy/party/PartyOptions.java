@@ -44,7 +44,10 @@ public final class PartyOptions {
             description = "For the second party: the first one, whose snapshot is fetched and verified.")
     private Optional<String> join = Optional.empty();
 
-    @Option(names = "--token-file", paramLabel = "FILE", description = "A copy of the first party's file join-token.")
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "A copy of the other party's file join-token. With it, the parties exchange their tokens.")
     Optional<Path> tokenFile = Optional.empty();
 
     @Option(
@@ -127,6 +130,27 @@ public final class PartyOptions {
             description = "Run only the public port, for servers that you run yourself. FILE is their admin.yaml.")
     Optional<Path> ingressOnly = Optional.empty();
 
+    @Option(names = "--no-rejoin", description = "Never join the other party again after a loss, and send it no token.")
+    boolean noRejoin;
+
+    @Option(
+            names = "--notify",
+            paramLabel = "URL",
+            description = "A webhook, as of ntfy or Slack, that is told of outages, recoveries and warnings.")
+    private Optional<String> notify = Optional.empty();
+
+    @Option(
+            names = "--notify-file",
+            paramLabel = "FILE",
+            description = "A file with that URL, which other users then cannot see.")
+    private Optional<Path> notifyFile = Optional.empty();
+
+    @Option(
+            names = "--http-listen",
+            paramLabel = "HOST:PORT",
+            description = "Where the supervisor and the ingress serve their metrics. Default: nowhere.")
+    private Optional<String> httpListen = Optional.empty();
+
     /** Fails with SETTINGS_INVALID if the options contradict each other. */
     void check() {
         require(
@@ -156,6 +180,10 @@ public final class PartyOptions {
                     "Without --domain, a party speaks plain text on loopback.",
                     "Add --domain with this machine's public name.");
         }
+        require(
+                notify.isEmpty() || notifyFile.isEmpty(),
+                "--notify and --notify-file exclude each other.",
+                "Give one of them.");
         require(listen().port() > 0, "--listen: clients cannot find port 0.", "Name a port.");
     }
 
@@ -195,6 +223,14 @@ public final class PartyOptions {
         return parse("--listen", listen, Endpoint::parse)
                 .orElseGet(() ->
                         isPublic() ? new Endpoint("0.0.0.0", name().endpoint().port()) : LOOPBACK);
+    }
+
+    Optional<Endpoint> httpListen() {
+        return parse("--http-listen", httpListen, Endpoint::parse);
+    }
+
+    Optional<Webhook> webhook() {
+        return notify.map(url -> new Webhook("--notify", url)).or(() -> notifyFile.map(Webhook::in));
     }
 
     PrivatePorts ports() {

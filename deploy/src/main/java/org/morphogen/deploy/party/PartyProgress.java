@@ -14,6 +14,7 @@ final class PartyProgress {
     private final PartyOptions options;
     private final PrintWriter out;
     private final Queue<String> warned = EvictingQueue.create(8);
+    private volatile PartyHealth health = PartyHealth.down(PartyHealth.Code.STARTING);
     private volatile String chain = "";
     private volatile String state = "Starting.";
 
@@ -47,6 +48,23 @@ final class PartyProgress {
         state = text;
     }
 
+    synchronized void health(PartyHealth now) {
+        if (health.isDown() && !now.isDown()) {
+            // The next outage may have the same cause.
+            warned.clear();
+        }
+        health = now;
+    }
+
+    PartyHealth health() {
+        return health;
+    }
+
+    /** Whether lookups work, which any client can find out. */
+    boolean isReady() {
+        return !health.isDown();
+    }
+
     void chain(String id) {
         chain = id;
     }
@@ -67,13 +85,14 @@ final class PartyProgress {
             <style>
             body { font: 1rem/1.5 system-ui, sans-serif; max-width: 44rem; margin: 3rem auto; padding: 0 1rem }
             th { text-align: left; padding-right: 2rem }
-            pre { background: #f0f2f5; padding: 1rem; white-space: pre-wrap }
+            pre { background: #f0f2f5; padding: 1rem; overflow-x: auto }
             </style>
             <h1>%1$s</h1>
             <p>This is one of two Morphogen parties. A wallet reads Ethereum from both, and unless they collude, neither
             learns what it reads.
             <table><tr><th>Chain<td>%2$s<tr><th>State<td>%3$s</table>
             <h2>Use it</h2>
+            <p>Install <code>morphogen</code> from a release of the Morphogen project, not from either operator, and run:
             <pre>%4$s</pre>
             <p>Then give your wallet the RPC URL that the gateway prints. The relay is any RPC endpoint of this chain;
             transactions are sent through it.

@@ -12,18 +12,21 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.deploy.acme.AcmeCertificate;
 import org.morphogen.deploy.party.PrivatePorts.Port;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.settings.SettingsFile;
+import org.morphogen.transport.Endpoint;
 
 /** Derives the settings files of a party's servers from its options. */
 record PartySettings(PartyOptions options, PartyFolder folder, int party, long rowBytes) {
     static final String COORDINATOR = "coordinator";
     static final String NODE = "node";
 
+    private static final int FURTHER_PORTS = Port.values().length;
     private static final YAMLMapper YAML = new YAMLMapper();
     private static final Pattern SETTING = Pattern.compile("(coordinator|node)((?:\\.[A-Za-z]\\w*)+)=(.*)");
 
@@ -50,6 +53,35 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
         }
     }
 
+    /** Writes node-b.yaml. The ingress leads to the first node alone, so this one has public ports of its own. */
+    void writeFurtherNode(Path directory) throws IOException {
+        int first = options.ports().first() + FURTHER_PORTS;
+        ObjectNode node = node().put("nodeId", "node-b")
+                .put("dataDirectory", folder.root().resolve("node-b").toString())
+                .put("listen", "127.0.0.1:" + first)
+                .put("httpListen", "127.0.0.1:" + (first + 1));
+        ObjectNode clients = ownPort(node.putObject("clients"), first + 2);
+        ownPort(node.putObject("web"), first + 3);
+        if (options.isPublic()) {
+            Path issued = AcmeCertificate.fileOf(PublicPort.acmeSettings(options, folder));
+            clients.put(
+                            "certificate",
+                            options.certificate.orElse(issued).toAbsolutePath().toString())
+                    .put(
+                            "privateKey",
+                            options.privateKey.orElse(issued).toAbsolutePath().toString());
+        }
+        DurableFile.writePrivate(
+                file(directory, "node-b"),
+                "# A further node. Clients must reach both of its advertised ports, and all nodes' memory must fit the machine.\n"
+                        + YAML.writeValueAsString(node));
+    }
+
+    private ObjectNode ownPort(ObjectNode block, int port) {
+        return block.put("listen", new Endpoint(options.listen().host(), port).toString())
+                .put("advertise", new Endpoint(options.name().endpoint().host(), port).toString());
+    }
+
     void writeAdmin(Path file) throws IOException {
         DurableFile.writePrivate(file, "coordinators: [\"" + at(Port.COORDINATOR) + "\"]\n");
     }
@@ -65,6 +97,9 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
                 .put("snapshots", folder.snapshots().toString())
                 .put("replicas", 1)
                 .put("joinToken", folder.joinToken().toString());
+        if (options.writeSettings.isEmpty()) {
+            settings.put("supervisedBy", folder.adminSettings().toString());
+        }
         options.ethereumNodes.stream().findFirst().ifPresent(url -> settings.put("ethereumNode", url));
         options.ethereumNodes.stream()
                 .skip(1)

@@ -3,6 +3,7 @@ package org.morphogen.deploy.party;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Optional;
 import org.morphogen.coordinator.cli.admin.AdminClient;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.failure.FactNames;
@@ -33,6 +34,7 @@ final class PartyWatch {
     private final FirstGeneration first;
     private boolean published;
     private boolean answered;
+    private boolean diskFull;
 
     private int tidyings;
     private long nextTidyNanos = System.nanoTime();
@@ -46,8 +48,9 @@ final class PartyWatch {
         this.published = folder.read().published();
     }
 
-    /** Fails only if the first publication has: a party that has served stays up, whatever happens. */
-    void poll() throws IOException {
+    /** Returns the status, if the coordinator answers. Fails only if the first publication has: a party that has served stays up, whatever happens. */
+    Optional<PartyStatus> poll() throws IOException {
+        reportDisk();
         AdminClient admin = new AdminClient(coordinator.coordinators(), coordinator.tls(), CALL_TIMEOUT);
         PartyStatus status;
         try {
@@ -58,7 +61,7 @@ final class PartyWatch {
                 progress.say("warning: " + e.getMessage());
             }
             answered = false;
-            return;
+            return Optional.empty();
         }
         answered = true;
         if (published) {
@@ -68,7 +71,23 @@ final class PartyWatch {
         }
         // Before that, status would advise the steps that are taken here.
         if (published || status.hasStaged()) {
-            reporter.report(status);
+            reporter.report(status, Files.exists(folder.paired()), diskFull);
+        }
+        return Optional.of(status);
+    }
+
+    boolean hasPublished() {
+        return published;
+    }
+
+    private void reportDisk() {
+        if (diskFull != folder.isFull()) {
+            diskFull = !diskFull;
+            progress.say(
+                    diskFull
+                            ? "warning: DISK_FULL: The disk of " + folder.root()
+                                    + " is full. Make room outside that folder, or enlarge the disk; the party then goes on by itself."
+                            : "The disk has room again.");
         }
     }
 

@@ -18,13 +18,7 @@ record PublicPort(Ingress ingress, Optional<AcmeCertificate> acme) implements Au
     static PublicPort open(PartyOptions options, PartyFolder folder, PartyProgress progress) {
         options.certificate.ifPresent(file -> checkFiles(file, options, progress));
         Optional<AcmeCertificate> acme = options.isPublic() && options.certificate.isEmpty()
-                ? Optional.of(new AcmeCertificate(new AcmeSettings(
-                        options.name().endpoint().host(),
-                        options.acmeDirectory.orElse(AcmeSettings.LETS_ENCRYPT),
-                        options.acmeTrusted,
-                        options.email,
-                        options.acceptsTerms,
-                        folder.acme())))
+                ? Optional.of(new AcmeCertificate(acmeSettings(options, folder)))
                 : Optional.empty();
         Optional<Path> issued = acme.map(AcmeCertificate::file);
         PrivatePorts ports = options.ports();
@@ -36,7 +30,22 @@ record PublicPort(Ingress ingress, Optional<AcmeCertificate> acme) implements Au
                 new IngressSettings.Upstream(ports.of(Port.COORDINATOR_CLIENTS), ports.of(Port.COORDINATOR_WEB)),
                 new IngressSettings.Upstream(ports.of(Port.NODE_CLIENTS), ports.of(Port.NODE_WEB)));
         return new PublicPort(
-                Ingress.open(settings, progress::frontPage, name -> acme.flatMap(own -> own.challenge(name))), acme);
+                Ingress.open(
+                        settings,
+                        progress::frontPage,
+                        progress::isReady,
+                        name -> acme.flatMap(own -> own.challenge(name))),
+                acme);
+    }
+
+    static AcmeSettings acmeSettings(PartyOptions options, PartyFolder folder) {
+        return new AcmeSettings(
+                options.name().endpoint().host(),
+                options.acmeDirectory.orElse(AcmeSettings.LETS_ENCRYPT),
+                options.acmeTrusted,
+                options.email,
+                options.acceptsTerms,
+                folder.acme());
     }
 
     private static void checkFiles(Path certificate, PartyOptions options, PartyProgress progress) {

@@ -23,6 +23,10 @@ record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
         return supervisor.run(command);
     }
 
+    void stop() {
+        supervisor.stop("snapshot");
+    }
+
     /** Fails with the command's own message unless it has succeeded. */
     static void requireDone(String step, Supervisor.Exit exit) {
         if (exit.code() != ExitCode.OK) {

@@ -23,6 +23,9 @@ final class StatusReporter {
     private static final Set<Problem.Kind> STARTING =
             Set.of(Problem.Kind.SHARD_DOWN, Problem.Kind.NO_LEADER, Problem.Kind.ZOOKEEPER_AWAY);
 
+    private static final Set<Problem.Kind> CATCHING_UP =
+            Set.of(Problem.Kind.HEAD_BEHIND, Problem.Kind.BLOCK_TOO_OLD, Problem.Kind.NO_COMMON_BLOCK);
+
     private final PartyProgress out;
     private final LongSupplier nanos;
     private final long startNanos;
@@ -35,11 +38,15 @@ final class StatusReporter {
         this.startNanos = nanos.getAsLong();
     }
 
-    void report(PartyStatus status) {
+    /** While the disk is full, the problems that follow from that would drown it. */
+    void report(PartyStatus status, boolean paired, boolean diskFull) {
         PartyCondition condition = status.getCondition();
         loading = loading && nanos.getAsLong() - startNanos < MAX_LOADING.toNanos() && isStarting(status);
-        String state = loading ? "Loading the rows." : state(status);
+        String state = loading ? "Loading the rows." : state(status, paired);
         out.show(state);
+        if (diskFull) {
+            return;
+        }
         // Texts hold block numbers and ages, so a line is new only if its key is.
         SequencedMap<String, String> lines = new LinkedHashMap<>();
         lines.put(state.replaceAll("\\d", ""), state);
@@ -48,7 +55,10 @@ final class StatusReporter {
                 .filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
                 .forEach(problem -> lines.put(
                         problem.getKind() + problem.getSubject(),
-                        "  " + problem.getKind() + ": " + problem.getDescription() + " " + problem.getAdvice()));
+                        "  " + problem.getKind() + ": " + problem.getDescription() + " "
+                                + (!paired && problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY
+                                        ? "That is normal until it has joined."
+                                        : problem.getAdvice())));
         condition
                 .getWarningsList()
                 .forEach(warning -> lines.put(
@@ -68,48 +78,65 @@ final class StatusReporter {
     }
 
     private static boolean isStarting(PartyStatus status) {
+        if (Loss.of(status).equals(Optional.of(Loss.ROWS))) {
+            return false;
+        }
         return !status.getView().hasServing()
                 || status.getCondition().getProblemsList().stream()
                         .anyMatch(problem -> STARTING.contains(problem.getKind()));
     }
 
     /** This is public, so it tells no more than the view does. */
-    private static String state(PartyStatus status) {
+    private static String state(PartyStatus status, boolean paired) {
         long block = status.getView().getServing().getHead().getBlockNumber();
         PartyCondition condition = status.getCondition();
         if (!status.getView().hasServing()) {
-            return "Nothing is served yet.";
+            return status.getView().getPaused().isEmpty()
+                    ? "Nothing is served yet."
+                    : "Paused to load the next generation: lookups fail.";
         }
         return switch (condition.getState()) {
             case SERVING -> "SERVING at block " + block + ".";
             case DEGRADED -> "DEGRADED at block " + block + ": lookups work.";
             default ->
                 condition.getProblemsList().stream()
-                                .allMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)
-                        ? "At block " + block + ", and waiting for the other party: lookups fail without it."
+                                .map(Problem::getKind)
+                                .allMatch(kind -> kind == Problem.Kind.OTHER_PARTY_AWAY
+                                        || (!paired && CATCHING_UP.contains(kind)))
+                        ? "At block " + block
+                                + (condition.getProblemsList().stream()
+                                                .anyMatch(problem -> CATCHING_UP.contains(problem.getKind()))
+                                        ? ": lookups fail until both parties have caught up."
+                                        : ", and waiting for the other party: lookups fail without it.")
                         : "DOWN at block " + block + ": lookups fail.";
         };
     }
 
     private static Optional<String> progress(PartyStatus status) {
         RenewalStatus renewal = status.getRenewal();
-        if (status.getCondition().getCatchUpsCount() > 0) {
+        boolean moves = status.hasStaged()
+                || status.getCondition().getProblemsList().stream()
+                        .map(Problem::getKind)
+                        .noneMatch(kind -> STARTING.contains(kind) || kind == Problem.Kind.HEAD_STALLED);
+        if (status.getCondition().getCatchUpsCount() > 0 && moves) {
             return Optional.of(
                     "  catching up: " + CatchUpText.of(status.getCondition().getCatchUps(0)));
         }
         if (status.hasStaged()) {
             StagedGeneration staged = status.getStaged();
-            return Optional.of("  publishing %s: %s, %d of %d chunks. %s"
+            return Optional.of("  publishing %s: %s%s. %s"
                     .formatted(
                             staged.getSnapshot(),
                             staged.getPhase(),
-                            staged.getChunksReady(),
-                            staged.getChunksWanted(),
+                            staged.getChunksWanted() == 0
+                                    ? ""
+                                    : ", " + staged.getChunksReady() + " of " + staged.getChunksWanted() + " chunks",
                             staged.getStalled())
                     .stripTrailing());
         }
         return renewal.getStep().isEmpty()
                 ? Optional.empty()
-                : Optional.of("  renewing: " + renewal.getStep() + ", " + renewal.getPercent() + "%");
+                : Optional.of("  renewing: " + renewal.getStep()
+                        + (renewal.getPercent() == 0 ? "" : ", " + renewal.getPercent() + "%"));
     }
 }

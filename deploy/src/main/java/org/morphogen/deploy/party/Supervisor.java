@@ -11,24 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.morphogen.deploy.cluster.ChildProcess;
-import org.morphogen.transport.Backoff;
 
-/** Runs {@code morphogen} commands as child processes, restarts servers that end, and stops them all. Thread-safe. */
+/** Runs {@code morphogen} commands as child processes, and stops them all. Thread-safe. */
 final class Supervisor implements AutoCloseable {
-    private static final long MAX_LOG_BYTES = 16 << 20;
-    private static final Backoff RESTARTS = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
-
-    /** A server that has run this long is restarted at once. */
-    private static final Duration HEALTHY = Duration.ofMinutes(10);
 
     /** A node lets its scans end for up to 40 s. */
     private static final Duration GRACE = Duration.ofSeconds(45);
@@ -61,7 +53,7 @@ final class Supervisor implements AutoCloseable {
                 Optional.ofNullable(Longs.tryParse(recorded.replaceFirst("(?s) .*", "")))
                         .flatMap(ProcessHandle::of)
                         .filter(process -> identity(process).equals(recorded))
-                        .ifPresent(Supervisor::stop);
+                        .ifPresent(Supervisor::end);
                 Files.delete(file);
             }
         }
@@ -92,39 +84,12 @@ final class Supervisor implements AutoCloseable {
         });
     }
 
-    /** Starts a server, and starts it again whenever it ends. Servers are stopped in the reverse order. */
-    void keepRunning(String server, String... options) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of(server));
-        arguments.addAll(List.of(options));
-        Process first = start(arguments);
-        Thread.ofPlatform().daemon().name(server).start(() -> supervise(first, arguments));
+    /** Ends the last command of this name if it still runs, and waits for that. */
+    synchronized void stop(String name) {
+        Optional.ofNullable(children.get(name)).ifPresent(child -> end(child.toHandle()));
     }
 
-    private void supervise(Process first, List<String> arguments) {
-        ServerLog log = new ServerLog(folder.logs().resolve(arguments.getFirst() + ".log"), MAX_LOG_BYTES);
-        try {
-            for (int failures = 0; ; ) {
-                long startNanos = System.nanoTime();
-                String why;
-                try {
-                    why = await(failures == 0 ? first : start(arguments), log::append)
-                            .error();
-                } catch (IOException e) {
-                    why = e + ".";
-                }
-                failures = System.nanoTime() - startNanos > HEALTHY.toNanos() ? 1 : failures + 1;
-                // Ctrl-C reaches the children too, so their end is no news until this has passed.
-                if (closed.await(RESTARTS.after(failures).toMillis(), TimeUnit.MILLISECONDS)) {
-                    return;
-                }
-                out.accept("warning: Restarting the " + arguments.getFirst() + ". " + why + " See " + log.file() + ".");
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private synchronized Process start(List<String> arguments) throws IOException, InterruptedException {
+    synchronized Process start(List<String> arguments) throws IOException, InterruptedException {
         if (closed.getCount() == 0) {
             throw new InterruptedException("the party is stopping");
         }
@@ -148,7 +113,7 @@ final class Supervisor implements AutoCloseable {
         return builder.start();
     }
 
-    private static Exit await(Process process, Consumer<String> lines) throws IOException, InterruptedException {
+    static Exit await(Process process, Consumer<String> lines) throws IOException, InterruptedException {
         String error = "";
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -160,7 +125,7 @@ final class Supervisor implements AutoCloseable {
         return new Exit(code, error.isEmpty() ? "The process ended with code " + code + "." : error);
     }
 
-    private static void stop(ProcessHandle process) {
+    private static void end(ProcessHandle process) {
         process.destroy();
         if (!ends(process)) {
             process.destroyForcibly();
@@ -181,6 +146,6 @@ final class Supervisor implements AutoCloseable {
     public synchronized void close() {
         closed.countDown();
         // Unlike Process.destroy, a handle leaves the output open for the last lines.
-        children.reversed().values().forEach(child -> stop(child.toHandle()));
+        children.reversed().values().forEach(child -> end(child.toHandle()));
     }
 }

@@ -24,18 +24,29 @@ final class PurgingServer extends ZooKeeperServer {
     private static final int ALLOCATION_KIBIBYTES = 4 << 10;
 
     private final File data;
+    private final Runnable onFailure;
 
-    private PurgingServer(File data, int tickMillis) throws IOException {
+    private PurgingServer(File data, int tickMillis, Runnable onFailure) throws IOException {
         super(data, data, tickMillis);
         this.data = data;
+        this.onFailure = onFailure;
     }
 
     /** Purges first, since logs that an earlier release never deleted may have filled the disk. */
-    static ZooKeeperServer open(File data, int tickMillis) throws IOException {
+    static ZooKeeperServer open(File data, int tickMillis, Runnable onFailure) throws IOException {
         System.getProperties().putIfAbsent("zookeeper.snapSizeLimitInKb", Integer.toString(MAX_LOG_KIBIBYTES));
         System.getProperties().putIfAbsent("zookeeper.preAllocSize", Integer.toString(ALLOCATION_KIBIBYTES));
         purge(data);
-        return new PurgingServer(data, tickMillis);
+        return new PurgingServer(data, tickMillis, onFailure);
+    }
+
+    /** After a failed write, ZooKeeper serves nobody any more, but leaves it to its host to end the process. */
+    @Override
+    protected void setState(State state) {
+        super.setState(state);
+        if (state == State.ERROR) {
+            onFailure.run();
+        }
     }
 
     /** Always syncs the snapshot, because it takes the place of logs that were synced. */

@@ -1,13 +1,15 @@
 package org.morphogen.deploy.zookeeper;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.morphogen.failure.FailureReason;
@@ -25,16 +27,19 @@ public final class StandaloneZooKeeper implements AutoCloseable {
 
     private final ServerCnxnFactory connections;
     private final FileTxnSnapLog files;
-    private final CountDownLatch ended = new CountDownLatch(1);
 
-    private StandaloneZooKeeper(ServerCnxnFactory connections, FileTxnSnapLog files) {
+    /** Completes with whether the server has failed. */
+    private final CompletableFuture<Boolean> ended;
+
+    private StandaloneZooKeeper(ServerCnxnFactory connections, FileTxnSnapLog files, CompletableFuture<Boolean> ended) {
+        this.ended = ended;
         this.connections = connections;
         this.files = files;
     }
 
     /**
      * Starts the ZooKeeper server with the data of its last run, if there is any. Fails with SETTINGS_INVALID if
-     * {@code listen} is not on loopback, and with STORAGE_FAILED if the server cannot start.
+     * {@code listen} is not on loopback, with RECORDS_LOST if its files are damaged, and else with STORAGE_FAILED.
      */
     public static StandaloneZooKeeper start(Path data, Endpoint listen, int tickMillis) {
         if (!listen.isLoopback()) {
@@ -43,12 +48,14 @@ public final class StandaloneZooKeeper implements AutoCloseable {
         }
         try {
             Files.createDirectories(data);
-            ZooKeeperServer server = PurgingServer.open(data.toFile(), tickMillis);
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+            ZooKeeperServer server = PurgingServer.open(data.toFile(), tickMillis, () -> ended.complete(true));
+            load(server, data);
             ServerCnxnFactory connections = NIOServerCnxnFactory.createFactory(
                     new InetSocketAddress(listen.host(), listen.port()), MAX_CONNECTIONS);
             connections.startup(server);
             LOG.info("ZooKeeper listens on {}:{}", listen.host(), connections.getLocalPort());
-            return new StandaloneZooKeeper(connections, server.getTxnLogFactory());
+            return new StandaloneZooKeeper(connections, server.getTxnLogFactory(), ended);
         } catch (IOException e) {
             FailureReason reason =
                     e instanceof BindException ? FailureReason.SETTINGS_INVALID : FailureReason.STORAGE_FAILED;
@@ -60,9 +67,30 @@ public final class StandaloneZooKeeper implements AutoCloseable {
         }
     }
 
-    /** Waits until {@link #close} has stopped the server. */
-    public void awaitTermination() throws InterruptedException {
-        ended.await();
+    private static void load(ZooKeeperServer server, Path data) throws IOException {
+        try {
+            ZKDatabase records = new ZKDatabase(server.getTxnLogFactory());
+            records.loadDataBase();
+            server.setZKDatabase(records);
+        } catch (FileNotFoundException e) {
+            // This is how a lack of permission shows.
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            throw FailureReason.RECORDS_LOST
+                    .because("ZooKeeper cannot load its files in " + data + ": " + e.getMessage() + ".")
+                    .advising(
+                            "Unless the disk is full, they are damaged: move them away, start it again, and run 'morphogen admin adopt'.")
+                    .causedBy(e);
+        }
+    }
+
+    /** Waits until {@link #close} has stopped the server. Fails with STORAGE_FAILED if it has stopped serving by itself. */
+    public void awaitTermination() {
+        if (ended.join()) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("ZooKeeper has stopped serving, as it does when it cannot write its log.")
+                    .advising("Check that its disk has room.");
+        }
     }
 
     @Override
@@ -73,6 +101,6 @@ public final class StandaloneZooKeeper implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("Closing ZooKeeper's files failed: {}", e.toString());
         }
-        ended.countDown();
+        ended.complete(false);
     }
 }

@@ -65,6 +65,7 @@ final class ViewBehindIngress implements AutoCloseable {
         ingress = Ingress.open(
                 new IngressSettings(listen, Optional.of(file), Optional.of(file), List.of(), upstream, upstream),
                 () -> "",
+                () -> true,
                 challenge);
     }
 

@@ -35,10 +35,8 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Tier;
-import org.morphogen.node.NodeSettings;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.lifecycle.ClosingStack;
-import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 
 /** Runs {@code morphogen party} on loopback, with a real geth whose state is exported as the manual says. */
@@ -173,23 +171,14 @@ class PartyCommandIT {
                 .filter(line -> line.startsWith("  morphogen "))
                 .forEach(line -> server(line.replaceFirst("  morphogen ", "").split(" ")));
         party.start("--ingress-only=" + settings.resolve("admin.yaml"));
-        Endpoint zooKeeper = SettingsFile.load(settings.resolve("node.yaml"), NodeSettings.class)
-                .zookeeper()
-                .servers()
-                .getFirst();
-        server(
-                "node",
-                "--config="
-                        + Files.writeString(
-                                settings.resolve("node-b.yaml"), """
-                party: 0
-                nodeId: node-b
-                listen: %s
-                dataDirectory: node-b
-                memory: 64MiB
-                zookeeper: {servers: ["%s"]}
-                web: {listen: "%s"}
-                """.formatted(ports.next(), zooKeeper, ports.next())));
+        // This file's ports follow the party's, and other tests may have taken those.
+        String further = Files.readString(settings.resolve("node-b.yaml"));
+        for (int offset = 10; offset < 14; offset++) {
+            further = further.replace(
+                    ":" + (party.listen().port() + offset) + '"',
+                    ":" + ports.next().port() + '"');
+        }
+        server("node", "--config=" + Files.writeString(settings.resolve("node-b.yaml"), further));
         party.awaitLine("SERVING");
         assertThat(party.admin("nodes", "--wait=2", "--timeout=120").code()).isZero();
         Launched drain = party.admin("drain", "node-a");

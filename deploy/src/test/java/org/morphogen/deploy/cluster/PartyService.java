@@ -11,9 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.cli.admin.AdminClient;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.TlsSettings;
 
 /** One {@code morphogen party} on loopback, which a test starts, kills and starts again. */
 final class PartyService implements AutoCloseable {
@@ -27,8 +32,12 @@ final class PartyService implements AutoCloseable {
     private Optional<ChildProcess> process = Optional.empty();
 
     PartyService(Path folder, FreePorts ports) {
+        this(folder, Path.of(folder + ".log"), ports);
+    }
+
+    PartyService(Path folder, Path log, FreePorts ports) {
         this.folder = folder;
-        this.log = Path.of(folder + ".log");
+        this.log = log;
         Endpoint first = ports.next();
         for (int last = first.port(); last < first.port() + PRIVATE_PORTS; ) {
             Endpoint next = ports.next();
@@ -85,16 +94,32 @@ final class PartyService implements AutoCloseable {
     }
 
     void killServer(String name) throws IOException {
+        server(name).destroyForcibly();
+    }
+
+    ProcessHandle server(String name) throws IOException {
         String recorded = Files.readString(file("run/" + name + ".pid"));
-        handle().children()
+        return handle().children()
                 .filter(child -> recorded.startsWith(child.pid() + " "))
                 .findFirst()
-                .orElseThrow()
-                .destroyForcibly();
+                .orElseThrow();
     }
 
     private ProcessHandle handle() {
         return ProcessHandle.of(process.orElseThrow().pid()).orElseThrow();
+    }
+
+    /** Returns the status, or an empty one while the coordinator does not answer. */
+    PartyStatus status() {
+        try {
+            return new AdminClient(
+                            List.of(new Endpoint(listen.host(), listen.port() + 1)),
+                            TlsSettings.NONE,
+                            Duration.ofSeconds(10))
+                    .ask(party -> party.status(StatusRequest.getDefaultInstance()));
+        } catch (MorphogenException _) {
+            return PartyStatus.getDefaultInstance();
+        }
     }
 
     Launched admin(String... arguments) {

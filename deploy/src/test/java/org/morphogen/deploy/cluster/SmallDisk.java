@@ -10,14 +10,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A disk of 16 MiB for a test to fill. */
+/** A small disk for a test to fill. */
 record SmallDisk(Path folder) implements AutoCloseable {
     private static final int SPARE_BYTES = 64 << 10;
 
     /** Mounts the disk. Only root may; without root the test is skipped, and in CI it fails. */
     static SmallDisk mount(Path folder) throws IOException {
+        return mount(folder, 16);
+    }
+
+    static SmallDisk mount(Path folder, int mebibytes) throws IOException {
         Files.createDirectories(folder);
-        boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", folder.toString());
+        boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", folder.toString());
         assumeTrue(mounted || "true".equals(System.getenv("CI")), "mounting a disk needs root");
         assertThat(mounted).as("a disk at %s", folder).isTrue();
         return new SmallDisk(folder);
@@ -32,6 +36,13 @@ record SmallDisk(Path folder) implements AutoCloseable {
     void fill(int spareBytes) throws IOException {
         int room = Math.max(0, (int) folder.toFile().getUsableSpace() - spareBytes);
         Files.write(folder.resolve("fill"), new byte[room], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    /** Leaves no byte, although others write meanwhile. */
+    void exhaust() throws IOException {
+        assertThat(run("dd", "if=/dev/zero", "of=" + folder.resolve("fill"), "bs=1M", "count=1024"))
+                .as("all of it fits")
+                .isFalse();
     }
 
     /** Takes back what {@link #fill} did. */

@@ -80,4 +80,10 @@ class JvmSizingTest {
                 "--config",
                 Files.writeString(folder.resolve("node.yaml"), settings).toString());
     }
+
+    @ParameterizedTest
+    @CsvSource({"8, -Xmx1024m", "64, -Xmx2048m", "512, -Xmx3072m"})
+    void theIngressHeapFollowsTheMachine(long machine, String expected) {
+        assertThat(JvmSizing.options(List.of("party"), "", machine << 30)).isEqualTo(expected);
+    }
 }

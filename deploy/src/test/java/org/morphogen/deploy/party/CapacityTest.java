@@ -29,7 +29,7 @@ class CapacityTest {
         assertThat(capacity(renewalMemory - 1, renewalDisk).warnings(rows * GB))
                 .singleElement()
                 .asString()
-                .contains("only one generation", "--pause", "no answers");
+                .contains("only one generation", "--memory", "no answers");
         assertThat(capacity(renewalMemory, renewalDisk - 1).warnings(rows * GB))
                 .singleElement()
                 .asString()

@@ -3,6 +3,7 @@ package org.morphogen.deploy.party;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -89,6 +90,33 @@ class PartyFolderTest {
             assertThat(folder.run()).isEmptyDirectory();
         } finally {
             stranger.destroy();
+        }
+    }
+
+    @Test
+    void aRejoinReplacesTheGenerationsAndNothingElseWhereverItWasKilled(@TempDir Path parties) throws IOException {
+        List<String> replaced = List.of(
+                "node/generations/1",
+                "zookeeper/version-2",
+                "snapshots/first/old",
+                "snapshots/renewed-7",
+                "snapshots/.last-view-0-a");
+        List<String> kept = List.of("snapshots/.blocks-a", "snapshots/mine", "snapshots/.other-join-token", "acme");
+        for (int gone = 0; gone <= replaced.size(); gone++) {
+            PartyFolder party = new PartyFolder(parties.resolve("party-" + gone));
+            List<String> left = replaced.subList(gone, replaced.size());
+            for (String name : Iterables.concat(left, kept, List.of("unverified/first/new"))) {
+                Files.createDirectories(party.root().resolve(name));
+            }
+            party.finishRejoin();
+            assertThat(left).allMatch(name -> Files.exists(party.root().resolve(name)));
+
+            Files.move(party.unverified().resolve("first"), party.rejoined());
+            party.finishRejoin();
+            party.finishRejoin();
+            assertThat(replaced).noneMatch(name -> Files.exists(party.root().resolve(name)));
+            assertThat(kept).allMatch(name -> Files.exists(party.root().resolve(name)));
+            assertThat(party.firstSnapshot().resolve("new")).exists();
         }
     }
 }

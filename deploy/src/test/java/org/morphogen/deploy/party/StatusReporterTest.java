@@ -16,6 +16,7 @@ class StatusReporterTest {
     private final StringWriter out = new StringWriter();
     private final PartyProgress progress =
             new PartyProgress(PartySettingsTest.options("--other=pir.b.example"), new PrintWriter(out));
+    private boolean paired = true;
     private final AtomicLong nanos = new AtomicLong();
     private final StatusReporter reporter = new StatusReporter(progress, nanos::get);
 
@@ -74,10 +75,26 @@ class StatusReporterTest {
         assertThat(progress.frontPage()).contains("lookups fail").doesNotContain("Ready");
     }
 
+    @Test
+    void aFirstStartIsNoOutage() {
+        paired = false;
+        report(
+                1,
+                PartyCondition.newBuilder()
+                        .setState(PartyCondition.State.DOWN)
+                        .addProblems(Problem.newBuilder()
+                                .setKind(Problem.Kind.OTHER_PARTY_AWAY)
+                                .setAdvice("Tell the operator."))
+                        .addProblems(Problem.newBuilder().setKind(Problem.Kind.HEAD_BEHIND)));
+        assertThat(out.toString())
+                .contains("caught up", "until it has joined")
+                .doesNotContain("DOWN", "Tell the operator");
+    }
+
     private void report(int block, PartyCondition.Builder condition) {
         nanos.set(Duration.ofSeconds(12L * block).toNanos());
         PartyStatus.Builder status = PartyStatus.newBuilder().setCondition(condition);
         status.getViewBuilder().getServingBuilder().getHeadBuilder().setBlockNumber(block);
-        reporter.report(status.build());
+        reporter.report(status.build(), paired, false);
     }
 }

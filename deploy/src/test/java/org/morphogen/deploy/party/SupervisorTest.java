@@ -10,9 +10,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.server.lifecycle.MonotonicClock;
 
 class SupervisorTest {
     private final List<String> lines = new ArrayList<>();
@@ -60,6 +62,36 @@ class SupervisorTest {
             assertThat(ProcessHandle.of(pid)).isEmpty();
             assertThat(build.get().code()).isEqualTo(143);
         }
+    }
+
+    @Test
+    void aServerThatHangsIsKilledAndStartedAgain() throws Exception {
+        MonotonicClock hurried = new MonotonicClock() {
+            @Override
+            public long nanos() {
+                return 0;
+            }
+
+            @Override
+            public void sleep(Duration time) throws InterruptedException {
+                Thread.sleep(1);
+            }
+        };
+        Path first = root.resolve("launcher.first");
+        List<Supervisor.Exit> exits = new CopyOnWriteArrayList<>();
+        try (Supervisor supervisor =
+                        supervisor("mkdir \"$0.first\" && kill -STOP $$; touch \"$0.second\"; exec sleep 600");
+                SupervisedServer server = new SupervisedServer(
+                        supervisor,
+                        List.of("node"),
+                        root.resolve("log"),
+                        () -> Files.notExists(first) || !exits.isEmpty(),
+                        exits::add,
+                        hurried)) {
+            server.start();
+            await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(root.resolve("launcher.second")));
+        }
+        assertThat(exits).containsExactly(new Supervisor.Exit(137, "It hung, and was killed."));
     }
 
     private Supervisor supervisor(String script) throws IOException {

@@ -62,8 +62,7 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
 
     /** Returns the limit of a reverse proxy's port, where each connection brings up to two more to upstreams. */
     public static ConnectionLimit ofIngress(TrustedProxies proxies) {
-        long limit = Math.min(MAX_CONNECTIONS / 2, MAX_INGRESS_CONNECTIONS);
-        return new ConnectionLimit(new FairShares(limit, FairShares.Victim.IDLEST), Optional.empty(), proxies);
+        return new ConnectionLimit(new FairShares(ingressLimit(), FairShares.Victim.IDLEST), Optional.empty(), proxies);
     }
 
     /** Returns the address of a connection's client; behind a trusted proxy, once that has named it. */
@@ -74,6 +73,10 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     /** Returns how many connections are open at all ports of this process. */
     public static long open() {
         return SHARED.taken() + RESERVE.taken();
+    }
+
+    public static long ingressLimit() {
+        return Math.min(MAX_CONNECTIONS / 2, MAX_INGRESS_CONNECTIONS);
     }
 
     public static long limit() {

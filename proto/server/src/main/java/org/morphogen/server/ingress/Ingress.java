@@ -9,10 +9,12 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.security.KeyStore.PrivateKeyEntry;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.morphogen.failure.FailureReason;
@@ -20,6 +22,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.grpc.ConnectionLimit;
 import org.morphogen.server.grpc.TrustedProxies;
+import org.morphogen.server.listener.ListenerMetrics;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.FrameLogSilencer;
 import org.morphogen.transport.Limits;
@@ -59,26 +62,29 @@ public final class Ingress implements AutoCloseable {
     }
 
     /**
-     * Opens the port; fails with SETTINGS_INVALID if it cannot. Coordinator and node need not run yet. Both functions
+     * Opens the port; fails with SETTINGS_INVALID if it cannot. Coordinator and node need not run yet. The functions
      * are called in network threads, as often as strangers ask, and so must return at once.
      *
      * @param frontPageHtml the page at {@code /}; browsers allow it inline styles, but no scripts and no other files
+     * @param ready whether lookups work, for {@code /readyz}
      * @param challengeForName the certificate of the pending challenge for a domain name in lower case
      */
     public static Ingress open(
             IngressSettings settings,
             Supplier<String> frontPageHtml,
+            BooleanSupplier ready,
             Function<String, Optional<PrivateKeyEntry>> challengeForName) {
         FairShares memory = new FairShares(Limits.maxWaitingBytes(), FairShares.Victim.IDLEST);
-        return open(settings, frontPageHtml, challengeForName, memory);
+        return open(settings, frontPageHtml, ready, challengeForName, memory);
     }
 
     static Ingress open(
             IngressSettings settings,
             Supplier<String> frontPageHtml,
+            BooleanSupplier ready,
             Function<String, Optional<PrivateKeyEntry>> challengeForName,
             FairShares memory) {
-        Routes routes = new Routes(settings.coordinator(), settings.node(), frontPageHtml);
+        Routes routes = new Routes(settings.coordinator(), settings.node(), frontPageHtml, ready);
         if (settings.certificate().isPresent()) {
             ServerCertificates certificates = new ServerCertificates(
                     settings.certificate().get(), settings.privateKey().orElseThrow(), challengeForName);
@@ -116,6 +122,11 @@ public final class Ingress implements AutoCloseable {
     /** Returns where the port listens; if the settings say port 0, with the one that was picked. */
     public Endpoint endpoint() {
         return endpoint;
+    }
+
+    /** Registers the metrics of a process whose only port this is. */
+    public void measure(MeterRegistry registry) {
+        ListenerMetrics.register(registry, connections::size, ConnectionLimit.ingressLimit());
     }
 
     /** Closes the port and all connections. To let running calls end, stop coordinator and node first. */

@@ -3,25 +3,30 @@ package org.morphogen.server.listener;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Supplier;
 import org.morphogen.server.grpc.ConnectionLimit;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
-/** The metrics of a process's ports, which a coordinator and a shard node have alike. */
+/** The metrics of a process's ports, which all servers have alike. */
 public final class ListenerMetrics {
     private ListenerMetrics() {}
 
     public static void register(MeterRegistry registry) {
+        register(registry, ConnectionLimit::open, ConnectionLimit.limit());
+    }
+
+    public static void register(MeterRegistry registry, Supplier<Number> openConnections, long limit) {
         for (Refusal refusal : Refusal.values()) {
             FunctionCounter.builder("morphogen.refused", refusal, RefusalCounters::total)
                     .description("Requests that were refused or evicted to protect other callers.")
                     .tags("what", refusal.name())
                     .register(registry);
         }
-        Gauge.builder("morphogen.connections.open", ConnectionLimit::open)
+        Gauge.builder("morphogen.connections.open", openConnections)
                 .description("Connections at all ports but that for monitoring.")
                 .register(registry);
-        Gauge.builder("morphogen.connections.limit", ConnectionLimit::limit)
+        Gauge.builder("morphogen.connections.limit", () -> limit)
                 .description("Connections that the process has heap and file descriptors for.")
                 .register(registry);
     }

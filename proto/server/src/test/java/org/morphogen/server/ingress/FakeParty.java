@@ -57,7 +57,8 @@ final class FakeParty implements AutoCloseable {
     }
 
     Ingress open(IngressSettings settings) {
-        Ingress ingress = Ingress.open(settings, () -> PAGE, name -> Optional.ofNullable(challenges.get(name)), memory);
+        Ingress ingress = Ingress.open(
+                settings, () -> PAGE, () -> true, name -> Optional.ofNullable(challenges.get(name)), memory);
         closing.push(ingress::close);
         return ingress;
     }

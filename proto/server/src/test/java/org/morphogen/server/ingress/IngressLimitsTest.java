@@ -39,7 +39,7 @@ class IngressLimitsTest {
         connection
                 .pipeline()
                 .addLast(
-                        new HttpVersionDetector(new Routes(none, none, () -> FakeParty.PAGE)),
+                        new HttpVersionDetector(new Routes(none, none, () -> FakeParty.PAGE, () -> true)),
                         new ClientConnection(connection, new FairShares(1 << 20, FairShares.Victim.IDLEST)));
     }
 

@@ -66,7 +66,12 @@ public final class ExecutionClientProbe implements AutoCloseable {
 
     /** Tries all calls that a party needs; takes up to a hundred requests. */
     public ExecutionClientReport report() throws InterruptedException {
-        Findings found = new Findings();
+        return report(true);
+    }
+
+    /** Does the same, and warns of what an export lacks only if one is planned. */
+    public ExecutionClientReport report(boolean forExport) throws InterruptedException {
+        Findings found = new Findings(forExport);
         try {
             found.all();
             return found.report(true);
@@ -77,6 +82,16 @@ public final class ExecutionClientProbe implements AutoCloseable {
                     || e.getCause() instanceof InvalidJsonException
                     || e.getCause() instanceof JacksonException);
         }
+    }
+
+    /** Fails with UNAVAILABLE. */
+    public boolean isSyncing() throws InterruptedException {
+        return call("eth_syncing").filter(JsonNode::isObject).isPresent();
+    }
+
+    /** Fails with UNAVAILABLE. */
+    public long newestBlock() throws InterruptedException {
+        return newest().block().number();
     }
 
     /** Returns the next fork; empty if the client announces none. Fails with UNAVAILABLE. */
@@ -146,7 +161,12 @@ public final class ExecutionClientProbe implements AutoCloseable {
         private final SequencedMap<String, String> facts = new LinkedHashMap<>();
         private final List<String> warnings = new ArrayList<>();
         private final List<String> lacks = new ArrayList<>();
+        private final boolean forExport;
         private long fedBlocks = Long.MAX_VALUE;
+
+        Findings(boolean forExport) {
+            this.forExport = forExport;
+        }
 
         ExecutionClientReport report(boolean answered) {
             return new ExecutionClientReport(node.toString(), facts, warnings, lacks, answered, fedBlocks);
@@ -166,9 +186,9 @@ public final class ExecutionClientProbe implements AutoCloseable {
             facts.put("chain", chain(chain.get().asText()));
             BlockHeader head = newest();
             facts.put("newest block", Long.toString(head.block().number()));
-            if (call("eth_syncing").filter(JsonNode::isObject).isPresent()) {
-                warnings.add(
-                        "It is still syncing or indexing. Wait until eth_syncing says false before you export its state.");
+            if (isSyncing()) {
+                warnings.add("It is still syncing or indexing."
+                        + (forExport ? " Wait until eth_syncing says false before you export its state." : ""));
             }
             batches();
             feeds(head);
@@ -307,7 +327,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
             long back = head.block().number() - base;
             fedBlocks = base > 0 ? back : Long.MAX_VALUE;
             facts.put("feeds", "a snapshot of block " + base + " or later (" + back + " blocks back)");
-            if (base > 0 && back < WANTED_BLOCKS) {
+            if (forExport && base > 0 && back < WANTED_BLOCKS) {
                 warnings.add("It can feed only the last " + back
                         + " blocks, too few to catch up after an export and a build. " + remedy + ".");
             }

@@ -1,0 +1,49 @@
+package org.morphogen.deploy.party;
+
+import java.time.Duration;
+import java.util.Set;
+import org.morphogen.coordinator.cli.admin.AdminClient;
+import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.AdoptRequest;
+import org.morphogen.protocol.v1.NodeInfo;
+import org.morphogen.protocol.v1.NodesRequest;
+import org.morphogen.protocol.v1.PublishRequest;
+
+/** Gives the commands that an administrator would. */
+record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implements Healing.LocalRemedies {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<NodeInfo.State> LOADED =
+            Set.of(NodeInfo.State.EMPTY, NodeInfo.State.READY, NodeInfo.State.DEGRADED);
+
+    @Override
+    public boolean hasNodeLoaded() {
+        try {
+            return admin().ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList().stream()
+                    .anyMatch(node -> LOADED.contains(node.getState()));
+        } catch (MorphogenException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public void adopt() {
+        var _ = admin().askLeader(leader -> leader.adopt(AdoptRequest.getDefaultInstance()));
+        progress.say("ZooKeeper's records have been rebuilt from the node.");
+    }
+
+    @Override
+    public void reload(String snapshot) {
+        PublishRequest request = PublishRequest.newBuilder()
+                .setSnapshot(snapshot)
+                .setAgain(true)
+                .setPause(true)
+                .build();
+        var _ = admin().askLeader(leader -> leader.publish(request).hasNext());
+        progress.say("Loading the party's snapshot '" + snapshot + "'.");
+    }
+
+    private AdminClient admin() {
+        return new AdminClient(coordinator.coordinators(), coordinator.tls(), CALL_TIMEOUT);
+    }
+}

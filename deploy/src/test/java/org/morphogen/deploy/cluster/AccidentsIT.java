@@ -1,0 +1,278 @@
+package org.morphogen.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Stopwatch;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.fixture.Seeds;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.server.lifecycle.ClosingStack;
+
+/** After each accident, nobody gives a command but the party's own. The time to heal is printed, and never asserted. */
+@Timeout(value = 45, unit = TimeUnit.MINUTES)
+class AccidentsIT {
+    private static final String REJOINS = "so the party joins";
+
+    private final Random random = new Random(Seeds.seed());
+    private final ClosingStack running = new ClosingStack(e -> {
+        throw new AssertionError(e);
+    });
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    private SmallDisk disk;
+    private AgedParties parties;
+    private PartyService a;
+    private PartyService b;
+
+    private interface Accident {
+        void happen() throws Exception;
+    }
+
+    @BeforeEach
+    void age() throws Exception {
+        disk = running.add(SmallDisk.mount(folder.resolve("disk"), 640));
+        parties = running.add(new AgedParties(folder, disk.folder().resolve("b")));
+        a = parties.a;
+        b = parties.b;
+        parties.age();
+    }
+
+    @AfterEach
+    void stop() {
+        running.close();
+    }
+
+    @Test
+    @Tag("slow")
+    void onePartyRepairsItselfAndTheOtherRejoinsIt() throws Exception {
+        a.stop();
+        b.stop();
+        WorkFolder.remove(a.file("node"));
+        flipCheckpointBit();
+        flipZooKeeperBit();
+        parties.start(a);
+        parties.start(b);
+        parties.awaitAgreement();
+        assertThat(a.output()).containsOnlyOnce(REJOINS);
+        assertThat(b.output()).contains("rebuilt from the node").doesNotContain(REJOINS);
+        assertThat(b.file("logs/node.log")).content().contains("rebuilt from its parity");
+        assertThat(parties.metrics())
+                .contains(
+                        "morphogen_supervisor_restarts_total{server=\"zookeeper\"} 1.0", "morphogen_connections_limit");
+    }
+
+    @Test
+    @Tag("long")
+    void eachAccidentHeals() throws Exception {
+        String only = System.getProperty("accidents", ".*");
+        for (String name : accidents().keySet()) {
+            if (name.matches(only)) {
+                survive(name);
+            }
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    @Timeout(value = 3, unit = TimeUnit.HOURS)
+    void accidentsInAnyOrderHeal() throws Exception {
+        List<String> names = List.copyOf(accidents().keySet());
+        for (int left = Integer.getInteger("morphogen.accidents", 45); left > 0; left--) {
+            survive(names.get(random.nextInt(names.size())));
+        }
+    }
+
+    private SequencedMap<String, Accident> accidents() {
+        SequencedMap<String, Accident> all = new LinkedHashMap<>();
+        all.put("hung-node", this::hungNode);
+        all.put("full-disk", this::fullDisk);
+        all.put("chunk", this::damagedChunkWithoutTheOtherParty);
+        all.put("zookeeper", () -> whileStopped(this::flipZooKeeperBit));
+        all.put(
+                "delta-log",
+                () -> whileStopped(
+                        () -> flipBit(files("node", "deltas-.*\\.log").getLast(), 3)));
+        all.put("node-folder", () -> whileStopped(() -> WorkFolder.remove(b.file("node"))));
+        all.put("renewal", this::renewal);
+        all.put("disturbed-renewal", this::disturbedRenewal);
+        all.put("absence", () -> whileStopped(this::longAbsence));
+        all.put("disturbed-rejoin", this::disturbedRejoin);
+        return all;
+    }
+
+    private void survive(String name) throws Exception {
+        parties.awaitAgreement();
+        Stopwatch time = Stopwatch.createStarted();
+        Objects.requireNonNull(accidents().get(name)).happen();
+        parties.awaitAgreement();
+        System.out.println(name + ", with causing it: " + time.elapsed().toSeconds() + " s\n" + b.output());
+    }
+
+    private void hungNode() throws IOException {
+        ProcessHandle node = b.server("node");
+        AgedParties.signal("STOP", node);
+        await().atMost(PartyService.TIMEOUT)
+                .until(() -> AgedParties.get(b.listen(), "/readyz").contains("code: 503"));
+        assertThat(AgedParties.get(b.listen(), "/livez")).contains("alive");
+        await().atMost(PartyService.TIMEOUT).until(() -> !node.isAlive());
+        b.awaitLine("Restarting the node. It hung");
+    }
+
+    private void fullDisk() throws IOException {
+        ProcessHandle zooKeeper = b.server("zookeeper");
+        disk.exhaust();
+        b.awaitLine("DISK_FULL");
+        await().atMost(PartyService.TIMEOUT)
+                .pollInterval(Duration.ofSeconds(2))
+                .until(() -> parties.pay() > 0 && !zooKeeper.isAlive());
+        awaitNotification("DISK_FULL");
+        disk.free();
+    }
+
+    private void damagedChunkWithoutTheOtherParty() throws Exception {
+        while (files("node", ".*\\.checkpoint").isEmpty()) {
+            parties.follow(20, a, b);
+        }
+        a.stop();
+        whileStopped(this::flipCheckpointBit);
+        parties.follow(1, b);
+        assertThat(b.output()).doesNotContain("lost rows", "Loading the party's snapshot");
+        parties.start(a);
+    }
+
+    private void renewal() {
+        long block = announceRenewal();
+        parties.follow(6);
+        awaitGeneration(block);
+    }
+
+    /** The first party keeps its generation while the second is down, and is then killed within its switch. */
+    private void disturbedRenewal() throws IOException {
+        long generation = a.status().getView().getServing().getGeneration();
+        long block = announceRenewal();
+        b.stop();
+        parties.follow(6, a);
+        await().atMost(PartyService.TIMEOUT)
+                .until(() -> a.status().getRenewal().getStep().contains("other party"));
+        parties.follow(2, a);
+        assertThat(a.status().getView().getServing().getGeneration()).isEqualTo(generation);
+        parties.start(b);
+        await().atMost(PartyService.TIMEOUT)
+                .until(() -> a.status().getView().getServing().getGeneration() != generation);
+        a.killAll();
+        parties.start(a);
+        awaitGeneration(block);
+    }
+
+    /** Stands for tables that have filled. */
+    private long announceRenewal() {
+        long block = AgedParties.head(a) + 1;
+        for (PartyService party : List.of(a, b)) {
+            assertThat(party.admin("renew", "--block=" + block).code()).isZero();
+        }
+        return block;
+    }
+
+    private void awaitGeneration(long block) {
+        for (PartyService party : List.of(a, b)) {
+            await().atMost(PartyService.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(party.status()
+                                    .getView()
+                                    .getServing()
+                                    .getBaseEpoch()
+                                    .getBlockNumber())
+                            .as(party.output())
+                            .isEqualTo(block));
+            assertThat(party.status().getView().getEarlierList())
+                    .as("memory for one generation")
+                    .isEmpty();
+        }
+    }
+
+    private void longAbsence() throws IOException {
+        parties.follow(AgedParties.BEYOND_HISTORY, a);
+        parties.loseArchive(a);
+    }
+
+    /** The rejoin is forbidden, then gets a falsified snapshot, and then is killed. */
+    private void disturbedRejoin() throws IOException {
+        b.stop();
+        longAbsence();
+        parties.start(b, "--no-rejoin");
+        b.awaitLine("Start the party without that option");
+        awaitNotification("CANNOT_HEAL");
+        b.stop();
+        Path own = Files.createFile(b.file("node/marker"));
+        parties.falsify(Files.createDirectories(b.file("unverified")).resolve("first"));
+        parties.start(b);
+        b.awaitLine("falsified");
+        assertThat(own).exists();
+        await().atMost(PartyService.TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> Files.notExists(own));
+        b.killAll();
+        parties.start(b);
+    }
+
+    private void awaitNotification(String reason) {
+        await().atMost(PartyService.TIMEOUT)
+                .untilAsserted(() -> assertThat(parties.notifications).anyMatch(json -> json.contains(reason)));
+        assertThat(parties.notifications).noneMatch(json -> json.contains("/") || json.contains("127.0.0.1"));
+    }
+
+    private void whileStopped(Accident accident) throws Exception {
+        b.stop();
+        accident.happen();
+        parties.start(b);
+    }
+
+    private void flipCheckpointBit() throws IOException {
+        List<Path> checkpoints = files("node", ".*\\.checkpoint");
+        Path file = checkpoints.get(random.nextInt(checkpoints.size()));
+        flipBit(file, random.nextLong(Files.size(file) / 3));
+    }
+
+    /** Byte 40 belongs to a log's first transaction. */
+    private void flipZooKeeperBit() throws IOException {
+        for (Path log : files("zookeeper/version-2", "log\\..*")) {
+            flipBit(log, 40);
+        }
+    }
+
+    private List<Path> files(String inside, String pattern) throws IOException {
+        try (Stream<Path> all = Files.walk(b.file(inside))) {
+            return all.filter(file -> String.valueOf(file.getFileName()).matches(pattern))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private void flipBit(Path path, long at) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(at);
+            int old = file.read();
+            file.seek(at);
+            file.write(old ^ (1 << random.nextInt(Byte.SIZE)));
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package org.morphogen.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.proof.ProvenAccount;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.deploy.ethereum.Anvil;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.deploy.ethereum.GethGenesis;
+import org.morphogen.deploy.launch.Launched;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.transport.Endpoint;
+
+/**
+ * Two parties on a real geth, with memory for one generation. The first blocks after their snapshot are in no archive, no
+ * delta log and not in geth's history: a young party heals from faults that an old one does not. A client looks up all
+ * the time, and notes wrong answers.
+ */
+final class AgedParties implements AutoCloseable {
+    /** geth traces its last 128 blocks. */
+    static final int BEYOND_HISTORY = 140;
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
+    private static final String PAYEE = HardTransactions.address(0xa11ce);
+    private static final long WEI_PER_BLOCK = 0x10001;
+
+    final PartyService a;
+    final PartyService b;
+
+    /** The bodies of b's notifications. */
+    final Queue<String> notifications = new ConcurrentLinkedQueue<>();
+
+    private final ClosingStack running = new ClosingStack(e -> {
+        throw new AssertionError(e);
+    });
+    private final Path folder;
+    private final Path genesis;
+    private final Geth geth;
+    private final HttpServer webhook;
+    private final Endpoint metrics;
+    private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
+    private final Map<Long, Long> balances = new ConcurrentHashMap<>();
+    private volatile long lookedUpAt;
+
+    /** Starts geth alone. {@code second} is the folder of b. */
+    AgedParties(Path folder, Path second) throws Exception {
+        this.folder = folder;
+        FreePorts ports = running.add(new FreePorts());
+        genesis = Geth.init(GethParties.program(), folder.resolve("geth"), new GethGenesis());
+        geth = running.add(Geth.start(GethParties.program(), folder.resolve("geth"), ports.next()));
+        a = running.add(new PartyService(folder.resolve("a"), ports));
+        b = running.add(new PartyService(second, folder.resolve("b.log"), ports));
+        metrics = ports.next();
+        webhook = running.add(
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0),
+                server -> server.stop(0));
+        webhook.createContext("/", call -> {
+            notifications.add(new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            call.sendResponseHeaders(200, -1);
+            call.close();
+        });
+        webhook.start();
+    }
+
+    /** Pairs the parties, and lets blocks pass. */
+    void age() throws IOException {
+        start(a);
+        await().atMost(TIMEOUT).until(() -> Files.exists(a.file("join-token")));
+        start(b);
+        awaitServing();
+        MorphogenClient client = running.add(MorphogenClient.connect(
+                ClientSettings.named(a.listen().toString(), b.listen().toString())));
+        running.add(PeriodicTask.start("lookups", MonotonicClock.SYSTEM, Duration.ofMillis(500), () -> lookUp(client)));
+        follow(BEYOND_HISTORY, a, b);
+        loseArchive(a);
+        loseArchive(b);
+    }
+
+    /** Gives the party's one command. */
+    void start(PartyService party, String... more) throws IOException {
+        List<String> options = new ArrayList<>(List.of(
+                "--ethereum-node=" + geth.url(),
+                "--memory=2GiB",
+                "--set=coordinator.maxBlockAge=0s",
+                "--set=coordinator.windowEpochs=16",
+                "--set=node.windowEpochs=16",
+                "--set=node.deltaLog=64KiB",
+                "--set=node.memory=6MiB"));
+        options.addAll(
+                party.equals(a)
+                        ? List.of("--state=" + genesis, "--other=" + b.listen())
+                        : List.of(
+                                "--join=" + a.listen(),
+                                "--token-file=" + a.file("join-token"),
+                                "--http-listen=" + metrics,
+                                "--notify=http://127.0.0.1:"
+                                        + webhook.getAddress().getPort() + "/secret-topic"));
+        options.addAll(List.of(more));
+        party.start(options.toArray(String[]::new));
+    }
+
+    /** Makes blocks, no faster than these parties take them in. */
+    void follow(int blocks, PartyService... parties) {
+        for (int left = blocks; left > 0; left--) {
+            long block = pay();
+            if (left % 20 == 1) {
+                for (PartyService party : parties) {
+                    await().atMost(TIMEOUT).until(() -> head(party) >= block);
+                }
+            }
+        }
+    }
+
+    long pay() {
+        return geth.mine(List.of(Map.of("to", PAYEE, "value", Anvil.hex(WEI_PER_BLOCK), "gas", Anvil.hex(300_000))));
+    }
+
+    /** Stands for a month in which the archive's files have expired. */
+    void loseArchive(PartyService party) throws IOException {
+        ProcessHandle coordinator = party.server("coordinator");
+        signal("STOP", coordinator);
+        WorkFolder.remove(party.file("snapshots/.blocks-coordinator-a"));
+        coordinator.destroyForcibly();
+    }
+
+    static void signal(String name, ProcessHandle process) throws IOException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                        .start()
+                        .onExit()
+                        .join()
+                        .exitValue())
+                .isZero();
+    }
+
+    /** Waits until both parties serve a new block with the same rows, and the client has read it. */
+    void awaitAgreement() throws IOException {
+        long block = pay();
+        awaitServing();
+        await().atMost(TIMEOUT).until(() -> lookedUpAt >= block);
+        assertThat(a.digestAt(block)).isEqualTo(b.digestAt(block));
+        assertThat(wrong).isEmpty();
+        assertThat(a.output() + b.output())
+                .doesNotContain("secret-topic", "Start ZooKeeper", "start empty nodes", "--again", "you export");
+    }
+
+    private void awaitServing() {
+        long block = geth.head();
+        for (PartyService party : List.of(a, b)) {
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(head(party) >= block
+                                    && get(party.listen(), "/readyz").contains("\"ready\""))
+                            .as(party.output())
+                            .isTrue());
+        }
+    }
+
+    static long head(PartyService party) {
+        return party.status().getView().getServing().getHead().getBlockNumber();
+    }
+
+    String metrics() {
+        return get(metrics, "/metrics");
+    }
+
+    /** Returns a page, or why there is none. */
+    static String get(Endpoint server, String path) {
+        try (InputStream page = URI.create("http://" + server + path).toURL().openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    private void lookUp(MorphogenClient client) {
+        try {
+            ProvenAccount found = client.account(Address.parse(PAYEE));
+            long block = found.asOf().block().number();
+            long balance = balances.computeIfAbsent(
+                    block,
+                    _ -> Long.decode(
+                            geth.call("eth_getBalance", PAYEE, Anvil.hex(block)).asText()));
+            if (found.balance().longValueExact() != balance) {
+                wrong.add(found.balance() + " at block " + block);
+            }
+            lookedUpAt = block;
+        } catch (MorphogenException e) {
+            if (e.reason() == FailureReason.PROOF_INVALID || e.reason() == FailureReason.PARTY_MISBEHAVES) {
+                wrong.add(e.explain());
+            }
+        }
+    }
+
+    /** Builds what a lying party would send: a consistent snapshot of another state, under a true block's name. */
+    void falsify(Path snapshot) throws IOException {
+        Path state = Files.writeString(
+                folder.resolve("foreign.json"),
+                SyntheticState.random(58, 100, 100).genesis());
+        String hash =
+                geth.call("eth_getBlockByNumber", "latest", false).get("hash").asText();
+        assertThat(Launched.inJvm(
+                                "snapshot",
+                                "build",
+                                "--state=" + state,
+                                "--out=" + snapshot,
+                                "--block-number=" + geth.head(),
+                                "--block-hash=" + hash)
+                        .code())
+                .isZero();
+    }
+
+    @Override
+    public void close() {
+        running.close();
+    }
+}
