@@ -52,6 +52,8 @@ final class RemoteArchive implements BlockSource, AutoCloseable {
     }
 
     private byte[] fetch(BlockInfo parent) {
+        // This archive rests after a failure anyway, and gRPC's own pause grows to two minutes.
+        channel.resetConnectBackoff();
         Iterator<BlockPart> parts = BlockArchiveServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(Limits.UNARY_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
                 .fetch(FetchBlockRequest.newBuilder()

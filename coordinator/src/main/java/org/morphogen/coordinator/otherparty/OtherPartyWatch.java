@@ -23,7 +23,6 @@ import org.morphogen.protocol.v1.GetReadinessRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.RenewalServiceGrpc;
-import org.morphogen.protocol.v1.Replica;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
@@ -155,17 +154,7 @@ public final class OtherPartyWatch {
                 channel.shutdownNow();
             }
         }
-        if (manual) {
-            return OtherPartyReadiness.MANUAL;
-        }
-        return reach.views().stream()
-                        .anyMatch(view -> view.hasServing()
-                                && view.getServing().getStalled().isEmpty()
-                                && view.getServing().getShardsList().stream()
-                                        .allMatch(shard ->
-                                                shard.getReplicasList().stream().anyMatch(Replica::getReady)))
-                ? OtherPartyReadiness.NOT_READY
-                : OtherPartyReadiness.DOWN;
+        return manual ? OtherPartyReadiness.MANUAL : OtherPartyReadiness.NOT_READY;
     }
 
     private void requireUsable(Endpoint coordinator) {

@@ -112,7 +112,7 @@ public final class Switchover {
         askedNanos = clock.nanos();
         OtherPartyReadiness other = otherParty.apply(next.digest());
         if (other == OtherPartyReadiness.READY
-                || (other == OtherPartyReadiness.DOWN && isWithin(MAX_JOIN_SILENCE, joinedNanos))) {
+                || (other == OtherPartyReadiness.NOT_READY && isWithin(MAX_JOIN_SILENCE, joinedNanos))) {
             return true;
         }
         if (other == OtherPartyReadiness.MANUAL) {

@@ -51,7 +51,6 @@ class SwitchoverTest {
     @Test
     void aPauseWaitsForTheOtherPartyAndThenGoesOnWithoutIt() {
         assertThat(step(Room.NEEDS_PAUSE)).isTrue();
-        other = OtherPartyReadiness.DOWN;
         assertThat(step(Room.NEEDS_PAUSE)).isTrue();
         assertThat(switchover.isReadyFor(next.digest())).isTrue();
         assertThat(switchover.isReadyFor(Bytes32.ZERO)).isFalse();
@@ -59,17 +58,18 @@ class SwitchoverTest {
 
         other = OtherPartyReadiness.READY;
         step(Room.NEEDS_PAUSE);
-        other = OtherPartyReadiness.DOWN;
+        other = OtherPartyReadiness.NOT_READY;
         step(Room.PAUSING);
         assertThat(published).hasSize(2).containsOnly(published.getFirst());
         assertThat(published.getFirst().strategy()).isEqualTo(PublishStrategy.PAUSE);
     }
 
     @Test
-    void aJoinEndsTheWaitOnlyIfTheOtherPartyIsDown() {
+    void aPartyThatWaitsToJoinEndsTheWait() {
         switchover.noteJoin();
+        nanos += Duration.ofHours(1).toNanos();
         assertThat(step(Room.NEEDS_PAUSE)).isTrue();
-        other = OtherPartyReadiness.DOWN;
+        switchover.noteJoin();
         assertThat(step(Room.NEEDS_PAUSE)).isFalse();
         assertThat(published).hasSize(1);
     }

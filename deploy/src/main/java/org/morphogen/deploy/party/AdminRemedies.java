@@ -18,9 +18,17 @@ record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implemen
 
     @Override
     public boolean hasNodeLoaded() {
+        return isNodeIn(LOADED);
+    }
+
+    boolean isNodeReady() {
+        return isNodeIn(Set.of(NodeInfo.State.READY));
+    }
+
+    private boolean isNodeIn(Set<NodeInfo.State> states) {
         try {
             return admin().ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList().stream()
-                    .anyMatch(node -> LOADED.contains(node.getState()));
+                    .anyMatch(node -> states.contains(node.getState()));
         } catch (MorphogenException _) {
             return false;
         }

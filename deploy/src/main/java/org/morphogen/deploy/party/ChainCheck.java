@@ -18,7 +18,7 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
     private static final long MIN_FED_BLOCKS = 256;
 
     /** Three weeks, of the 30 days that the other party's block archive keeps by default. */
-    private static final long MAX_ARCHIVED_BLOCKS = 151_200;
+    static final long MAX_ARCHIVED_BLOCKS = 151_200;
 
     /**
      * Returns the chain as {@link PartyRecord} has it. Fails with SETTINGS_INVALID for another chain than the known one,

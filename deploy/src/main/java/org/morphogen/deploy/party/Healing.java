@@ -15,8 +15,8 @@ final class Healing {
     /** After a restart, status may still show what was true before it. */
     static final Duration CONFIRMATION = Duration.ofSeconds(20);
 
-    /** A load that has failed is tried several times within this. */
-    static final Duration GENERATION_CONFIRMATION = Duration.ofMinutes(10);
+    /** A load or a read that has failed is tried several times within this. */
+    static final Duration LONG_CONFIRMATION = Duration.ofMinutes(10);
 
     private static final Backoff ATTEMPTS = new Backoff(Duration.ofSeconds(30), Duration.ofDays(1));
 
@@ -125,7 +125,7 @@ final class Healing {
                 case ROWS -> isConfirmed(loss) ? status.getReloadableSnapshot() : "";
                 // A view that has never been paused is that of a party that has just rejoined.
                 case GENERATION -> status.getView().getPaused().isEmpty() ? PartyFolder.FIRST_SNAPSHOT : "";
-                case RECORDS, BLOCKS, DEAD_END -> "";
+                case RECORDS, BLOCKS, DEAD_END, FILES -> "";
             };
             if (snapshot.isEmpty() || status.hasStaged() || !reloads.isDue()) {
                 return false;
@@ -163,7 +163,7 @@ final class Healing {
     }
 
     private boolean isConfirmed(Loss loss) {
-        return hasPassed(loss == Loss.GENERATION ? GENERATION_CONFIRMATION : CONFIRMATION, seenNanos);
+        return hasPassed(loss == Loss.GENERATION || loss == Loss.FILES ? LONG_CONFIRMATION : CONFIRMATION, seenNanos);
     }
 
     private boolean hasPassed(Duration period, long sinceNanos) {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.coordinator.join.JoinClient;
 import org.morphogen.coordinator.join.JoinOffer;
@@ -113,7 +112,7 @@ record JoinedSnapshot(
         // A trial without a chain has nothing to prove the state root by.
         client.ifPresent(_ -> verify.add("--strict"));
         Supervisor.Exit verified = commands.run(client, verify.toArray(String[]::new));
-        if (verified.code() == ExitCode.DEGRADED) {
+        if (verified.reportsDamage()) {
             return Optional.of(verified.error());
         }
         SnapshotCommands.requireDone("The verification", verified);

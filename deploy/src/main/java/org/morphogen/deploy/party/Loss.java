@@ -13,6 +13,7 @@ enum Loss {
     /** An execution client that is down looks the same, so the clients must confirm it. */
     BLOCKS("The blocks that the party has missed can no longer be read"),
     DEAD_END("No block can follow the party's last one"),
+    FILES("The party cannot read what the next block needs"),
     GENERATION("The party has no generation to serve");
 
     private final String clause;
@@ -44,8 +45,14 @@ enum Loss {
                     case ROWS_LOST -> Optional.of(ROWS);
                     case NO_BLOCKS -> Optional.of(BLOCKS);
                     case OFF_CHAIN, TOO_FULL, TOO_LARGE -> Optional.of(DEAD_END);
-                    case NONE, NO_DELTA, WRONG_STATE, HEAP_LACKING, REFUSED, NODES_BEHIND -> Optional.empty();
+                    case NO_DELTA -> Optional.of(FILES);
+                    case NONE, WRONG_STATE, HEAP_LACKING, REFUSED, NODES_BEHIND -> Optional.empty();
                 });
+    }
+
+    /** Whether the node may still hold all rows of the head, so that only a later block is a gain. */
+    boolean leavesRows() {
+        return this == BLOCKS || this == DEAD_END || this == FILES;
     }
 
     String clause() {

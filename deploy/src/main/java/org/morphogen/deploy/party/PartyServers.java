@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
@@ -91,9 +90,7 @@ final class PartyServers {
             // A full disk is reported by itself, and makes sound files look damaged.
             if (!folder.isFull()) {
                 progress.say("warning: Restarting the " + name + ". "
-                        + (name.equals(ZOOKEEPER) && exit.code() == ExitCode.DEGRADED
-                                ? setZooKeeperAside()
-                                : exit.error())
+                        + (name.equals(ZOOKEEPER) && exit.reportsDamage() ? setZooKeeperAside() : exit.error())
                         + " See " + log + ".");
             }
         };

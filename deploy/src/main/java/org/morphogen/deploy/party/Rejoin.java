@@ -74,7 +74,7 @@ final class Rejoin implements Healing.LastResort {
         if (offer.party() == own.party()) {
             throw obstacle(other + " has this party's number.", "Correct --other.");
         }
-        if ((loss == Loss.BLOCKS || loss == Loss.DEAD_END) && offer.block().number() <= head) {
+        if (loss.leavesRows() && offer.block().number() <= head) {
             throw obstacle("That party is no further.", "If it is stuck too, both parties need a new snapshot.");
         }
         JoinedSnapshot snapshot = new JoinedSnapshot(other, answer.token(), Optional.of(client), commands, progress);
@@ -83,7 +83,7 @@ final class Rejoin implements Healing.LastResort {
         return Optional.of(() -> {
             progress.say(loss.clause() + ", so the party joins " + other + " again.");
             rejoins.increment();
-            run(snapshot, rules);
+            run(snapshot, rules, loss, head);
         });
     }
 
@@ -97,7 +97,8 @@ final class Rejoin implements Healing.LastResort {
         RejoinRules.requireDisk(matrixBytes, Files.getFileStore(folder.root()).getUsableSpace() + fetched);
     }
 
-    private void run(JoinedSnapshot snapshot, RejoinRules rules) throws IOException, InterruptedException {
+    private void run(JoinedSnapshot snapshot, RejoinRules rules, Loss loss, long head)
+            throws IOException, InterruptedException {
         if (!fetch(snapshot)) {
             progress.say("The party has recovered by itself, and needs no snapshot.");
             return;
@@ -105,6 +106,7 @@ final class Rejoin implements Healing.LastResort {
         try {
             Manifest offered = SnapshotDirectory.open(snapshot.fetched()).manifest();
             rules.requireOwnSchedule(offered);
+            RejoinRules.requireRecent(offered, loss, head);
             requireRoom(offered.matrixBytes(), folder.read());
             servers.stop();
             snapshot.verify().ifPresent(why -> {
@@ -132,6 +134,10 @@ final class Rejoin implements Healing.LastResort {
             }
         }
         return fetching.getAndSet(false);
+    }
+
+    boolean isFetching() {
+        return fetching.get();
     }
 
     /** Ends a fetch that runs. Any thread may call this. */

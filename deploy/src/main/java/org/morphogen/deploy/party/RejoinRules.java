@@ -48,6 +48,16 @@ record RejoinRules(List<Manifest> own) {
         }
     }
 
+    /** A true snapshot can still be too old to catch up. */
+    static void requireRecent(Manifest offered, Loss loss, long head) {
+        if (offered.block().number() <= head - (loss.leavesRows() ? 0 : ChainCheck.MAX_ARCHIVED_BLOCKS)) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because("That party's snapshot is of block "
+                            + offered.block().number() + ", which is too old to help.")
+                    .advising("The party keeps its data, and tries again later.");
+        }
+    }
+
     void requireOwnSchedule(Manifest offered) {
         Manifest newest = own.stream()
                 .max(Comparator.comparingLong(manifest -> manifest.block().number()))

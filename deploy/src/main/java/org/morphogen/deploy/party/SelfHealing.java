@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.disk.WorkFolder;
@@ -23,6 +24,7 @@ final class SelfHealing implements AutoCloseable {
     private final PartyFolder folder;
     private final PartyServers servers;
     private final PartyProgress progress;
+    private final AdminRemedies remedies;
     private final Rejoin rejoin;
     private final Healing healing;
     private final ClosingStack tasks = new ClosingStack(_ -> {});
@@ -42,8 +44,8 @@ final class SelfHealing implements AutoCloseable {
         this.servers = servers;
         this.progress = progress;
         this.rejoin = new Rejoin(options, commands, servers, progress, metrics);
-        this.healing =
-                new Healing(new AdminRemedies(admin, progress), rejoin, progress::warnOnce, MonotonicClock.SYSTEM);
+        this.remedies = new AdminRemedies(admin, progress);
+        this.healing = new Healing(remedies, rejoin, progress::warnOnce, MonotonicClock.SYSTEM);
     }
 
     void start() {
@@ -60,10 +62,20 @@ final class SelfHealing implements AutoCloseable {
         }
     }
 
-    /** Takes the status of a party that has served, and never waits for a remedy. */
+    /** Takes the status of a party that has served, and never waits for a rejoin. */
     void observe(Optional<PartyStatus> status) {
         if (status.filter(SelfHealing::isWell).isPresent()) {
             rejoin.cancel();
+        } else if (rejoin.isFetching()
+                && status.flatMap(Loss::of).equals(Optional.of(Loss.RECORDS))
+                && remedies.isNodeReady()) {
+            // The node had a problem while it loaded, and has overcome it.
+            try {
+                remedies.adopt();
+                rejoin.cancel();
+            } catch (MorphogenException e) {
+                progress.warnOnce(String.valueOf(e.getMessage()));
+            }
         }
         var _ = statuses.offer(status.filter(_ -> !folder.isFull()));
     }

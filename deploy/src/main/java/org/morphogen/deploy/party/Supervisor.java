@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.cluster.ChildProcess;
 
 /** Runs {@code morphogen} commands as child processes, and stops them all. Thread-safe. */
@@ -37,7 +38,16 @@ final class Supervisor implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** How a command has ended; {@code error} is its own message, or else names the code. */
-    record Exit(int code, String error) {}
+    record Exit(int code, String error) {
+        private static Exit silent(int code) {
+            return new Exit(code, "The process ended with code " + code + ".");
+        }
+
+        /** Whether the command has found its files wrong. A JVM that runs out of heap ends with the same code, but silently. */
+        boolean reportsDamage() {
+            return code == ExitCode.DEGRADED && !equals(silent(code));
+        }
+    }
 
     Supervisor(Path launcher, PartyFolder folder, Consumer<String> out) {
         this.launcher = launcher;
@@ -122,7 +132,7 @@ final class Supervisor implements AutoCloseable {
             }
         }
         int code = process.waitFor();
-        return new Exit(code, error.isEmpty() ? "The process ended with code " + code + "." : error);
+        return error.isEmpty() ? Exit.silent(code) : new Exit(code, error);
     }
 
     private static void end(ProcessHandle process) {

@@ -40,6 +40,7 @@ class AccidentsIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
+    private final Stopwatch time = Stopwatch.createUnstarted();
     private SmallDisk disk;
     private AgedParties parties;
     private PartyService a;
@@ -111,9 +112,8 @@ class AccidentsIT {
         all.put("zookeeper", () -> whileStopped(this::flipZooKeeperBit));
         all.put(
                 "delta-log",
-                () -> whileStopped(
-                        () -> flipBit(files("node", "deltas-.*\\.log").getLast(), 3)));
-        all.put("node-folder", () -> whileStopped(() -> WorkFolder.remove(b.file("node"))));
+                () -> loseRows(() -> flipBit(files("node", "deltas-.*\\.log").getLast(), 3)));
+        all.put("node-folder", () -> loseRows(() -> WorkFolder.remove(b.file("node"))));
         all.put("renewal", this::renewal);
         all.put("disturbed-renewal", this::disturbedRenewal);
         all.put("absence", () -> whileStopped(this::longAbsence));
@@ -123,10 +123,10 @@ class AccidentsIT {
 
     private void survive(String name) throws Exception {
         parties.awaitAgreement();
-        Stopwatch time = Stopwatch.createStarted();
+        time.reset().start();
         Objects.requireNonNull(accidents().get(name)).happen();
         parties.awaitAgreement();
-        System.out.println(name + ", with causing it: " + time.elapsed().toSeconds() + " s\n" + b.output());
+        System.out.println(name + ": " + time.elapsed().toSeconds() + " s\n" + b.output());
     }
 
     private void hungNode() throws IOException {
@@ -143,11 +143,15 @@ class AccidentsIT {
         ProcessHandle zooKeeper = b.server("zookeeper");
         disk.exhaust();
         b.awaitLine("DISK_FULL");
-        await().atMost(PartyService.TIMEOUT)
-                .pollInterval(Duration.ofSeconds(2))
-                .until(() -> parties.pay() > 0 && !zooKeeper.isAlive());
+        parties.follow(3);
+        // ZooKeeper fails only once its log needs another page, and each dry run writes to the audit log.
+        await().atMost(PartyService.TIMEOUT).until(() -> {
+            b.admin("prune", "--dry-run", "--timeout=5");
+            return !zooKeeper.isAlive();
+        });
         awaitNotification("DISK_FULL");
         disk.free();
+        time.reset().start();
     }
 
     private void damagedChunkWithoutTheOtherParty() throws Exception {
@@ -159,6 +163,13 @@ class AccidentsIT {
         parties.follow(1, b);
         assertThat(b.output()).doesNotContain("lost rows", "Loading the party's snapshot");
         parties.start(a);
+    }
+
+    /** An earlier accident may have left a young snapshot. */
+    private void loseRows(Accident accident) throws Exception {
+        parties.outliveSnapshots();
+        whileStopped(accident);
+        b.awaitLine(REJOINS);
     }
 
     private void renewal() {
@@ -229,6 +240,9 @@ class AccidentsIT {
         parties.start(b);
         b.awaitLine("falsified");
         assertThat(own).exists();
+        await().atMost(PartyService.TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> parties.feedJoin(b) >= 0 && b.output().contains("Fetching snapshot"));
         await().atMost(PartyService.TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> Files.notExists(own));
         b.killAll();
         parties.start(b);
@@ -243,6 +257,7 @@ class AccidentsIT {
     private void whileStopped(Accident accident) throws Exception {
         b.stop();
         accident.happen();
+        time.reset().start();
         parties.start(b);
     }
 

@@ -96,6 +96,10 @@ final class AgedParties implements AutoCloseable {
         MorphogenClient client = running.add(MorphogenClient.connect(
                 ClientSettings.named(a.listen().toString(), b.listen().toString())));
         running.add(PeriodicTask.start("lookups", MonotonicClock.SYSTEM, Duration.ofMillis(500), () -> lookUp(client)));
+        outliveSnapshots();
+    }
+
+    void outliveSnapshots() throws IOException {
         follow(BEYOND_HISTORY, a, b);
         loseArchive(a);
         loseArchive(b);
@@ -159,6 +163,7 @@ final class AgedParties implements AutoCloseable {
 
     /** Waits until both parties serve a new block with the same rows, and the client has read it. */
     void awaitAgreement() throws IOException {
+        awaitServing();
         long block = pay();
         awaitServing();
         await().atMost(TIMEOUT).until(() -> lookedUpAt >= block);
@@ -173,11 +178,21 @@ final class AgedParties implements AutoCloseable {
         for (PartyService party : List.of(a, b)) {
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
-                    .untilAsserted(() -> assertThat(head(party) >= block
+                    .untilAsserted(() -> assertThat(feedJoin(party) >= block
                                     && get(party.listen(), "/readyz").contains("\"ready\""))
                             .as(party.output())
                             .isTrue());
         }
+    }
+
+    /** A join may need a later check of the load, and this chain makes blocks only on demand. Returns the party's head. */
+    long feedJoin(PartyService party) throws IOException {
+        String output = party.output();
+        if (output.lastIndexOf("needs some more blocks")
+                > Math.max(output.lastIndexOf("saving its rows"), output.lastIndexOf("Fetching snapshot"))) {
+            follow(4, party.equals(a) ? b : a);
+        }
+        return head(party);
     }
 
     static long head(PartyService party) {

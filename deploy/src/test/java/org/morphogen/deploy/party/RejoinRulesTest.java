@@ -45,6 +45,17 @@ class RejoinRulesTest {
     }
 
     @Test
+    void intactRowsGiveWayOnlyToALaterBlock() {
+        Manifest offered = manifest(StateTables.ACCOUNTS, 900, 1000, 1100, 10);
+        RejoinRules.requireRecent(offered, Loss.BLOCKS, 899);
+        RejoinRules.requireRecent(offered, Loss.ROWS, 5000);
+        assertThatThrownBy(() -> RejoinRules.requireRecent(offered, Loss.BLOCKS, 900))
+                .hasMessageContaining("too old");
+        assertThatThrownBy(() -> RejoinRules.requireRecent(offered, Loss.ROWS, 200_000))
+                .hasMessageContaining("too old");
+    }
+
+    @Test
     void theNewSnapshotMustFitBesideTheOldData() {
         RejoinRules.requireDisk(10L << 30, 16L << 30);
         assertThatThrownBy(() -> RejoinRules.requireDisk(10L << 30, 15L << 30)).hasMessageContaining("of free disk");

@@ -94,6 +94,20 @@ class SupervisorTest {
         assertThat(exits).containsExactly(new Supervisor.Exit(137, "It hung, and was killed."));
     }
 
+    @Test
+    void aJvmThatRunsOutOfHeapReportsNoDamage() throws Exception {
+        try (Supervisor supervisor = supervisor("echo \"$2\"; exit 3")) {
+            assertThat(supervisor
+                            .run(List.of("snapshot", "Terminating due to OutOfMemoryError"))
+                            .reportsDamage())
+                    .isFalse();
+            assertThat(supervisor
+                            .run(List.of("snapshot", "error: A row is wrong."))
+                            .reportsDamage())
+                    .isTrue();
+        }
+    }
+
     private Supervisor supervisor(String script) throws IOException {
         Path launcher = Files.writeString(root.resolve("launcher"), "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));

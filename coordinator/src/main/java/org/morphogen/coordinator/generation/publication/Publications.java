@@ -105,6 +105,9 @@ public final class Publications {
             return pausing ? Room.PAUSING : Room.NO_PAUSE;
         }
         PartyObservation now = party.observe();
+        if (now.nodes().values().stream().allMatch(node -> node.status().isEmpty())) {
+            throw FailureReason.UNAVAILABLE.because("No node answers.");
+        }
         // No generation has the number 0, so all that nodes hold counts as taken.
         NodeChoice nodes = new NodeChoice(0, context.replicas());
         List<SizedChunk> chunks = SizedChunk.of(snapshot.manifest());

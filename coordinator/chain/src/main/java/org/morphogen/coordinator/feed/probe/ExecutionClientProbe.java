@@ -187,8 +187,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
             BlockHeader head = newest();
             facts.put("newest block", Long.toString(head.block().number()));
             if (isSyncing()) {
-                warnings.add("It is still syncing or indexing."
-                        + (forExport ? " Wait until eth_syncing says false before you export its state." : ""));
+                warnings.add("It is still syncing or indexing. Its state is complete once eth_syncing says false.");
             }
             batches();
             feeds(head);
