@@ -39,27 +39,28 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <curator.version>5.9.0</curator.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.20.0</commons-io.version>
     <errorprone.version>2.50.0</errorprone.version>
+    <errorprone.annotations.version>2.52.0</errorprone.annotations.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.generator.version>1.83.1</grpc.generator.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <jcuda.version>12.6.0</jcuda.version>
-    <jetty.version>12.1.15</jetty.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jetty.version>12.1.16</jetty.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
-    <logback.version>1.6.6</logback.version>
-    <metrics-core.version>4.2.37</metrics-core.version>
+    <logback.version>1.6.10</logback.version>
+    <metrics-core.version>4.2.40</metrics-core.version>
     <opentelemetry-agent.version>2.24.0</opentelemetry-agent.version>
     <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.1.140.Final</netty.version>
+    <micrometer.version>1.17.4</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <ens-normalize.version>0.3.1</ens-normalize.version>
     <palantir.version>2.103.0</palantir.version>
@@ -67,9 +68,9 @@
     <progressbar.version>0.10.2</progressbar.version>
     <protobuf.version>4.35.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snappy.version>1.1.10.8</snappy.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
+    <zstd.version>1.5.7-29</zstd.version>
 
     <!--
       What the JVM of the tests needs; the launcher sets the same for the product. And the time limit of each test, which ends
@@ -151,7 +152,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- ZooKeeper brings a Netty with open CVEs; this raises it. -->
+      <!-- One Netty for gRPC, ZooKeeper and our own ports, newer than the ones that they ask for. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -229,7 +230,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone.version}</version>
+        <version>${errorprone.annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>

@@ -20,6 +20,12 @@
     <dependency>
       <groupId>org.morphogen</groupId>
       <artifactId>morphogen-client</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-netty-shaded</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.morphogen</groupId>

@@ -68,5 +68,5 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule CHANNELS_COME_FROM_TRANSPORT =
-            classes().should().onlyDependOnClassesThat().resideOutsideOfPackage("io.grpc.netty..");
+            classes().should().onlyDependOnClassesThat().resideOutsideOfPackages("io.grpc.netty..", "io.netty..");
 }

@@ -148,7 +148,7 @@ class ArchitectureTest {
                     "org.morphogen.server.web..")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.grpc.netty..")
+            .resideInAnyPackage("io.grpc.netty..", "io.netty..")
             .orShould()
             .dependOnClassesThat()
             .haveFullyQualifiedName("io.grpc.ManagedChannelBuilder")

@@ -1,7 +1,7 @@
 package org.morphogen.transport;
 
-import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
-import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -16,13 +16,12 @@ public final class FrameLogSilencer {
      * unreferenced logger together with its level.
      */
     private static final List<Logger> SILENCED = List.of(
-            Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyClientHandler"),
-            Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler"));
+            Logger.getLogger("io.grpc.netty.NettyClientHandler"), Logger.getLogger("io.grpc.netty.NettyServerHandler"));
 
     private FrameLogSilencer() {}
 
     /**
-     * Redirects the log of gRPC's own copy of Netty to java.util.logging, where the rest of gRPC logs, and turns off
+     * Redirects Netty's log to java.util.logging, where the rest of gRPC logs, and turns off
      * its frame log, whatever levels the application has set. Call it before building a channel or server.
      */
     public static void silence() {

@@ -1,6 +1,6 @@
 package org.morphogen.transport;
 
-import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import com.google.common.net.InetAddresses;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -43,7 +43,7 @@ public record PartyName(Endpoint endpoint, boolean tls) {
         }
         String v6 = parts.group("v6");
         String host = v6 == null ? parts.group("host") : v6;
-        if (v6 == null ? !isNameOrIpV4(host) : !NetUtil.isValidIpV6Address(v6)) {
+        if (v6 == null ? !isNameOrIpV4(host) : !(v6.contains(":") && InetAddresses.isInetAddress(v6))) {
             throw malformed(text);
         }
         String scheme = parts.group("scheme");
@@ -69,7 +69,7 @@ public record PartyName(Endpoint endpoint, boolean tls) {
     }
 
     private static boolean isNameOrIpV4(String host) {
-        return NUMERIC.matcher(host).matches() ? NetUtil.isValidIpV4Address(host) : !host.contains("..");
+        return NUMERIC.matcher(host).matches() ? InetAddresses.isInetAddress(host) : !host.contains("..");
     }
 
     private static boolean allowsPlainText(Endpoint endpoint) {

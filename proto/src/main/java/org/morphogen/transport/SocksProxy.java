@@ -1,6 +1,6 @@
 package org.morphogen.transport;
 
-import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import com.google.common.net.InetAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -32,7 +32,7 @@ public record SocksProxy(Endpoint endpoint) {
     private static final String FORM = "write socks5h://HOST:PORT, such as socks5h://127.0.0.1:9050 for Tor";
 
     public SocksProxy {
-        if (!endpoint.isLoopback() && NetUtil.createByteArrayFromIpAddressString(endpoint.host()) == null) {
+        if (!endpoint.isLoopback() && !InetAddresses.isInetAddress(endpoint.host())) {
             throw invalid("name the proxy by its IP address, since no host name is resolved without it");
         }
         if (endpoint.port() == 0) {
@@ -65,7 +65,7 @@ public record SocksProxy(Endpoint endpoint) {
     /** Returns where the proxy listens, without a DNS query. */
     public InetSocketAddress address() {
         String host = endpoint.host().equals("localhost") ? "127.0.0.1" : endpoint.host();
-        return new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString(host), endpoint.port());
+        return new InetSocketAddress(InetAddresses.forString(host), endpoint.port());
     }
 
     /** Fails with UNAVAILABLE unless a SOCKS5 proxy answers there, so that its absence is not taken for a slow party. */

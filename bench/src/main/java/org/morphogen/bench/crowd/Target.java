@@ -2,7 +2,7 @@ package org.morphogen.bench.crowd;
 
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;

@@ -3,7 +3,7 @@ package org.morphogen.deploy.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;

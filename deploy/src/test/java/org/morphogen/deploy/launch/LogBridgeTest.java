@@ -40,7 +40,7 @@ class LogBridgeTest {
 
     @Test
     void clientsThatGoAwayAreNoNews() {
-        Logger grpc = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+        Logger grpc = Logger.getLogger("io.grpc.netty.NettyServerHandler");
         grpc.log(Level.WARNING, "Stream Error");
         grpc.log(Level.SEVERE, "worse");
 

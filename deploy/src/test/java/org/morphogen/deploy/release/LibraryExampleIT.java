@@ -11,6 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.cluster.LocalCluster;
 
@@ -19,6 +21,9 @@ class LibraryExampleIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern OWN =
             Pattern.compile("<artifactId>morphogen</artifactId>\\s*<version>([^<]*)</version>");
+
+    private static final String NETTY_4_1 =
+            "<dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>4.1.140.Final</version></dependency>";
 
     @TempDir
     private Path folder;
@@ -30,8 +35,9 @@ class LibraryExampleIT {
         assertThat(Files.readString(ROOT.resolve("docs/client.md"))).contains(wanted);
     }
 
-    @Test
-    void mavenBuildsItAndItReadsABalanceWithItsOwnDependenciesAlone() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void mavenBuildsItAndItReadsABalanceWithItsOwnDependenciesAlone(boolean ownNetty) throws Exception {
         Path repository = folder.resolve("repository");
         String version = version();
         install(repository, "morphogen", version, ROOT.resolve("pom.xml"));
@@ -39,6 +45,10 @@ class LibraryExampleIT {
         install(repository, "morphogen-client", version, ROOT.resolve("client-lib/pom.xml"));
         copy(ROOT.resolve("client-lib/example"), folder.resolve("example"));
 
+        if (ownNetty) {
+            Path pom = folder.resolve("example/pom.xml");
+            Files.writeString(pom, Files.readString(pom).replace("<dependencies>", "<dependencies>" + NETTY_4_1));
+        }
         Process maven = new ProcessBuilder(
                         ROOT.resolve("mvnw").toString(),
                         "-B",
@@ -60,8 +70,14 @@ class LibraryExampleIT {
         assertThat(maven.exitValue()).as(said).isZero();
         assertThat(folder.resolve("example/target/dependency").toFile().list())
                 .as("only the light client needs BouncyCastle")
-                .noneMatch(jar -> jar.startsWith("bc"));
-        assertThat(balanceByExample(folder.resolve("example/target"))).contains("10 wei at block");
+                .noneMatch(jar -> jar.startsWith("bc"))
+                .as("the library brings no plain Netty")
+                .filteredOn(jar -> jar.startsWith("netty-"))
+                .allMatch(jar -> ownNetty && jar.contains("-4.1."));
+        assertThat(balanceByExample(folder.resolve("example/target")))
+                .contains("10 wei at block", "FINE")
+                .as("the shaded Netty logs no frame")
+                .doesNotContain("OUTBOUND", "INBOUND");
     }
 
     private String balanceByExample(Path built) throws IOException {
@@ -69,6 +85,7 @@ class LibraryExampleIT {
             Process example = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
+                            "-Djava.util.logging.config.file=" + logEverything(),
                             "-cp",
                             built.resolve("classes") + ":" + built.resolve("dependency/*"),
                             "example.PrivateBalance",
@@ -78,6 +95,12 @@ class LibraryExampleIT {
                     .start();
             return new String(example.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private Path logEverything() throws IOException {
+        return Files.writeString(
+                folder.resolve("logging.properties"),
+                "handlers=java.util.logging.ConsoleHandler\n.level=ALL\njava.util.logging.ConsoleHandler.level=ALL\n");
     }
 
     private static String version() throws IOException {

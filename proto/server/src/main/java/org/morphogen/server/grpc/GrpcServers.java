@@ -4,12 +4,12 @@ import io.grpc.BindableService;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
-import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslContextOption;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +26,7 @@ import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Identity;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PemFiles;
+import org.morphogen.transport.SslContexts;
 import org.morphogen.transport.TlsContexts;
 import org.morphogen.transport.TlsSettings;
 
@@ -205,7 +206,6 @@ public final class GrpcServers {
                     // Strangers' certificates take memory for as long as they are connected.
                     .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MAX_CERTIFICATE_BYTES);
         }
-        return TlsContexts.context(() ->
-                TlsContexts.withoutSessions(GrpcSslContexts.configure(builder).build()));
+        return SslContexts.withoutSessions(GrpcSslContexts.configure(builder));
     }
 }

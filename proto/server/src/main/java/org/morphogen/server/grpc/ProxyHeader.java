@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads the header of the PROXY protocol, version 1 or 2, with which a proxy begins a connection. The copy of Netty within gRPC
- * has no decoder for it, so the bytes go through one of the plain Netty. Not thread-safe.
+ * Reads the header of the PROXY protocol, version 1 or 2, with which a proxy begins a connection. Its decoder stays out of
+ * the pipeline, which gRPC builds. Not thread-safe.
  */
 final class ProxyHeader {
     private static final int MAX_TLV_BYTES = 4096;

@@ -1,7 +1,7 @@
 package org.morphogen.server.grpc;
 
-import io.grpc.netty.shaded.io.netty.handler.ipfilter.IpFilterRuleType;
-import io.grpc.netty.shaded.io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

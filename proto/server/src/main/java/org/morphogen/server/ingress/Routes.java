@@ -1,6 +1,6 @@
 package org.morphogen.server.ingress;
 
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

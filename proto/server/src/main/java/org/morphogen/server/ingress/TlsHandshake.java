@@ -1,15 +1,13 @@
 package org.morphogen.server.ingress;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslClientHelloHandler;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
-import io.grpc.netty.shaded.io.netty.internal.tcnative.SSL;
-import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslClientHelloHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.transport.Limits;
@@ -53,10 +51,7 @@ final class TlsHandshake extends SslClientHelloHandler<Optional<ClientHello>> {
         }
         SslHandler tls = certificate.get().newHandler(context.alloc());
         tls.setHandshakeTimeoutMillis(Limits.HANDSHAKE.toMillis());
-        if (tls.engine() instanceof ReferenceCountedOpenSslEngine engine) {
-            // Netty turns tickets on for each engine, and TLS 1.3 resumes by them without a session cache.
-            SSL.setOptions(engine.sslPointer(), SSL.SSL_OP_NO_TICKET);
-        }
+
         if (hello.isChallenge()) {
             // The close waits until the handshake's last message has been written.
             tls.handshakeFuture().addListener(_ -> context.executor().execute(context.channel()::close));

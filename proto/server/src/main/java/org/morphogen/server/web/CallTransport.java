@@ -1,6 +1,6 @@
 package org.morphogen.server.web;
 
-import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFuture;
 import java.util.Optional;
 import org.morphogen.protocol.v1.Failure;
 

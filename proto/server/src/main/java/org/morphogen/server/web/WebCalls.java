@@ -2,7 +2,7 @@ package org.morphogen.server.web;
 
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.netty.channel.Channel;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -1,8 +1,8 @@
 package org.morphogen.server.ingress;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Flags;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,107 @@
+package org.morphogen.transport;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.failure.FailureReason;
+
+/** Opens channels. The build copies this class, and all others here that use Netty, for gRPC's shaded Netty. */
+final class NettyChannels implements ChannelFactory {
+    /** One for each kind of settings that the process has: its own, and one for each other party. */
+    private static final Map<TlsSettings, Calling> CLIENTS = new ConcurrentHashMap<>();
+
+    static {
+        FrameLogSilencer.silence();
+    }
+
+    /**
+     * How this process calls others with some settings.
+     *
+     * @param channels all that are open; those that nobody uses any more drop out
+     */
+    private record Calling(SslContext context, Queue<WeakReference<ManagedChannel>> channels) {
+        ManagedChannel add(ManagedChannel channel) {
+            channels.removeIf(one -> one.get() == null);
+            channels.add(new WeakReference<>(channel));
+            return channel;
+        }
+
+        /** Lets the next call on each channel make a new connection, with the new certificate. Calls that run go on. */
+        static void reconnect(Queue<WeakReference<ManagedChannel>> channels) {
+            for (WeakReference<ManagedChannel> one : channels) {
+                ManagedChannel channel = one.get();
+                if (channel != null) {
+                    channel.enterIdle();
+                }
+            }
+        }
+    }
+
+    @Override
+    public ManagedChannel open(
+            Endpoint to,
+            TlsSettings tls,
+            Route route,
+            Executor executor,
+            List<ClientInterceptor> interceptors,
+            int windowBytes) {
+        route.requireReaches(to);
+        NettyChannelBuilder builder = address(to, route)
+                .executor(executor)
+                .intercept(interceptors)
+                .initialFlowControlWindow(windowBytes)
+                .maxInboundMessageSize(Limits.MAX_MESSAGE_BYTES)
+                .maxInboundMetadataSize(Limits.MAX_METADATA_BYTES)
+                .keepAliveTime(Limits.KEEPALIVE_AFTER.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTimeout(route.stretched(Limits.KEEPALIVE_TIMEOUT).toSeconds(), TimeUnit.SECONDS)
+                .disableRetry();
+        if (tls.isEmpty()) {
+            route.requirePrivate(to);
+            return builder.usePlaintext().build();
+        }
+        Calling calling = calling(tls);
+        return calling.add(builder.sslContext(calling.context())
+                .intercept(new ExplainedHandshakes(tls))
+                .build());
+    }
+
+    @Override
+    public void check(TlsSettings tls) {
+        calling(tls);
+    }
+
+    private static NettyChannelBuilder address(Endpoint to, Route route) {
+        try {
+            return route.proxy()
+                    .map(proxy -> SocksChannels.builder(to, proxy, route.credential()))
+                    .orElseGet(() -> NettyChannelBuilder.forAddress(to.host(), to.port()));
+        } catch (IllegalArgumentException e) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(to + " cannot be connected to: it is not a host name or address.")
+                    .with("endpoint", to.toString())
+                    .causedBy(e);
+        }
+    }
+
+    /** Returns what all connections with these settings share, so that a changed file is read once. */
+    private static Calling calling(TlsSettings tls) {
+        return CLIENTS.computeIfAbsent(tls, settings -> {
+            Queue<WeakReference<ManagedChannel>> channels = new ConcurrentLinkedQueue<>();
+            SslContextBuilder builder =
+                    GrpcSslContexts.forClient().trustManager(new TrustedCas("tls.trusted", settings.trusted()));
+            TlsContexts.identity(settings, () -> Calling.reconnect(channels)).ifPresent(builder::keyManager);
+            return new Calling(SslContexts.withoutSessions(builder), channels);
+        });
+    }
+}
