@@ -51,6 +51,8 @@ public final class StandaloneZooKeeper implements AutoCloseable {
             CompletableFuture<Boolean> ended = new CompletableFuture<>();
             ZooKeeperServer server = PurgingServer.open(data.toFile(), tickMillis, () -> ended.complete(true));
             load(server, data);
+            // The start skips this for records that are loaded already, and would count transactions from 0.
+            server.loadData();
             ServerCnxnFactory connections = NIOServerCnxnFactory.createFactory(
                     new InetSocketAddress(listen.host(), listen.port()), MAX_CONNECTIONS);
             connections.startup(server);
