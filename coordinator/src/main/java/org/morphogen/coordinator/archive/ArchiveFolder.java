@@ -176,12 +176,12 @@ final class ArchiveFolder {
                 : file.getValue().childOf(parent.hash());
     }
 
-    /** Deletes the files whose last block was written before this time and is not among the {@code kept} newest, but never the newest file. */
-    synchronized void deleteBefore(Instant time, long kept) throws IOException {
+    /** Deletes the files whose last block was written before this time and is at most {@code upTo}, but never the newest file. */
+    synchronized void deleteBefore(Instant time, long upTo) throws IOException {
         for (Map.Entry<Long, ArchiveFile> file :
                 files.descendingMap().entrySet().stream().skip(1).toList()) {
             long last = (file.getKey() / FILE_BLOCKS + 1) * FILE_BLOCKS - 1;
-            if (last <= newest.orElse(0) - kept && file.getValue().lastWritten().isBefore(time)) {
+            if (last <= upTo && file.getValue().lastWritten().isBefore(time)) {
                 reached.remove(file.getKey());
                 files.remove(file.getKey());
                 file.getValue().delete();

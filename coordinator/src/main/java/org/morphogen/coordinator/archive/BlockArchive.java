@@ -35,6 +35,7 @@ public final class BlockArchive implements BlockSource {
 
     private final Path folder;
     private final ArchiveFolder files;
+    private volatile boolean backfillFails;
     private final RepairedBlocks repaired;
     private final Map<Path, RecordedFile> given = new ConcurrentHashMap<>();
     private final Deque<BlockChanges> shared = new ArrayDeque<>();
@@ -133,14 +134,21 @@ public final class BlockArchive implements BlockSource {
     public void backfill(BlockChanges confirmed) {
         try {
             files.backfill(CompressedBlock.of(confirmed));
+            backfillFails = false;
         } catch (IOException e) {
-            LOG.debug("Block {} is not kept", confirmed.block().number(), e);
+            if (!backfillFails) {
+                LOG.warn(
+                        "The archive keeps its gap at block {}: {}",
+                        confirmed.block().number(),
+                        e.toString());
+            }
+            backfillFails = true;
         }
     }
 
-    /** Deletes files of blocks that were all added before this time. The {@code kept} newest stay, since the clock may be wrong. */
-    void deleteBefore(Instant time, long kept) throws IOException {
-        files.deleteBefore(time, kept);
+    /** Deletes files of blocks that were all added before this time. Blocks after {@code upTo} stay, since the clock may be wrong. */
+    void deleteBefore(Instant time, long upTo) throws IOException {
+        files.deleteBefore(time, upTo);
         repaired.deleteBefore(files.oldest().orElse(0), time);
         // A recording that the operator has deleted takes its disk space for as long as it is open.
         given.forEach((path, recording) -> {

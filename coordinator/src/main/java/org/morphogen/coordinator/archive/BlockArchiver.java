@@ -78,10 +78,12 @@ public final class BlockArchiver implements AutoCloseable {
             }
             try {
                 recorder.record(chain, Long.MAX_VALUE, archive::add);
-            } finally {
-                // Otherwise a full disk would never get room again.
-                archive.deleteBefore(Instant.now().minus(keep), keep.dividedBy(SLOT));
+            } catch (IOException | MorphogenException e) {
+                // Otherwise a full disk would never get room again. A client of another chain must not age the archive.
+                expire(isOffChain() ? 0 : nodes.newestBlock().orElse(0));
+                throw e;
             }
+            expire(chain.getLast().number());
             report("");
         } catch (MorphogenException e) {
             report(e.explain());
@@ -96,6 +98,10 @@ public final class BlockArchiver implements AutoCloseable {
             }
             problem = e.toString();
         }
+    }
+
+    private void expire(long head) throws IOException {
+        archive.deleteBefore(Instant.now().minus(keep), head - keep.dividedBy(SLOT));
     }
 
     private void report(String now) {

@@ -146,10 +146,10 @@ class BlockArchiveTest {
             Files.setLastModifiedTime(file, FileTime.from(longAgo));
         }
 
-        archive.deleteBefore(longAgo.minusSeconds(9), 2);
-        archive.deleteBefore(Instant.MAX, 3);
+        archive.deleteBefore(longAgo.minusSeconds(9), 999);
+        archive.deleteBefore(Instant.MAX, 998);
         assertThat(archive.oldest()).hasValue(999);
-        archive.deleteBefore(longAgo.plusSeconds(9), 2);
+        archive.deleteBefore(longAgo.plusSeconds(9), 999);
 
         assertThat(archive.oldest()).hasValue(1000);
         assertThat(files()).containsExactlyInAnyOrder(folder.resolve("blocks-000001000.jsonl.gz"), given);

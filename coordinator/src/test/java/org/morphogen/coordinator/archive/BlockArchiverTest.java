@@ -88,10 +88,11 @@ class BlockArchiverTest {
         archiver.close();
         archive.add(ForgetfulNode.block('a', 999, Chains.info('a', 998)));
         archive.add(ForgetfulNode.block('a', 1000, Chains.info('a', 999)));
-        archive.add(ForgetfulNode.block('a', 8200, Chains.info('a', 8199)));
+
         Path old = folder.resolve("blocks-000000999.jsonl.gz");
         Files.setLastModifiedTime(old, FileTime.fromMillis(0));
-        node.setAway(true);
+        // A day has passed, and the next block can no longer be traced.
+        node.grow('a', 8200);
 
         startArchiver();
 
