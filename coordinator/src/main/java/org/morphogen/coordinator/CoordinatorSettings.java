@@ -218,6 +218,10 @@ public record CoordinatorSettings(
         return snapshots.resolve(".last-view-" + party + "-" + id);
     }
 
+    Path loadHistoryFile() {
+        return snapshots.resolve(".load-" + party + "-" + coordinatorId);
+    }
+
     /** Returns the folder in which a coordinator with this id keeps its block archive. */
     Path archiveFolder(String id) {
         return snapshots.resolve(".blocks-" + id);

@@ -22,6 +22,7 @@ import org.morphogen.coordinator.epoch.NextBlock;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
+import org.morphogen.coordinator.renewal.LoadHistory;
 import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.coordinator.renewal.RenewalContext;
 import org.morphogen.coordinator.renewal.Switchover;
@@ -30,6 +31,11 @@ import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.transfer.MissingSnapshots;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.view.CodeLimit;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.RenewalStatus;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.lifecycle.PeriodicTask;
@@ -54,6 +60,7 @@ final class Maintenance implements AutoCloseable {
     private final Supplier<Optional<LeaderCommands>> control;
     private final SnapshotSaver saver;
     private final Switchover switchover;
+    private final LoadHistory loads;
     private final Renewal renewal;
     private final SnapshotReach reach;
     private final ReplicaAuditor comparison;
@@ -100,6 +107,7 @@ final class Maintenance implements AutoCloseable {
                         .findFirst()
                         .map(record -> library.find(record.digest()).manifest()),
                 nextBlock::problem);
+        this.loads = new LoadHistory(settings.loadHistoryFile());
         this.renewal = new Renewal(renewalContext(), settings.snapshots(), clock);
         this.comparison = new ReplicaAuditor(
                 settings.party(),
@@ -124,7 +132,7 @@ final class Maintenance implements AutoCloseable {
                         .map(state::withWholeWindow),
                 state::isOver,
                 state::renewAt,
-                state::load,
+                this::load,
                 followsChain,
                 settledAfter(),
                 // Without a look at the other party, the old generation could end before that party has the next one.
@@ -201,17 +209,46 @@ final class Maintenance implements AutoCloseable {
 
     /** Returns how far all of it is. */
     MaintenanceState state() {
-        Optional<TableLoad> load = cluster.view()
-                .known()
-                .flatMap(view -> state.load(view.getServing().getGeneration()));
+        Optional<TableLoad> load =
+                cluster.view().known().flatMap(view -> load(view.getServing().getGeneration()));
         return new MaintenanceState(
-                renewal.statusAfter(load),
+                withForecast(renewal.statusAfter(load)),
                 backups.map(Backups::problem).orElse(""),
                 comparison.differences(),
                 load,
                 executionClients.unknownFork(),
                 chainFacts.warnings(),
                 fallbacks());
+    }
+
+    /** Synchronized, so that no thread notes an older check after a newer one. */
+    private synchronized Optional<TableLoad> load(long generation) {
+        Optional<TableLoad> recorded = state.load(generation);
+        return serving()
+                .filter(now -> now.getGeneration() == generation)
+                .flatMap(this::snapshotOf)
+                .flatMap(snapshot ->
+                        loads.complete(snapshot, library.manifest(snapshot).manifest(), recorded))
+                .or(() -> recorded);
+    }
+
+    private RenewalStatus withForecast(RenewalStatus planned) {
+        return serving()
+                .flatMap(this::snapshotOf)
+                .flatMap(snapshot -> loads.expectedRenewal(
+                        snapshot, library.manifest(snapshot).manifest()))
+                .filter(block -> block < planned.getBlock() && planned.getBlock() != state.renewAt())
+                .map(block -> planned.toBuilder().setExpectedBlock(block).build())
+                .orElse(planned);
+    }
+
+    private Optional<ServedGeneration> serving() {
+        return cluster.view().known().filter(ClusterView::hasServing).map(ClusterView::getServing);
+    }
+
+    private Optional<Bytes32> snapshotOf(ServedGeneration serving) {
+        return Optional.of(DeltaCodec.snapshotDigest(serving.getSnapshotDigest()))
+                .filter(library::hasManifest);
     }
 
     private Fallbacks fallbacks() {

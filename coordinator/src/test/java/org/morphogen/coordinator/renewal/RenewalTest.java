@@ -8,11 +8,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
@@ -20,6 +25,7 @@ import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.otherparty.OtherPartyReadiness;
@@ -178,5 +184,68 @@ class RenewalTest {
         assertThat(renewal.statusAfter(Optional.empty())).isEqualTo(renewal.status());
         assertThat(snapshots().resolve(".copied-" + DUE)).doesNotExist();
         assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();
+    }
+
+    /** Each call stands for a new start of the coordinator. */
+    private OptionalLong dueAfter(TableLoad... recorded) {
+        return new NextSnapshot(served.manifest())
+                .block(
+                        0,
+                        true,
+                        history()
+                                .complete(
+                                        served.digest(),
+                                        served.manifest(),
+                                        Stream.of(recorded).findFirst()));
+    }
+
+    private LoadHistory history() {
+        return new LoadHistory(folder.resolve("loads"));
+    }
+
+    @Test
+    void aRenewalByLoadStaysDueWhenTheRecordsAreLost() {
+        assertThat(dueAfter(new TableLoad(600, "code", 930, 600, true))).hasValue(700);
+
+        assertThat(dueAfter()).hasValue(700);
+        assertThat(dueAfter(new TableLoad(700, "code", 700, 0, false)))
+                .as("another sample")
+                .hasValue(700);
+        assertThat(dueAfter(new TableLoad(800, "code", 930, 800, true))).hasValue(700);
+        assertThat(history().complete(Bytes32.ZERO, served.manifest(), Optional.empty()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, 700", "700, 800", "800, 1500"})
+    void theFirstCheckAfterALossCountsUnlessOneWasMissed(long first, long due) {
+        assertThat(dueAfter(new TableLoad(600, "code", 700, 0, true))).hasValue(DUE);
+
+        assertThat(dueAfter(new TableLoad(first, "code", 930, first, false))).hasValue(due);
+        assertThat(dueAfter(new TableLoad(first + 100, "code", 930, first, false)))
+                .hasValue(due);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {600, 700})
+    void aReorgTakesAFindingBack(long nextSeen) {
+        assertThat(dueAfter(new TableLoad(600, "code", 930, 600, true))).hasValue(700);
+
+        assertThat(dueAfter(new TableLoad(nextSeen, "code", 700, 0, true))).hasValue(DUE);
+    }
+
+    @Test
+    void theForecastFollowsTheMeasuredGrowth() {
+        LoadLimit limit = LoadLimit.of(served.manifest()).getFirst();
+        dueAfter(new TableLoad(600, limit.table(), limit.perMille() - 90, 0, true));
+        dueAfter(new TableLoad(700, limit.table(), limit.perMille() - 80, 0, true));
+        assertThat(history().expectedRenewal(served.digest(), served.manifest()))
+                .as("within a sample's noise")
+                .isEmpty();
+
+        dueAfter(new TableLoad(800, limit.table(), limit.perMille() - 60, 0, true));
+
+        assertThat(history().expectedRenewal(served.digest(), served.manifest()))
+                .contains(1200L);
     }
 }

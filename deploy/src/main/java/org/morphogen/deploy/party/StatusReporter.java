@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.morphogen.coordinator.epoch.LoadTrend;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
@@ -66,6 +67,14 @@ final class StatusReporter {
                         "warning: " + warning.getDescription() + " " + warning.getAdvice()));
         progress(status)
                 .ifPresent(line -> lines.put("progress " + nanos.getAsLong() / PROGRESS_INTERVAL.toNanos(), line));
+        long blocksLeft = status.getRenewal().getExpectedBlock()
+                - status.getView().getServing().getHead().getBlockNumber();
+        if (blocksLeft > 0) {
+            lines.put(
+                    "forecast",
+                    "At the measured growth, the next renewal comes in about "
+                            + Math.ceilDiv(blocksLeft, LoadTrend.DAY_BLOCKS) + " days.");
+        }
         if (condition.getState() == PartyCondition.State.SERVING) {
             lines.put("command", "Wallets read with: " + out.gatewayCommand());
         }

@@ -190,14 +190,16 @@ final class AdminReports {
      * How far the coordinator that answered is with the next generation, in {@link Status}. {@code percent} is of the
      * {@code step}; {@code problem} is empty while it goes on.
      */
-    record RenewalLine(long blockNumber, String phase, String step, int percent, String problem) {
+    record RenewalLine(
+            long blockNumber, String phase, String step, int percent, String problem, long expectedBlockNumber) {
         static RenewalLine of(RenewalStatus renewal) {
             return new RenewalLine(
                     renewal.getBlock(),
                     renewal.getPhase().name(),
                     renewal.getStep(),
                     renewal.getPercent(),
-                    renewal.getProblem());
+                    renewal.getProblem(),
+                    renewal.getExpectedBlock());
         }
     }
 

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
                 + " shards[id, chunks, replicas[node, endpoint, ready, problem]], staged[generation, snapshot, phase"
                 + " (VERIFYING, LOADING, CATCHING_UP), chunksReady, chunksWanted, blockNumber, epoch, stalled],"
                 + " earlier[generation, blockNumber, epoch, stalled, needed],"
-                + " renewal[blockNumber, phase (WAITING, SAVING, BUILDING, PUBLISHING), step, percent, problem],"
+                + " renewal[blockNumber, phase (WAITING, SAVING, BUILDING, PUBLISHING), step, percent, problem, expectedBlockNumber],"
                 + " bytesComing (what nodes still load or copy), minutesLeft (0: not known), canLookUp, lookups,"
                 + " coordinators[coordinator, endpoint, version],"
                 + " catchingUp[generation, blockNumber, targetBlock, percent, minutesLeft, description].")

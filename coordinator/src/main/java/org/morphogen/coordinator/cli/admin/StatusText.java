@@ -100,6 +100,8 @@ final class StatusText {
             line(
                     "renewal",
                     "from block " + next.blockNumber() + ", " + next.phase().toLowerCase(Locale.ROOT) + step);
+        } else if (next.expectedBlockNumber() > 0) {
+            line("renewal", "expected around block " + next.expectedBlockNumber() + ", at the measured growth");
         } else if (verbose) {
             line("renewal", "planned for block " + next.blockNumber());
         }
