@@ -9,7 +9,6 @@ import org.morphogen.coordinator.blocks.ServedBlocks;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
-import org.morphogen.coordinator.otherparty.GenerationPair;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.probe.BlockAge;
@@ -89,16 +88,13 @@ final class ClientWatch implements AutoCloseable {
         return prober.results();
     }
 
-    /** Whether clients reach a replica. Only the generation that they query is probed. */
-    boolean reaches(long generation, String nodeId) {
+    /** Whether clients reach a node. Only the replicas of the generation that they query are probed. */
+    boolean reaches(String nodeId) {
         return !probesOwn
-                || sight().filter(now -> now.used()
-                                        .map(GenerationPair::own)
-                                        .orElse(now.own().getServing())
-                                        .getGeneration()
-                                == generation)
-                        .map(now -> probes().reaches(now.own().getParty(), nodeId))
-                        .orElse(true);
+                || cluster.view()
+                        .known()
+                        .filter(view -> probes().reaches(view.getParty(), nodeId))
+                        .isPresent();
     }
 
     BlockAge blockAge() {

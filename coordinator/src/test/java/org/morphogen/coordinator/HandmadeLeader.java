@@ -75,7 +75,7 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
                 new ChainFactsWatch(List.of()),
                 () -> true,
                 copying,
-                (_, _) -> true,
+                _ -> true,
                 party.timings(),
                 ChainStepListener.NONE);
         return new HandmadeLeader(watch, new GenerationControl(context, new LeaderTerm(TERM, fence), _ -> {}));

@@ -2,8 +2,8 @@ package org.morphogen.coordinator.generation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.blocks.ChainFactsWatch;
 import org.morphogen.coordinator.blocks.ChangeLists;
@@ -36,7 +36,7 @@ import org.morphogen.server.zookeeper.ClusterPaths;
  * @param chainFacts what the execution clients tell of it
  * @param quiet whether moves that can wait may begin now
  * @param copying whether rows are being copied, so that no node should drop any
- * @param reached whether clients reach a node's replicas of a generation
+ * @param reached whether clients reach a node
  * @param timings intervals and timeouts
  * @param steps notified of each step in applying blocks, so that tests can crash the process there
  */
@@ -55,7 +55,7 @@ public record LeaderContext(
         ChainFactsWatch chainFacts,
         BooleanSupplier quiet,
         BooleanSupplier copying,
-        BiPredicate<Long, String> reached,
+        Predicate<String> reached,
         LeaderTimings timings,
         ChainStepListener steps) {
     public ClusterPaths paths() {

@@ -38,13 +38,7 @@ public record ProbeResults(
         List<ClientAddress> nodes = answered.stream().filter(ofNode).toList();
         List<ClientAddress> its =
                 nodes.stream().filter(address -> address.id().equals(nodeId)).toList();
-        // A browser's call names no node, so another one may have answered it.
-        boolean sharesWebAddress = its.stream()
-                .filter(ClientAddress::isWeb)
-                .anyMatch(web -> nodes.stream()
-                        .anyMatch(other ->
-                                !other.id().equals(nodeId) && other.endpoint().equals(web.endpoint())));
-        if (sharesWebAddress
+        if (sharedWebAddresses().stream().anyMatch(its::contains)
                 || failed.keySet().stream()
                         .filter(ofNode)
                         .anyMatch(address -> address.id().equals(nodeId))) {
@@ -52,5 +46,19 @@ public record ProbeResults(
         }
         return its.stream().anyMatch(address -> !address.isWeb())
                 || (nodes.stream().allMatch(ClientAddress::isWeb) && notChecked.containsKey(party));
+    }
+
+    /** A browser's call names no node, so at these addresses another one may have answered it. */
+    List<ClientAddress> sharedWebAddresses() {
+        List<ClientAddress> nodes = answered.stream()
+                .filter(address -> address.kind() == ClientAddress.Kind.NODE)
+                .toList();
+        return nodes.stream()
+                .filter(ClientAddress::isWeb)
+                .filter(web -> nodes.stream()
+                        .anyMatch(other -> other.party() == web.party()
+                                && !other.id().equals(web.id())
+                                && other.endpoint().equals(web.endpoint())))
+                .toList();
     }
 }

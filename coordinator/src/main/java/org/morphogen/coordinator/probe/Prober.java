@@ -211,6 +211,13 @@ public final class Prober {
 
     /** Leaves out the other party, which could otherwise fill the log by changing its addresses. */
     private void logFailures(ProbeResults found, int party) {
+        List<ClientAddress> sharedBefore = results.sharedWebAddresses();
+        found.sharedWebAddresses().stream()
+                .filter(address -> !sharedBefore.contains(address))
+                .forEach(address -> LOG.warn(
+                        "Node {} shares {} with another node, so it takes no replica's place. Give each its own 'web.advertise'.",
+                        address.id(),
+                        address.endpoint()));
         found.failed().forEach((address, why) -> {
             if (address.party() == party && !results.failed().containsKey(address)) {
                 LOG.warn("{} get no answer from {} at {}", address.isWeb() ? "Browsers" : "Clients", address.id(), why);

@@ -35,6 +35,7 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Tier;
+import org.morphogen.protocol.v1.Replica;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.transport.Endpoint;
@@ -178,17 +179,31 @@ class PartyCommandIT {
                     ":" + (party.listen().port() + offset) + '"',
                     ":" + ports.next().port() + '"');
         }
-        server("node", "--config=" + Files.writeString(settings.resolve("node-b.yaml"), further));
+        // At first its public address leads through the ingress to the first node.
+        String mistaken = further.replaceAll("advertise: .*", "advertise: " + party.listen());
+        ChildProcess unreachable =
+                server("node", "--config=" + Files.writeString(settings.resolve("node-b.yaml"), mistaken));
         party.awaitLine("SERVING");
         assertThat(party.admin("nodes", "--wait=2", "--timeout=120").code()).isZero();
         Launched drain = party.admin("drain", "node-a");
         assertThat(drain.code()).as(drain.err()).isZero();
         await().atMost(PartyService.TIMEOUT)
+                .during(Duration.ofSeconds(20))
+                .untilAsserted(
+                        () -> assertThat(party.status().getView().getServing().getShardsList())
+                                .isNotEmpty()
+                                .allSatisfy(shard -> assertThat(shard.getReplicasList())
+                                        .filteredOn(Replica::getReady)
+                                        .extracting(Replica::getNodeId)
+                                        .containsExactlyInAnyOrder("node-a", "node-b")));
+        unreachable.stop();
+        server("node", "--config=" + Files.writeString(settings.resolve("node-b.yaml"), further));
+        await().atMost(PartyService.TIMEOUT)
                 .untilAsserted(() -> assertThat(party.admin("nodes").out()).contains("DRAINED"));
     }
 
-    private void server(String... arguments) {
-        running.add(
+    private ChildProcess server(String... arguments) {
+        return running.add(
                 ChildProcess.start(
                         TestLauncher.path(), arguments[0], folder.resolve(arguments[0] + ".log"), List.of(arguments)),
                 ChildProcess::stop);

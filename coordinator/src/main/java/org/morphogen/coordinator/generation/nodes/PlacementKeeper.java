@@ -1,13 +1,14 @@
 package org.morphogen.coordinator.generation.nodes;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.epoch.ChainFollowerStatus;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
@@ -40,15 +41,15 @@ public final class PlacementKeeper {
     private final ReplicaGoal goal;
     private final BooleanSupplier quiet;
     private final BooleanSupplier copying;
-    private final BiPredicate<Long, String> reached;
+    private final Predicate<String> reached;
     private final boolean followsChain;
     private final ChainFollowerStatuses statuses;
     private final NodeHealthTracker nodeHealth;
     private Optional<SizedSnapshot> snapshot = Optional.empty();
     private final Map<Long, Handover> handovers = new HashMap<>();
 
-    /** By node id, the last generation in which clients have reached it. A leaving replica must not lose its grace over one probe. */
-    private final Map<String, Long> reachedIn = new HashMap<>();
+    /** Nodes that clients have reached since they registered. A leaving replica must not lose its grace over one probe. */
+    private final Set<String> reachedNodes = new HashSet<>();
 
     private String problem = "";
 
@@ -81,12 +82,8 @@ public final class PlacementKeeper {
             return;
         }
         handovers.keySet().retainAll(store.followed());
-        reachedIn.keySet().retainAll(now.nodes().keySet());
-        store.served()
-                .ifPresent(served -> now.nodes().keySet().stream()
-                        .filter(node -> !Objects.equals(reachedIn.get(node), served.generation())
-                                && reached.test(served.generation(), node))
-                        .forEach(node -> reachedIn.put(node, served.generation())));
+        reachedNodes.retainAll(now.nodes().keySet());
+        now.nodes().keySet().stream().filter(reached).forEach(reachedNodes::add);
         store.wanted().stream()
                 .map(record -> store.assignment(record.generation()).orElseThrow())
                 .filter(AssignmentRecord::hasFormer)
@@ -194,8 +191,12 @@ public final class PlacementKeeper {
                 && status.map(known -> known.atHead().contains(node)).orElse(!followsChain || isFresh);
     }
 
+    /** A node that holds only a staged or an earlier generation may never be probed. */
     private boolean hasBeenReached(long generation, String node) {
-        return Objects.equals(reachedIn.get(node), generation) || reached.test(generation, node);
+        return reachedNodes.contains(node)
+                || store.served()
+                        .filter(served -> served.generation() == generation)
+                        .isEmpty();
     }
 
     /** Returns the generation's chunks; empty if this coordinator does not have its snapshot's manifest. */
