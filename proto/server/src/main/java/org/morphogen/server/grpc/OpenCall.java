@@ -106,15 +106,14 @@ public final class OpenCall extends ServerStreamTracer {
     public void inboundWireSize(long bytes) {
         long before = messageBytes;
         messageBytes += bytes;
-        if (messageBytes <= Limits.MAX_REQUEST_BYTES) {
-            addWaitingBytes(bytes);
-        } else if (before <= Limits.MAX_REQUEST_BYTES) {
+        if (before <= Limits.MAX_REQUEST_BYTES && messageBytes > Limits.MAX_REQUEST_BYTES) {
             RefusalCounters.count(Refusal.MESSAGE);
             oversized.run();
         } else if (messageBytes > Limits.MAX_REQUEST_BYTES + 2L * Limits.WINDOW_BYTES) {
             // The refusal waits behind answers that the client does not read.
             reset(TOO_LONG);
         }
+        addWaitingBytes(bytes);
     }
 
     /** Adds to the number of bytes that wait because of this call; negative when some were read or sent. */
