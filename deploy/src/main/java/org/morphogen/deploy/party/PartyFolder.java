@@ -86,9 +86,7 @@ record PartyFolder(Path root) {
 
     PartyRecord read() throws IOException {
         try {
-            return Files.exists(recordFile())
-                    ? JSON.readValue(recordFile().toFile(), PartyRecord.class)
-                    : PartyRecord.NEW;
+            return Files.exists(recordFile()) ? readEither() : PartyRecord.NEW;
         } catch (JacksonException e) {
             throw FailureReason.STORAGE_FAILED
                     .because(recordFile() + " is damaged.")
@@ -99,8 +97,20 @@ record PartyFolder(Path root) {
         }
     }
 
+    private PartyRecord readEither() throws IOException {
+        try {
+            return JSON.readValue(recordFile().toFile(), PartyRecord.class);
+        } catch (JacksonException e) {
+            if (Files.notExists(recordCopy())) {
+                throw e;
+            }
+            return JSON.readValue(recordCopy().toFile(), PartyRecord.class);
+        }
+    }
+
     void write(PartyRecord record) throws IOException {
         DurableFile.write(recordFile(), JSON.writeValueAsBytes(record));
+        DurableFile.write(recordCopy(), JSON.writeValueAsBytes(record));
     }
 
     /** Returns whether the party has its snapshot, so that its number and its chain are settled. */
@@ -247,5 +257,9 @@ record PartyFolder(Path root) {
 
     private Path recordFile() {
         return root.resolve("party.json");
+    }
+
+    private Path recordCopy() {
+        return root.resolve("party.json.copy");
     }
 }

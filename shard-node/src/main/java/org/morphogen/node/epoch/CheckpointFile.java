@@ -53,7 +53,7 @@ public final class CheckpointFile {
                 settings.written().checkpoints().add(bytes);
             });
             writer.finish(chunk.epoch().epoch());
-            settings.written().checkpoints().add(writer.rowBytes() - rows.bytes());
+            settings.written().checkpoints().add(writer.writtenBytes() - rows.bytes());
         }
     }
 

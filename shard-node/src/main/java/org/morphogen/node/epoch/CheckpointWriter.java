@@ -79,7 +79,7 @@ public final class CheckpointWriter implements AutoCloseable {
     }
 
     /** Returns how many bytes follow the header so far: rows, and in the end their parity. */
-    public long rowBytes() {
+    public long writtenBytes() {
         return part.length() - CheckpointFile.HEADER_BYTES;
     }
 

@@ -402,12 +402,14 @@ public final class EpochStore implements AutoCloseable {
         FileCheck check = new FileCheck(bytesPerSecond);
         // A checkpoint gets its name before the snapshot's file is deleted.
         boolean exists = Files.exists(folder.chunkFile(id)) || Files.exists(folder.checkpointFile(id));
-        boolean right = exists
+        boolean intact = exists
                 && check.isCheckpoint(
                         folder.checkpointFile(id),
                         table.rowBytes(),
                         table.geometry().bytes(id.index()))
                 && check.hasRows(folder.chunkFile(id), table.rowBytes(), digest);
+        // A chunk that was dropped meanwhile needs no file.
+        boolean right = intact || !chunks.containsKey(id);
         if (!right) {
             checkpoints.forget(id);
             checkpoints.wake();

@@ -80,17 +80,17 @@ final class CopyReceiver implements AutoCloseable {
      * @throws IOException if the file cannot be written
      */
     void rows(Epoch epoch, long bytes, CheckpointWriter writer, LongConsumer come) throws IOException {
-        while (writer.rowBytes() < bytes) {
+        while (writer.writtenBytes() < bytes) {
             CopyPart part = next();
-            require(part.getPartCase() == CopyPart.PartCase.DATA, "ended at " + writer.rowBytes() + " of " + bytes);
+            require(part.getPartCase() == CopyPart.PartCase.DATA, "ended at " + writer.writtenBytes() + " of " + bytes);
             ByteString data = part.getData();
             require(
                     !data.isEmpty()
                             && data.size() <= Limits.MAX_PIECE_BYTES
-                            && data.size() <= bytes - writer.rowBytes(),
-                    "sent " + data.size() + " bytes at " + writer.rowBytes() + " of " + bytes);
+                            && data.size() <= bytes - writer.writtenBytes(),
+                    "sent " + data.size() + " bytes at " + writer.writtenBytes() + " of " + bytes);
             writer.append(data.asReadOnlyByteBuffer());
-            come.accept(writer.rowBytes());
+            come.accept(writer.writtenBytes());
         }
         CopyPart end = next();
         require(end.getPartCase() == CopyPart.PartCase.END, "sent more than the " + bytes + " bytes of the chunk");
