@@ -4,7 +4,7 @@ set -eu
 trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
-required="units parties chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+required="units parties accidents chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=ee9fffae
@@ -15,6 +15,7 @@ Usage: ./morphogen test --long [PART...] [MAVEN OPTION...]
 Without a PART, all but soak run. Each of those takes under 45 minutes on two cores.
   units        the full forms of tests without real processes
   parties      parties of real processes lose disks and ZooKeeper, heal, renew and catch up
+  accidents    two parties recover by themselves from full disks, hangs, damaged files and long absences
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
   gateway-osaka, provider-osaka, gateway-amsterdam, provider-amsterdam
@@ -87,7 +88,8 @@ units_in_typescript() {
 run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
-        parties) run_its "*IT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        parties) run_its "*IT,!AccidentsIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
         chains) run_its "$chains" "$@" ;;
         releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;
         gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" "$@" ;;

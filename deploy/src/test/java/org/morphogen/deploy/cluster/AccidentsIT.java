@@ -9,6 +9,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -21,8 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.join.JoinToken;
+import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -51,12 +56,11 @@ class AccidentsIT {
     }
 
     @BeforeEach
-    void age() throws Exception {
+    void prepare() throws Exception {
         disk = running.add(SmallDisk.mount(folder.resolve("disk"), 640));
         parties = running.add(new AgedParties(folder, disk.folder().resolve("b")));
         a = parties.a;
         b = parties.b;
-        parties.age();
     }
 
     @AfterEach
@@ -67,6 +71,7 @@ class AccidentsIT {
     @Test
     @Tag("slow")
     void onePartyRepairsItselfAndTheOtherRejoinsIt() throws Exception {
+        parties.age();
         a.stop();
         b.stop();
         WorkFolder.remove(a.file("node"));
@@ -86,18 +91,54 @@ class AccidentsIT {
     @Test
     @Tag("long")
     void eachAccidentHeals() throws Exception {
-        String only = System.getProperty("accidents", ".*");
-        for (String name : accidents().keySet()) {
-            if (name.matches(only)) {
-                survive(name);
-            }
+        parties.age();
+        for (String name : System.getProperty(
+                        "accidents", String.join(",", accidents().keySet()))
+                .split(",", -1)) {
+            survive(name);
         }
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledIfSystemProperty(named = "released", matches = ".+")
+    void theAdviceLeadsThroughARenewalBesideTheLastReleaseAndALostFolder() throws Exception {
+        a.install(Path.of(System.getProperty("released"), "morphogen"));
+        parties.age();
+        long block = announceRenewal();
+        parties.follow(6);
+        b.awaitLine("'morphogen admin --config " + b.file("admin.yaml") + " publish renewed-" + block + " --pause'");
+        a.awaitLine("RENEWAL_FAILED");
+        for (PartyService party : List.of(a, b)) {
+            Launched published = party.admin("publish", "renewed-" + block, "--pause");
+            assertThat(published.code()).as(published.err()).isZero();
+        }
+        awaitGeneration(block);
+
+        a.stop();
+        a.install(TestLauncher.path());
+        parties.start(a);
+        parties.awaitAgreement();
+        await().atMost(Duration.ofMinutes(10)).until(() -> Files.exists(JoinToken.receivedIn(a.file("snapshots"))));
+
+        a.stop();
+        WorkFolder.remove(a.file(""));
+        parties.start(a);
+        await().atMost(PartyService.TIMEOUT)
+                .untilAsserted(() -> assertThat(a.output())
+                        .contains("delete " + a.file("snapshots/first"), "give --join in place of --state"));
+        a.awaitExit();
+        WorkFolder.remove(a.file("snapshots/first"));
+        parties.joinBack();
+        parties.start(a);
+        parties.awaitAgreement();
     }
 
     @Test
     @Tag("soak")
     @Timeout(value = 3, unit = TimeUnit.HOURS)
     void accidentsInAnyOrderHeal() throws Exception {
+        parties.age();
         List<String> names = List.copyOf(accidents().keySet());
         for (int left = Integer.getInteger("morphogen.accidents", 45); left > 0; left--) {
             survive(names.get(random.nextInt(names.size())));
@@ -118,15 +159,18 @@ class AccidentsIT {
         all.put("disturbed-renewal", this::disturbedRenewal);
         all.put("absence", () -> whileStopped(this::longAbsence));
         all.put("disturbed-rejoin", this::disturbedRejoin);
+        all.put("small-files", () -> whileStopped(this::damageSmallFiles));
         return all;
     }
 
     private void survive(String name) throws Exception {
         parties.awaitAgreement();
         time.reset().start();
+        parties.takeLongestOutage();
         Objects.requireNonNull(accidents().get(name)).happen();
         parties.awaitAgreement();
-        System.out.println(name + ": " + time.elapsed().toSeconds() + " s\n" + b.output());
+        System.out.println(name + ": " + time.elapsed().toSeconds() + " s, lookups failed for "
+                + parties.takeLongestOutage().toMillis() + " ms\n" + b.output());
     }
 
     private void hungNode() throws IOException {
@@ -161,7 +205,7 @@ class AccidentsIT {
         a.stop();
         whileStopped(this::flipCheckpointBit);
         parties.follow(1, b);
-        assertThat(b.output()).doesNotContain("lost rows", "Loading the party's snapshot");
+        assertThat(b.output()).doesNotContain("lost rows", "rebuilt from the node", "Loading the party's snapshot");
         parties.start(a);
     }
 
@@ -259,6 +303,18 @@ class AccidentsIT {
         accident.happen();
         time.reset().start();
         parties.start(b);
+    }
+
+    /** Spares rows, logs, copies and the tokens. */
+    private void damageSmallFiles() throws IOException {
+        List<Path> small = new ArrayList<>(files("node", "(cluster|term|held|manifest)\\.json|node-id|.*\\.index"));
+        small.addAll(files("", "notified\\.json|\\.(last-view|load)-.*|.*\\.(yaml|pid|gz)"));
+        for (Path file : small) {
+            if (Files.size(file) > 0) {
+                flipBit(file, random.nextLong(Files.size(file)));
+            }
+        }
+        flipBit(b.file("party.json"), 0);
     }
 
     private void flipCheckpointBit() throws IOException {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
@@ -65,7 +66,10 @@ final class AgedParties implements AutoCloseable {
     private final Endpoint metrics;
     private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
     private final Map<Long, Long> balances = new ConcurrentHashMap<>();
+    private final AtomicLong longestGapNanos = new AtomicLong();
+    private volatile long answeredNanos;
     private volatile long lookedUpAt;
+    private List<String> firstSource;
 
     /** Starts geth alone. {@code second} is the folder of b. */
     AgedParties(Path folder, Path second) throws Exception {
@@ -75,6 +79,7 @@ final class AgedParties implements AutoCloseable {
         geth = running.add(Geth.start(GethParties.program(), folder.resolve("geth"), ports.next()));
         a = running.add(new PartyService(folder.resolve("a"), ports));
         b = running.add(new PartyService(second, folder.resolve("b.log"), ports));
+        firstSource = List.of("--state=" + genesis, "--other=" + b.listen());
         metrics = ports.next();
         webhook = running.add(
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0),
@@ -105,6 +110,11 @@ final class AgedParties implements AutoCloseable {
         loseArchive(b);
     }
 
+    /** Has the first party's command name the second party in place of a state. */
+    void joinBack() {
+        firstSource = List.of("--join=" + b.listen(), "--token-file=" + b.file("join-token"));
+    }
+
     /** Gives the party's one command. */
     void start(PartyService party, String... more) throws IOException {
         List<String> options = new ArrayList<>(List.of(
@@ -117,7 +127,7 @@ final class AgedParties implements AutoCloseable {
                 "--set=node.memory=6MiB"));
         options.addAll(
                 party.equals(a)
-                        ? List.of("--state=" + genesis, "--other=" + b.listen())
+                        ? firstSource
                         : List.of(
                                 "--join=" + a.listen(),
                                 "--token-file=" + a.file("join-token"),
@@ -175,14 +185,12 @@ final class AgedParties implements AutoCloseable {
 
     private void awaitServing() {
         long block = geth.head();
-        for (PartyService party : List.of(a, b)) {
-            await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofSeconds(1))
-                    .untilAsserted(() -> assertThat(feedJoin(party) >= block
-                                    && get(party.listen(), "/readyz").contains("\"ready\""))
-                            .as(party.output())
-                            .isTrue());
-        }
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+            assertThat(Math.min(feedJoin(a), feedJoin(b)))
+                    .as("%s%n%s", a.output(), b.output())
+                    .isGreaterThanOrEqualTo(block);
+            assertThat(get(b.listen(), "/readyz")).contains("\"ready\"");
+        });
     }
 
     /** A join may need a later check of the load, and this chain makes blocks only on demand. Returns the party's head. */
@@ -197,6 +205,11 @@ final class AgedParties implements AutoCloseable {
 
     static long head(PartyService party) {
         return party.status().getView().getServing().getHead().getBlockNumber();
+    }
+
+    /** Returns the longest time between two answers since the last call. */
+    Duration takeLongestOutage() {
+        return Duration.ofNanos(longestGapNanos.getAndSet(0));
     }
 
     String metrics() {
@@ -223,6 +236,9 @@ final class AgedParties implements AutoCloseable {
             if (found.balance().longValueExact() != balance) {
                 wrong.add(found.balance() + " at block " + block);
             }
+            long now = System.nanoTime();
+            longestGapNanos.accumulateAndGet(now - answeredNanos, Math::max);
+            answeredNanos = now;
             lookedUpAt = block;
         } catch (MorphogenException e) {
             if (e.reason() == FailureReason.PROOF_INVALID || e.reason() == FailureReason.PARTY_MISBEHAVES) {

@@ -29,6 +29,7 @@ final class PartyService implements AutoCloseable {
     private final Path folder;
     private final Path log;
     private final Endpoint listen;
+    private Path launcher = TestLauncher.path();
     private Optional<ChildProcess> process = Optional.empty();
 
     PartyService(Path folder, FreePorts ports) {
@@ -51,6 +52,11 @@ final class PartyService implements AutoCloseable {
         return listen;
     }
 
+    /** Sets the release that the next start runs. */
+    void install(Path release) {
+        launcher = release;
+    }
+
     Path file(String name) {
         return folder.resolve(name);
     }
@@ -59,15 +65,19 @@ final class PartyService implements AutoCloseable {
         Files.deleteIfExists(log);
         List<String> command = new ArrayList<>(List.of("party", "--folder=" + folder, "--listen=" + listen));
         command.addAll(List.of(options));
-        process = Optional.of(ChildProcess.start(TestLauncher.path(), "party", log, command));
+        process = Optional.of(ChildProcess.start(launcher, "party", log, command));
     }
 
     /** Runs a command that must fail, and returns its one message. */
     String refusal(String... options) throws IOException {
         start(options);
-        await().atMost(TIMEOUT).until(() -> !process.orElseThrow().isAlive());
+        awaitExit();
         assertThat(output()).containsOnlyOnce("error: ").doesNotContain("Exception");
         return output().substring(output().indexOf("error: "));
+    }
+
+    void awaitExit() {
+        await().atMost(TIMEOUT).until(() -> !process.orElseThrow().isAlive());
     }
 
     String output() throws IOException {
@@ -105,7 +115,7 @@ final class PartyService implements AutoCloseable {
                 .orElseThrow();
     }
 
-    private ProcessHandle handle() {
+    ProcessHandle handle() {
         return ProcessHandle.of(process.orElseThrow().pid()).orElseThrow();
     }
 
@@ -145,7 +155,7 @@ final class PartyService implements AutoCloseable {
         ProcessHandle party = handle();
         List<ProcessHandle> children = party.children().toList();
         party.destroy();
-        await().atMost(TIMEOUT).until(() -> !process.orElseThrow().isAlive());
+        awaitExit();
         assertThat(children).noneMatch(ProcessHandle::isAlive);
     }
 

@@ -1,0 +1,78 @@
+package org.morphogen.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.deploy.launch.Launched;
+
+/** Needs 12 GB of memory and 25 GB of disk. */
+@Tag("soak")
+@Tag("alone")
+class SlowRestartIT {
+    private static final int KEYS = 1_760_000;
+    private static final long BYTES_PER_SECOND = 50_000_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void theSupervisorLetsANodeLoadEightGigabytes() throws Exception {
+        Path state = Files.writeString(
+                folder.resolve("genesis.json"), SyntheticState.random(1, 10, 10).genesis());
+        String[] options = {"--state=" + state, "--memory=16GiB"};
+        try (FreePorts ports = new FreePorts();
+                SlowDisk disk = SlowDisk.limit(folder, BYTES_PER_SECOND);
+                PartyService party = new PartyService(folder.resolve("a"), ports)) {
+            party.start(options);
+            party.awaitLine("SERVING");
+            build(party.file("snapshots/large"));
+            Launched published =
+                    party.admin("publish", "large", "--pause", "--force", "--timeout=" + TIMEOUT.toSeconds());
+            assertThat(published.code()).as(published.err()).isZero();
+            party.stop();
+            assertThat(FileUtils.sizeOfDirectory(party.file("node").toFile())).isGreaterThan(8_000_000_000L);
+            SlowDisk.uncache(party.file("node"));
+
+            party.start(options);
+            disk.add(party.handle());
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(party.output()).contains("SERVING"));
+            assertThat(party.output()).doesNotContain("Restarting", "lost", "DOWN");
+            System.out.println(party.output());
+        }
+    }
+
+    private void build(Path snapshot) throws Exception {
+        Path table = Files.write(
+                folder.resolve("large.csv"),
+                Stream.concat(Stream.of("key,value"), IntStream.range(0, KEYS).mapToObj("0x%08x,0x01"::formatted))
+                        .toList());
+        String hash = "0x" + "ab".repeat(32);
+        Launched built = Launched.inJvm(
+                "snapshot",
+                "build",
+                "--out=" + snapshot,
+                "--block-number=1",
+                "--block-hash=" + hash,
+                "--state-root=" + hash,
+                "--table=large",
+                "--schema=bytes-4096",
+                "--input=" + table);
+        assertThat(built.code()).as(built.err()).isZero();
+    }
+}
