@@ -2,18 +2,13 @@ package org.morphogen.coordinator.renewal;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.disk.ChecksummedFile;
 import org.morphogen.snapshot.Manifest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,11 +35,10 @@ public final class LoadHistory {
         this.known = read(file);
     }
 
-    /** The file is in gzip's format for its checksum. */
     private static Optional<Checks> read(Path file) {
-        try (InputStream bytes = Files.newInputStream(file);
-                InputStream json = new GZIPInputStream(bytes)) {
-            return Optional.of(JSON.readValue(json.readAllBytes(), Checks.class));
+        Optional<byte[]> json = ChecksummedFile.read(file);
+        try {
+            return json.isPresent() ? Optional.of(JSON.readValue(json.get(), Checks.class)) : Optional.empty();
         } catch (IOException e) {
             LOG.debug("No earlier check of the tables' load is known", e);
             return Optional.empty();
@@ -86,9 +80,7 @@ public final class LoadHistory {
 
     private void write(Checks checks) {
         try {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            JSON.writeValue(new GZIPOutputStream(bytes), checks);
-            DurableFile.write(file, bytes.toByteArray());
+            ChecksummedFile.write(file, JSON.writeValueAsBytes(checks));
         } catch (IOException e) {
             LOG.warn("The tables' load is not noted in {}: {}", file, e.toString());
         }

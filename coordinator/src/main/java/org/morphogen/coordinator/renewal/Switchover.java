@@ -116,11 +116,15 @@ public final class Switchover {
             return true;
         }
         if (other == OtherPartyReadiness.MANUAL) {
-            throw needsOperator(
-                    next, "the other party cannot say when it switches: it runs 0.6.0 or earlier, or is not named");
+            throw needsOperator(next);
         }
         if (!isWithin(MAX_QUIET_WAIT, verifiedNanos)) {
-            throw needsOperator(next, "the other party has not been ready for the next one in two days");
+            // The other party may have missed the block, and a pause here would then stop all lookups.
+            throw FailureReason.CAPACITY_LACKING
+                    .because(
+                            "The nodes have room for one generation, and the other party has not been ready for the next one in two days.")
+                    .advising(
+                            "Ask its operator why. If it cannot build that snapshot, run 'morphogen admin renew' at both parties.");
         }
         return false;
     }
@@ -148,9 +152,10 @@ public final class Switchover {
         }
     }
 
-    private static MorphogenException needsOperator(SnapshotDirectory next, String why) {
+    private static MorphogenException needsOperator(SnapshotDirectory next) {
         return FailureReason.CAPACITY_LACKING
-                .because("The nodes have room for one generation, and " + why + ".")
+                .because(
+                        "The nodes have room for one generation, and the other party cannot say when it switches: it runs 0.6.0 or earlier, or is not named.")
                 .advising("Agree on a time with its operator, and then run 'morphogen admin publish "
                         + next.folder().getFileName() + " --pause'.");
     }

@@ -101,7 +101,9 @@ class SwitchoverTest {
         assertThat(refusal(Room.NEEDS_PAUSE)).contains("0.6.0", "'morphogen admin publish renewed-7 --pause'");
         other = OtherPartyReadiness.NOT_READY;
         nanos += Duration.ofDays(2).toNanos();
-        assertThat(refusal(Room.NEEDS_PAUSE)).contains("two days", "'morphogen admin publish renewed-7 --pause'");
+        assertThat(refusal(Room.NEEDS_PAUSE))
+                .contains("two days", "'morphogen admin renew' at both")
+                .doesNotContain("--pause");
         assertThat(published).isEmpty();
     }
 

@@ -103,7 +103,7 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
         return Optional.empty();
     }
 
-    /** Whether all clients are in sync, and none can feed the block after this one any more. */
+    /** Whether the main client answers, all that answer are in sync, and none can feed the block after this one any more. */
     boolean isBeyondHistory(long block) throws InterruptedException {
         for (URI url : options.executionClients()) {
             try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
@@ -112,7 +112,9 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
                     return false;
                 }
             } catch (MorphogenException _) {
-                return false;
+                if (url.equals(options.executionClients().getFirst())) {
+                    return false;
+                }
             }
         }
         return true;

@@ -64,6 +64,7 @@ public final class Party implements AutoCloseable {
     /** Runs the party until another thread closes it, or until its set-up fails. */
     public void run() throws InterruptedException {
         try {
+            folder.repairRecord();
             if (options.writeSettings.isPresent()) {
                 writeSettings(options.writeSettings.get());
             } else {
@@ -140,6 +141,10 @@ public final class Party implements AutoCloseable {
         }
         progress.say((source.isPresent() ? "Setting up a party in " : "Starting the party in ") + folder.root() + ".");
         WorkFolder.remove(folder.scratch());
+        folder.finishRejoin();
+        if (source.isEmpty()) {
+            awaitRoom();
+        }
         options.ports().requireFree(options.listen());
         PartyRecord last = folder.read();
         Capacity capacity = new Capacity(Capacity.memoryBytes(options.memory(), last), folder.diskBytes());
@@ -157,6 +162,18 @@ public final class Party implements AutoCloseable {
             folder.write(new PartyRecord(last.party(), last.joined(), chain, capacity.memoryBytes(), last.published()));
         }
         return startServers(supervisor, capacity);
+    }
+
+    /** Ending instead would call nobody, since a message that cannot be noted would be repeated at every start. */
+    private void awaitRoom() throws InterruptedException {
+        while (folder.isFull()) {
+            progress.warnOnce(PartyWatch.diskFull(folder));
+            progress.health(PartyHealth.down(PartyHealth.Code.DISK_FULL));
+            if (closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw FailureReason.UNAVAILABLE.because("The party is stopping.");
+            }
+        }
+        progress.health(PartyHealth.down(PartyHealth.Code.STARTING));
     }
 
     private void obtainCertificate(PublicPort port) {

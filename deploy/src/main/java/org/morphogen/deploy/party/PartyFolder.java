@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.disk.SpareCopy;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.disk.WriteLock;
 import org.morphogen.snapshot.Manifest;
@@ -33,7 +36,7 @@ record PartyFolder(Path root) {
     private static final long MIN_FREE_BYTES = 8 << 20;
 
     /** What the coordinator keeps of generations beside their snapshots. The block archive does not depend on them. */
-    private static final Pattern OF_GENERATIONS = Pattern.compile("first|\\.(last-view|join|change-lists)-.*");
+    private static final Pattern OF_GENERATIONS = Pattern.compile("first|\\.(last-view|load|join|change-lists)-.*");
 
     private static final int TOKEN_BYTES = 32;
     private static final ObjectMapper JSON = new ObjectMapper()
@@ -65,6 +68,10 @@ record PartyFolder(Path root) {
         for (Path folder : List.of(snapshots(), logs(), run())) {
             Files.createDirectories(folder);
         }
+        // A coordinator does not start with a damaged token. The other party gets the new one by the exchange.
+        if (Files.isReadable(joinToken()) && !TokenExchange.hasToken(joinToken())) {
+            DurableFile.move(joinToken(), root.resolve("join-token.damaged"));
+        }
         if (!Files.exists(joinToken())) {
             byte[] token = new byte[TOKEN_BYTES];
             new SecureRandom().nextBytes(token);
@@ -84,9 +91,16 @@ record PartyFolder(Path root) {
         }
     }
 
+    /** Call it before anything reads the record. */
+    void repairRecord() {
+        SpareCopy.repair(recordFile());
+    }
+
     PartyRecord read() throws IOException {
         try {
-            return Files.exists(recordFile()) ? readEither() : PartyRecord.NEW;
+            return Files.exists(recordFile())
+                    ? JSON.readValue(recordFile().toFile(), PartyRecord.class)
+                    : PartyRecord.NEW;
         } catch (JacksonException e) {
             throw FailureReason.STORAGE_FAILED
                     .because(recordFile() + " is damaged.")
@@ -97,20 +111,8 @@ record PartyFolder(Path root) {
         }
     }
 
-    private PartyRecord readEither() throws IOException {
-        try {
-            return JSON.readValue(recordFile().toFile(), PartyRecord.class);
-        } catch (JacksonException e) {
-            if (Files.notExists(recordCopy())) {
-                throw e;
-            }
-            return JSON.readValue(recordCopy().toFile(), PartyRecord.class);
-        }
-    }
-
     void write(PartyRecord record) throws IOException {
-        DurableFile.write(recordFile(), JSON.writeValueAsBytes(record));
-        DurableFile.write(recordCopy(), JSON.writeValueAsBytes(record));
+        SpareCopy.write(recordFile(), JSON.writeValueAsBytes(record));
     }
 
     /** Returns whether the party has its snapshot, so that its number and its chain are settled. */
@@ -142,9 +144,11 @@ record PartyFolder(Path root) {
                         .sum();
     }
 
-    /** Whether the disk has next to no room. One that tells no size never counts as full. */
+    /** Whether a disk of the party has next to no room. One that tells no size never counts as full. */
     boolean isFull() {
-        return root.toFile().getTotalSpace() > 0 && root.toFile().getUsableSpace() < MIN_FREE_BYTES;
+        return Stream.of(root, snapshots(), node(), zooKeeper())
+                .map(Path::toFile)
+                .anyMatch(disk -> disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES);
     }
 
     /**
@@ -165,6 +169,18 @@ record PartyFolder(Path root) {
                                 .matcher(String.valueOf(file.getFileName()))
                                 .matches());
         DurableFile.move(rejoined(), firstSnapshot());
+    }
+
+    /** Whether {@link #finishRejoin} can rename the snapshot, which fails across mounts. */
+    boolean canFinishRejoin() throws IOException {
+        Path trial = Files.write(root.resolve(".rename"), new byte[0]);
+        try {
+            Files.delete(Files.move(trial, snapshots().resolve(".rename"), StandardCopyOption.ATOMIC_MOVE));
+            return true;
+        } catch (AtomicMoveNotSupportedException _) {
+            Files.delete(trial);
+            return false;
+        }
     }
 
     private static void removeFrom(Path folder, Predicate<Path> unwanted) throws IOException {
@@ -257,9 +273,5 @@ record PartyFolder(Path root) {
 
     private Path recordFile() {
         return root.resolve("party.json");
-    }
-
-    private Path recordCopy() {
-        return root.resolve("party.json.copy");
     }
 }

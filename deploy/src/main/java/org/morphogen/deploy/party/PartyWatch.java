@@ -83,12 +83,13 @@ final class PartyWatch {
     private void reportDisk() {
         if (diskFull != folder.isFull()) {
             diskFull = !diskFull;
-            progress.say(
-                    diskFull
-                            ? "warning: DISK_FULL: The disk of " + folder.root()
-                                    + " is full. Make room outside that folder, or enlarge the disk; the party then goes on by itself."
-                            : "The disk has room again.");
+            progress.say(diskFull ? "warning: " + diskFull(folder) : "The disk has room again.");
         }
+    }
+
+    static String diskFull(PartyFolder folder) {
+        return "DISK_FULL: The disk of " + folder.root()
+                + " is full. Make room outside that folder, or enlarge the disk; the party then goes on by itself.";
     }
 
     private void publish(PartyStatus status, AdminClient admin) throws IOException {

@@ -61,6 +61,9 @@ final class Rejoin implements Healing.LastResort {
         if (options.executionClients().isEmpty()) {
             throw obstacle("A trial has no chain to verify a snapshot by.", "Start it again in a new --folder.");
         }
+        if (!folder.canFinishRejoin()) {
+            throw obstacle(folder.snapshots() + " is mounted apart from its folder.", "Move both onto one disk.");
+        }
         RejoinRules rules = new RejoinRules(folder.manifests());
         rules.requireReplaceable();
         PartyName other =

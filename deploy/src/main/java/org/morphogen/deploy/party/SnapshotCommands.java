@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.lifecycle.MonotonicClock;
 
 /** Runs {@code morphogen snapshot} in a process of its own, which returns its large heap when it ends. */
 record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
@@ -20,7 +21,10 @@ record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
                     + DurableFile.writePrivate(
                             folder.run().resolve("snapshot.args"), "\"--ethereum-node=" + client.get() + "\"\n"));
         }
-        return supervisor.run(command);
+        // A build may wait for a named pipe for as long as it likes.
+        return arguments[0].equals("build")
+                ? supervisor.run(command)
+                : supervisor.runWatched(command, MonotonicClock.SYSTEM);
     }
 
     void stop() {

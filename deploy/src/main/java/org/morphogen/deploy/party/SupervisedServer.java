@@ -6,12 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
 import org.morphogen.transport.Backoff;
 
 /** Runs a server, and starts it again whenever it ends or hangs. Thread-safe. */
@@ -63,7 +61,8 @@ final class SupervisedServer implements AutoCloseable {
                 long startNanos = clock.nanos();
                 Supervisor.Exit exit;
                 try {
-                    exit = await(failures == 0 ? first : spawn());
+                    exit = Supervisor.awaitUnlessHung(
+                            failures == 0 ? first : spawn(), log::append, answers, clock, HangDetector.INTERVAL);
                 } catch (IOException e) {
                     exit = new Supervisor.Exit(ExitCode.FAILED, e + ".");
                 }
@@ -80,22 +79,6 @@ final class SupervisedServer implements AutoCloseable {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private Supervisor.Exit await(Process process) throws IOException, InterruptedException {
-        HangDetector detector = new HangDetector();
-        AtomicBoolean hung = new AtomicBoolean();
-        PeriodicTask.Step probe = () -> {
-            detector.observe(answers.getAsBoolean(), HangDetector.Work.of(process.toHandle()));
-            if (detector.hangs()) {
-                hung.set(true);
-                process.toHandle().destroyForcibly();
-            }
-        };
-        try (var _ = PeriodicTask.start("probe-" + arguments.getFirst(), clock, HangDetector.INTERVAL, probe)) {
-            Supervisor.Exit exit = Supervisor.await(process, log::append);
-            return hung.get() ? new Supervisor.Exit(exit.code(), "It hung, and was killed.") : exit;
         }
     }
 

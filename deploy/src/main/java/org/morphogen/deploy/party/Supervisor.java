@@ -16,9 +16,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.cluster.ChildProcess;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
 
 /** Runs {@code morphogen} commands as child processes, and stops them all. Thread-safe. */
 final class Supervisor implements AutoCloseable {
@@ -87,11 +92,24 @@ final class Supervisor implements AutoCloseable {
 
     /** Runs a command to its end, and shows its output but for its error. */
     Exit run(List<String> arguments) throws IOException, InterruptedException {
-        return await(start(arguments), line -> {
-            if (!line.startsWith(ERROR) && !line.startsWith("WARNING: Using incubator")) {
-                out.accept("  " + line);
-            }
-        });
+        return await(start(arguments), this::show);
+    }
+
+    /** Like {@link #run}, but kills a command that does no work at all for several minutes. */
+    Exit runWatched(List<String> arguments, MonotonicClock clock) throws IOException, InterruptedException {
+        Process process = start(arguments);
+        AtomicReference<HangDetector.Work> last = new AtomicReference<>(new HangDetector.Work(Duration.ZERO, 0));
+        BooleanSupplier works = () -> {
+            HangDetector.Work now = HangDetector.Work.of(process.toHandle());
+            return !now.equals(last.getAndSet(now));
+        };
+        return awaitUnlessHung(process, this::show, works, clock, Duration.ofMinutes(1));
+    }
+
+    private void show(String line) {
+        if (!line.startsWith(ERROR) && !line.startsWith("WARNING: Using incubator")) {
+            out.accept("  " + line);
+        }
     }
 
     /** Ends the last command of this name if it still runs, and waits for that. */
@@ -123,7 +141,25 @@ final class Supervisor implements AutoCloseable {
         return builder.start();
     }
 
-    static Exit await(Process process, Consumer<String> lines) throws IOException, InterruptedException {
+    static Exit awaitUnlessHung(
+            Process process, Consumer<String> lines, BooleanSupplier answers, MonotonicClock clock, Duration interval)
+            throws IOException, InterruptedException {
+        HangDetector detector = new HangDetector();
+        AtomicBoolean hung = new AtomicBoolean();
+        PeriodicTask.Step probe = () -> {
+            detector.observe(answers.getAsBoolean(), HangDetector.Work.of(process.toHandle()));
+            if (detector.hangs()) {
+                hung.set(true);
+                process.toHandle().destroyForcibly();
+            }
+        };
+        try (var _ = PeriodicTask.start("probe-" + process.pid(), clock, interval, probe)) {
+            Exit exit = await(process, lines);
+            return hung.get() ? new Exit(exit.code(), "It hung, and was killed.") : exit;
+        }
+    }
+
+    private static Exit await(Process process, Consumer<String> lines) throws IOException, InterruptedException {
         String error = "";
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {

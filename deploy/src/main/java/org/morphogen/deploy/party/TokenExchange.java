@@ -72,7 +72,7 @@ final class TokenExchange {
                 .toList();
     }
 
-    private static boolean hasToken(Path file) {
+    static boolean hasToken(Path file) {
         try {
             JoinToken.check(file);
             return true;

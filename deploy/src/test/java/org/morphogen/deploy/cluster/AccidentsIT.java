@@ -149,6 +149,7 @@ class AccidentsIT {
         SequencedMap<String, Accident> all = new LinkedHashMap<>();
         all.put("hung-node", this::hungNode);
         all.put("full-disk", this::fullDisk);
+        all.put("start-on-full-disk", this::startOnFullDisk);
         all.put("chunk", this::damagedChunkWithoutTheOtherParty);
         all.put("zookeeper", () -> whileStopped(this::flipZooKeeperBit));
         all.put(
@@ -194,6 +195,13 @@ class AccidentsIT {
             return !zooKeeper.isAlive();
         });
         awaitNotification("DISK_FULL");
+        disk.free();
+        time.reset().start();
+    }
+
+    private void startOnFullDisk() throws Exception {
+        whileStopped(disk::exhaust);
+        b.awaitLine("DISK_FULL");
         disk.free();
         time.reset().start();
     }
@@ -305,16 +313,15 @@ class AccidentsIT {
         parties.start(b);
     }
 
-    /** Spares rows, logs, copies and the tokens. */
+    /** Spares rows, logs, spare copies and the other party's token. */
     private void damageSmallFiles() throws IOException {
         List<Path> small = new ArrayList<>(files("node", "(cluster|term|held|manifest)\\.json|node-id|.*\\.index"));
-        small.addAll(files("", "notified\\.json|\\.(last-view|load)-.*|.*\\.(yaml|pid|gz)"));
+        small.addAll(files("", "(notified|party)\\.json|join-token|\\.(last-view|load)-.*|.*\\.(yaml|pid|gz)"));
         for (Path file : small) {
             if (Files.size(file) > 0) {
                 flipBit(file, random.nextLong(Files.size(file)));
             }
         }
-        flipBit(b.file("party.json"), 0);
     }
 
     private void flipCheckpointBit() throws IOException {

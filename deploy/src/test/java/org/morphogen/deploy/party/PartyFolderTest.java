@@ -119,4 +119,21 @@ class PartyFolderTest {
             assertThat(party.firstSnapshot().resolve("new")).exists();
         }
     }
+
+    @Test
+    void outlivesALostRecordAndADamagedToken() throws IOException {
+        PartyFolder folder = new PartyFolder(root);
+        PartyRecord record = new PartyRecord(1, true, "1 (mainnet)", 7, true);
+        folder.open().close();
+        folder.write(record);
+        Files.delete(root.resolve("party.json"));
+        Files.writeString(folder.joinToken(), "!");
+
+        folder.repairRecord();
+        folder.open().close();
+
+        assertThat(folder.read()).isEqualTo(record);
+        assertThat(folder.joinToken()).content().hasSize(65);
+        assertThat(root.resolve("join-token.damaged")).hasContent("!");
+    }
 }

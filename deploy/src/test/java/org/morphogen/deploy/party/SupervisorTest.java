@@ -19,6 +19,18 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 class SupervisorTest {
     private final List<String> lines = new ArrayList<>();
 
+    private final MonotonicClock hurried = new MonotonicClock() {
+        @Override
+        public long nanos() {
+            return 0;
+        }
+
+        @Override
+        public void sleep(Duration time) throws InterruptedException {
+            Thread.sleep(1);
+        }
+    };
+
     @TempDir
     private Path root;
 
@@ -66,17 +78,7 @@ class SupervisorTest {
 
     @Test
     void aServerThatHangsIsKilledAndStartedAgain() throws Exception {
-        MonotonicClock hurried = new MonotonicClock() {
-            @Override
-            public long nanos() {
-                return 0;
-            }
 
-            @Override
-            public void sleep(Duration time) throws InterruptedException {
-                Thread.sleep(1);
-            }
-        };
         Path first = root.resolve("launcher.first");
         List<Supervisor.Exit> exits = new CopyOnWriteArrayList<>();
         try (Supervisor supervisor =
@@ -92,6 +94,14 @@ class SupervisorTest {
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(root.resolve("launcher.second")));
         }
         assertThat(exits).containsExactly(new Supervisor.Exit(137, "It hung, and was killed."));
+    }
+
+    @Test
+    void aVerificationThatHangsIsKilled() throws Exception {
+        try (Supervisor supervisor = supervisor("kill -STOP $$")) {
+            assertThat(supervisor.runWatched(List.of("snapshot"), hurried))
+                    .isEqualTo(new Supervisor.Exit(137, "It hung, and was killed."));
+        }
     }
 
     @Test

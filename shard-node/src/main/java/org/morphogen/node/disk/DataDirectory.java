@@ -23,8 +23,7 @@ import org.morphogen.server.disk.DurableFile;
  *
  * <pre>
  * lock                      locked by the process that uses the folder
- * cluster.json              the cluster that the rows belong to
- * cluster.json.copy         read if that file is damaged
+ * cluster.json              the cluster that the rows belong to, with a spare copy
  * node-id                   the id with which the node started last
  * term.json                 newest term that a leader has sent
  * generations/0000000001/   a {@link GenerationFolder} for each generation
@@ -68,10 +67,6 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the file with the id of the cluster that the node's rows belong to. */
     public Path clusterFile() {
         return root.resolve("cluster.json");
-    }
-
-    public Path clusterCopy() {
-        return root.resolve("cluster.json.copy");
     }
 
     /**

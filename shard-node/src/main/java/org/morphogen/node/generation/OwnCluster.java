@@ -1,20 +1,18 @@
 package org.morphogen.node.generation;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.disk.DataDirectory;
 import org.morphogen.server.cluster.ClusterId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.morphogen.server.disk.SpareCopy;
 
 /**
  * The cluster that this node's rows belong to, kept on disk. A node without rows joins the first cluster that assigns
  * chunks to it; from then on it refuses commands of other clusters. Thread-safe.
  */
 public final class OwnCluster {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnCluster.class);
     private static final JsonRecordFile<Belonging> FILE = new JsonRecordFile<>(Belonging.class);
 
     private final DataDirectory directory;
@@ -24,41 +22,26 @@ public final class OwnCluster {
     private record Belonging(String clusterId) {}
 
     /**
-     * Reads the node's cluster from disk. Fails with STORAGE_FAILED if the file and its copy are damaged, since a wrong guess could
+     * Reads the node's cluster from disk. Fails with STORAGE_FAILED if the file is damaged, since a wrong guess could
      * cost the node its rows.
      */
     OwnCluster(DataDirectory directory, TermFence term) {
         this.directory = directory;
         this.term = term;
         this.id = read(directory);
-        try {
-            id.ifPresent(this::write);
-        } catch (MorphogenException e) {
-            LOG.warn("{}", e.explain());
-        }
-    }
-
-    private void write(ClusterId cluster) {
-        FILE.write(directory.clusterCopy(), new Belonging(cluster.hex()));
-        FILE.write(directory.clusterFile(), new Belonging(cluster.hex()));
     }
 
     private static Optional<ClusterId> read(DataDirectory directory) {
-        try {
-            return read(directory.clusterFile());
-        } catch (MorphogenException e) {
-            ClusterId copied = read(directory.clusterCopy()).orElseThrow(() -> e);
-            LOG.error("{} is damaged, so its copy is used. Check this machine's disk.", directory.clusterFile());
-            return Optional.of(copied);
+        // Deleting the file is a way to make the node forget its cluster.
+        if (Files.exists(directory.clusterFile())) {
+            SpareCopy.repair(directory.clusterFile());
         }
-    }
-
-    private static Optional<ClusterId> read(Path file) {
         try {
-            return FILE.read(file).map(kept -> new ClusterId(kept.clusterId()));
+            return FILE.read(directory.clusterFile()).map(kept -> new ClusterId(kept.clusterId()));
         } catch (IllegalArgumentException e) {
-            throw FailureReason.STORAGE_FAILED.because(file + " is damaged: " + e.getMessage()
-                    + ". Write the id that the party's other nodes have in theirs.");
+            throw FailureReason.STORAGE_FAILED.because(
+                    directory.clusterFile() + " is damaged: " + e.getMessage()
+                            + ". Write the id that the party's other nodes have in theirs; without other nodes, delete the file.");
         }
     }
 
@@ -101,7 +84,8 @@ public final class OwnCluster {
         } else if (!id.equals(Optional.of(caller))) {
             // Forgets the newest leader's term, since terms of the old cluster have no meaning in the new one.
             term.forget();
-            write(caller);
+            FILE.write(directory.clusterFile(), new Belonging(caller.hex()));
+            SpareCopy.repair(directory.clusterFile());
             id = Optional.of(caller);
         }
     }

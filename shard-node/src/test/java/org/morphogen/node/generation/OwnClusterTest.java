@@ -21,15 +21,16 @@ class OwnClusterTest {
     @Test
     void outlivesDamageToEitherOfItsFilesButNotToBoth() throws IOException {
         try (DataDirectory directory = DataDirectory.open(folder)) {
+            Path copy = folder.resolve("cluster.json.copy");
             TermFence term = TermFence.open(directory.termFile());
             new OwnCluster(directory, term).join(CLUSTER);
-            for (Path file : List.of(directory.clusterFile(), directory.clusterCopy(), directory.clusterFile())) {
-                Files.writeString(file, "{\"clusterId\":\"q\"}");
+            for (Path file : List.of(directory.clusterFile(), copy, directory.clusterFile())) {
+                Files.writeString(file, "{\"clusterId\":\"" + CLUSTER.hex().replaceFirst("a", "c") + "\"}");
                 assertThat(new OwnCluster(directory, term).id()).contains(CLUSTER);
             }
 
             Files.writeString(directory.clusterFile(), "{");
-            Files.delete(directory.clusterCopy());
+            Files.delete(copy);
             assertThatThrownBy(() -> new OwnCluster(directory, term)).hasMessageContaining("cluster.json is damaged");
         }
     }
