@@ -26,10 +26,16 @@ public record SupervisedAdvice(Path adminSettings) {
 
     public PartyCondition applyTo(PartyCondition condition, ClusterView view) {
         boolean rowsLost = view.getServing().getStalled().equals(StallReason.ROWS_LOST.sentence());
+        boolean lacksBlocks = view.getServing().getStalled().equals(StallReason.NO_BLOCKS.sentence());
         PartyCondition.Builder result = condition.toBuilder();
         for (Problem.Builder problem : result.getProblemsBuilderList()) {
             if (rowsLost && problem.getKind() == Kind.HEAD_STALLED) {
                 problem.setDescription("No block is taken in, because the node has lost rows.");
+            }
+            if (lacksBlocks && problem.getKind() == Kind.HEAD_STALLED) {
+                problem.setDescription(problem.getDescription().replace(", or publish a snapshot of a newer block", ""))
+                        .setAdvice(
+                                "See that the execution client runs. If the blocks are gone for good, the party joins the other one again by itself.");
             }
             problem.setDescription(withSettings(problem.getDescription()))
                     .setAdvice(withSettings(advice(problem.getKind(), rowsLost).orElse(problem.getAdvice())));

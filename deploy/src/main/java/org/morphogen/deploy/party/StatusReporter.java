@@ -72,8 +72,10 @@ final class StatusReporter {
         if (blocksLeft > 0) {
             lines.put(
                     "forecast",
-                    "At the measured growth, the next renewal comes in about "
-                            + Math.ceilDiv(blocksLeft, LoadTrend.DAY_BLOCKS) + " days.");
+                    "At the measured growth, the next renewal comes "
+                            + (blocksLeft <= LoadTrend.DAY_BLOCKS
+                                    ? "within a day."
+                                    : "in about " + Math.ceilDiv(blocksLeft, LoadTrend.DAY_BLOCKS) + " days."));
         }
         if (condition.getState() == PartyCondition.State.SERVING) {
             lines.put("command", "Wallets read with: " + out.gatewayCommand());

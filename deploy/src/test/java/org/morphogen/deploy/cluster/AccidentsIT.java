@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -91,6 +92,10 @@ class AccidentsIT {
     @Test
     @Tag("long")
     void eachAccidentHeals() throws Exception {
+        surviveEach();
+    }
+
+    private void surviveEach() throws Exception {
         parties.age();
         for (String name : System.getProperty(
                         "accidents", String.join(",", accidents().keySet()))
@@ -138,10 +143,15 @@ class AccidentsIT {
     @Tag("soak")
     @Timeout(value = 3, unit = TimeUnit.HOURS)
     void accidentsInAnyOrderHeal() throws Exception {
-        parties.age();
-        List<String> names = List.copyOf(accidents().keySet());
-        for (int left = Integer.getInteger("morphogen.accidents", 45); left > 0; left--) {
-            survive(names.get(random.nextInt(names.size())));
+        Stopwatch run = Stopwatch.createStarted();
+        surviveEach();
+        List<String> names = new ArrayList<>();
+        while (run.elapsed().toMinutes() < Integer.getInteger("morphogen.minutes", 60)) {
+            if (names.isEmpty()) {
+                names.addAll(accidents().keySet());
+                Collections.shuffle(names, random);
+            }
+            survive(names.removeFirst());
         }
     }
 
@@ -159,6 +169,7 @@ class AccidentsIT {
         all.put("renewal", this::renewal);
         all.put("disturbed-renewal", this::disturbedRenewal);
         all.put("absence", () -> whileStopped(this::longAbsence));
+        all.put("missed-renewal", this::missedRenewal);
         all.put("disturbed-rejoin", this::disturbedRejoin);
         all.put("small-files", () -> whileStopped(this::damageSmallFiles));
         return all;
@@ -277,6 +288,13 @@ class AccidentsIT {
     private void longAbsence() throws IOException {
         parties.follow(AgedParties.BEYOND_HISTORY, a);
         parties.loseArchive(a);
+    }
+
+    /** The first party waits for the second to switch, and the second waits to join the next generation. */
+    private void missedRenewal() throws Exception {
+        announceRenewal();
+        whileStopped(this::longAbsence);
+        b.awaitLine(REJOINS);
     }
 
     /** The rejoin is forbidden, then gets a falsified snapshot, and then is killed. */

@@ -124,7 +124,7 @@ final class AgedParties implements AutoCloseable {
                 "--set=coordinator.windowEpochs=16",
                 "--set=node.windowEpochs=16",
                 "--set=node.deltaLog=64KiB",
-                "--set=node.memory=6MiB"));
+                "--set=node.memory=8MiB"));
         options.addAll(
                 party.equals(a)
                         ? firstSource
@@ -180,7 +180,13 @@ final class AgedParties implements AutoCloseable {
         assertThat(a.digestAt(block)).isEqualTo(b.digestAt(block));
         assertThat(wrong).isEmpty();
         assertThat(a.output() + b.output())
-                .doesNotContain("secret-topic", "Start ZooKeeper", "start empty nodes", "--again", "you export");
+                .doesNotContain(
+                        "secret-topic",
+                        "Start ZooKeeper",
+                        "start empty nodes",
+                        "--again",
+                        "you export",
+                        "publish a snapshot");
     }
 
     private void awaitServing() {
