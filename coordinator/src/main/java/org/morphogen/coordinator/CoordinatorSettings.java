@@ -175,7 +175,13 @@ public record CoordinatorSettings(
         Optional<Endpoint> httpListen,
 
         @Setting("Set by 'morphogen party' to its admin.yaml, so that advice leaves out what the party does by itself.")
-        Optional<Path> supervisedBy)
+        Optional<Path> supervisedBy,
+
+        @Setting(
+                value =
+                        "How long a party with room for one generation puts off its renewal for another party that does not answer. Keep it well below keepBlocks.",
+                byDefault = "2d")
+        Duration renewAloneAfter)
         implements ListenerSettings {
 
     private static final int MAX_REPLICAS = 8;
@@ -194,6 +200,7 @@ public record CoordinatorSettings(
         require(!retiredGenerationGrace.isNegative(), "retiredGenerationGrace: must not be negative");
         require(!maxBlockAge.isNegative(), "maxBlockAge: must not be negative");
         require(loadTimeout.isPositive(), "loadTimeout: must be positive");
+        require(renewAloneAfter.isPositive(), "renewAloneAfter: must be positive");
         require(healAfter.isPositive(), "healAfter: must be positive");
         require(!compareEvery.isNegative(), "compareEvery: must not be negative");
         require(

@@ -99,7 +99,8 @@ final class Maintenance implements AutoCloseable {
                 library,
                 settings.snapshots().resolve(".saving-%d-%s".formatted(settings.party(), settings.coordinatorId())));
         saver.removeLeftovers();
-        this.switchover = new Switchover(state.otherParty()::readiness, nextBlock::problem, clock);
+        this.switchover =
+                new Switchover(state.otherParty()::readiness, nextBlock::problem, settings.renewAloneAfter(), clock);
         this.reach = new SnapshotReach(
                 cluster.view()::known,
                 generation -> state.wanted().stream()

@@ -124,7 +124,8 @@ class LostRowsTest {
                         WINDOW,
                         usual.rounds(),
                         Optional.empty(),
-                        Optional.empty()),
+                        Optional.empty(),
+                        usual.renewAloneAfter()),
                 party.timings(),
                 ChainStepListener.NONE);
     }

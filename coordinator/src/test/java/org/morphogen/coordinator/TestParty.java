@@ -417,7 +417,8 @@ public final class TestParty implements AutoCloseable {
                 windowEpochs,
                 RoundSettings.NONE,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Duration.ofDays(2));
     }
 
     @Override

@@ -135,6 +135,7 @@ public final class OtherPartyWatch {
     /** Asks every coordinator now, since only the leader knows. */
     public OtherPartyReadiness readiness(Bytes32 snapshot) {
         boolean manual = settings.isEmpty();
+        OtherPartyReadiness otherwise = OtherPartyReadiness.AWAY;
         for (Endpoint coordinator :
                 settings.map(OtherPartySettings::coordinators).orElse(List.of())) {
             ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
@@ -148,13 +149,14 @@ public final class OtherPartyWatch {
                         .getReady()) {
                     return OtherPartyReadiness.READY;
                 }
+                otherwise = OtherPartyReadiness.NOT_READY;
             } catch (StatusRuntimeException e) {
                 manual |= e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
             } finally {
                 channel.shutdownNow();
             }
         }
-        return manual ? OtherPartyReadiness.MANUAL : OtherPartyReadiness.NOT_READY;
+        return manual ? OtherPartyReadiness.MANUAL : otherwise;
     }
 
     private void requireUsable(Endpoint coordinator) {

@@ -38,6 +38,7 @@ public final class Switchover {
 
     private final Function<Bytes32, OtherPartyReadiness> otherParty;
     private final Function<Manifest, Optional<String>> nextBlockProblem;
+    private final Duration aloneAfter;
     private final MonotonicClock clock;
 
     private volatile Optional<Bytes32> ready = Optional.empty();
@@ -46,6 +47,7 @@ public final class Switchover {
     private long verifiedNanos;
     private long blockCheckedNanos;
     private long askedNanos;
+    private long answeredNanos;
 
     private Optional<String> attempt = Optional.empty();
     private Optional<MorphogenException> failure = Optional.empty();
@@ -56,7 +58,9 @@ public final class Switchover {
     public Switchover(
             Function<Bytes32, OtherPartyReadiness> otherParty,
             Function<Manifest, Optional<String>> nextBlockProblem,
+            Duration aloneAfter,
             MonotonicClock clock) {
+        this.aloneAfter = aloneAfter;
         this.otherParty = otherParty;
         this.nextBlockProblem = nextBlockProblem;
         this.clock = clock;
@@ -111,8 +115,13 @@ public final class Switchover {
         }
         askedNanos = clock.nanos();
         OtherPartyReadiness other = otherParty.apply(next.digest());
+        if (other != OtherPartyReadiness.AWAY) {
+            answeredNanos = clock.nanos();
+        }
+        // Without the other party lookups fail anyway, and a longer wait would let the snapshot's next blocks expire.
         if (other == OtherPartyReadiness.READY
-                || (other == OtherPartyReadiness.NOT_READY && isWithin(MAX_JOIN_SILENCE, joinedNanos))) {
+                || !isWithin(aloneAfter, answeredNanos)
+                || (other != OtherPartyReadiness.MANUAL && isWithin(MAX_JOIN_SILENCE, joinedNanos))) {
             return true;
         }
         if (other == OtherPartyReadiness.MANUAL) {
@@ -140,6 +149,7 @@ public final class Switchover {
             }
             verified = Optional.of(next.digest());
             verifiedNanos = clock.nanos();
+            answeredNanos = verifiedNanos;
         }
         if (ready.isEmpty() || !isWithin(BETWEEN_BLOCK_CHECKS, blockCheckedNanos)) {
             ready = Optional.empty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -78,7 +79,11 @@ class RenewalTest {
                         true,
                         library,
                         new SnapshotSaver(0, () -> 1, _ -> Optional.empty(), library, folder.resolve("work")),
-                        new Switchover(_ -> OtherPartyReadiness.MANUAL, _ -> Optional.empty(), () -> nanos),
+                        new Switchover(
+                                _ -> OtherPartyReadiness.MANUAL,
+                                _ -> Optional.empty(),
+                                Duration.ofDays(2),
+                                () -> nanos),
                         () -> FailureReason.NOT_LEADER.because("Nobody leads."),
                         Optional::empty),
                 snapshots(),

@@ -33,7 +33,8 @@ class SwitchoverTest {
     private Optional<String> blockProblem = Optional.empty();
     private boolean loadFails;
     private long nanos;
-    private final Switchover switchover = new Switchover(_ -> other, _ -> blockProblem, () -> nanos);
+    private final Switchover switchover =
+            new Switchover(_ -> other, _ -> blockProblem, Duration.ofHours(10), () -> nanos);
     private SnapshotDirectory next;
 
     @BeforeEach
@@ -70,6 +71,19 @@ class SwitchoverTest {
         nanos += Duration.ofHours(1).toNanos();
         assertThat(step(Room.NEEDS_PAUSE)).isTrue();
         switchover.noteJoin();
+        assertThat(step(Room.NEEDS_PAUSE)).isFalse();
+        assertThat(published).hasSize(1);
+    }
+
+    @Test
+    void onlyAnUnbrokenAbsenceEndsTheWait() {
+        for (OtherPartyReadiness found :
+                List.of(OtherPartyReadiness.AWAY, OtherPartyReadiness.NOT_READY, OtherPartyReadiness.AWAY)) {
+            other = found;
+            assertThat(step(Room.NEEDS_PAUSE)).isTrue();
+            nanos += Duration.ofHours(6).toNanos();
+        }
+
         assertThat(step(Room.NEEDS_PAUSE)).isFalse();
         assertThat(published).hasSize(1);
     }

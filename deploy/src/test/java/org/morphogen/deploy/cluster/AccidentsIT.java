@@ -169,6 +169,7 @@ class AccidentsIT {
         all.put("renewal", this::renewal);
         all.put("disturbed-renewal", this::disturbedRenewal);
         all.put("absence", () -> whileStopped(this::longAbsence));
+        all.put("loss-at-renewal", this::lossAtARenewal);
         all.put("missed-renewal", this::missedRenewal);
         all.put("disturbed-rejoin", this::disturbedRejoin);
         all.put("small-files", () -> whileStopped(this::damageSmallFiles));
@@ -269,7 +270,11 @@ class AccidentsIT {
     }
 
     private void awaitGeneration(long block) {
-        for (PartyService party : List.of(a, b)) {
+        awaitGeneration(block, List.of(a, b));
+    }
+
+    private void awaitGeneration(long block, List<PartyService> renewing) {
+        for (PartyService party : renewing) {
             await().atMost(PartyService.TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(party.status()
@@ -291,9 +296,29 @@ class AccidentsIT {
     }
 
     /** The first party waits for the second to switch, and the second waits to join the next generation. */
-    private void missedRenewal() throws Exception {
+    private void lossAtARenewal() throws Exception {
+        parties.outliveSnapshots();
+        parties.awaitAgreement();
         announceRenewal();
-        whileStopped(this::longAbsence);
+        whileStopped(() -> {
+            WorkFolder.remove(b.file("node"));
+            parties.follow(6, a);
+        });
+        b.awaitLine(REJOINS);
+    }
+
+    /** The second party is away for longer than the blocks after the renewal's are kept. */
+    private void missedRenewal() throws Exception {
+        long block = announceRenewal();
+        whileStopped(() -> {
+            a.stop();
+            parties.start(a, "--set=coordinator.renewAloneAfter=5s");
+            parties.follow(6, a);
+            awaitGeneration(block, List.of(a));
+            longAbsence();
+            a.stop();
+            parties.start(a);
+        });
         b.awaitLine(REJOINS);
     }
 
