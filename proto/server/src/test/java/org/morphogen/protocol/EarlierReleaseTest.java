@@ -30,6 +30,7 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.DescribeJoinRequest;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.FetchRequest;
+import org.morphogen.protocol.v1.GetReadinessRequest;
 import org.morphogen.protocol.v1.HoldRequest;
 import org.morphogen.protocol.v1.HoldRoundRequest;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -79,6 +80,7 @@ class EarlierReleaseTest {
         return Stream.of(
                         QueryRequest.getDescriptor(),
                         DescribeJoinRequest.getDescriptor(),
+                        GetReadinessRequest.getDescriptor(),
                         ChangeListId.getDescriptor(),
                         ClusterView.getDescriptor(),
                         PartyStatus.getDescriptor(),
