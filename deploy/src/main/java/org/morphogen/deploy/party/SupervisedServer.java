@@ -37,7 +37,7 @@ final class SupervisedServer implements AutoCloseable {
             MonotonicClock clock) {
         this.supervisor = supervisor;
         this.arguments = arguments;
-        this.log = new ServerLog(log, MAX_LOG_BYTES);
+        this.log = new ServerLog(log, MAX_LOG_BYTES, supervisor::say);
         this.answers = answers;
         this.beforeRestart = beforeRestart;
         this.clock = clock;

@@ -106,6 +106,10 @@ final class Supervisor implements AutoCloseable {
         return awaitUnlessHung(process, this::show, works, clock, Duration.ofMinutes(1));
     }
 
+    void say(String line) {
+        out.accept(line);
+    }
+
     private void show(String line) {
         if (!line.startsWith(ERROR) && !line.startsWith("WARNING: Using incubator")) {
             out.accept("  " + line);

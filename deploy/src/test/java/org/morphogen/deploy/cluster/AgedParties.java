@@ -186,6 +186,7 @@ final class AgedParties implements AutoCloseable {
                         "start empty nodes",
                         "--again",
                         "you export",
+                        "\tat org.",
                         "publish a snapshot");
     }
 
