@@ -79,6 +79,8 @@ public final class Switchover {
 
     /** Withdraws this party's readiness, because it has nothing to publish or this coordinator does not lead. */
     void reset() {
+        // A party that still waits asks again.
+        joinedNanos = clock.nanos() - MAX_JOIN_SILENCE.toNanos();
         ready = Optional.empty();
         attempt = Optional.empty();
         failure = Optional.empty();

@@ -76,6 +76,15 @@ class SwitchoverTest {
     }
 
     @Test
+    void aJoinThatEndedBeforeTheSnapshotWasBuiltDoesNot() {
+        switchover.noteJoin();
+        switchover.reset();
+
+        assertThat(step(Room.NEEDS_PAUSE)).isTrue();
+        assertThat(published).isEmpty();
+    }
+
+    @Test
     void onlyAnUnbrokenAbsenceEndsTheWait() {
         for (OtherPartyReadiness found :
                 List.of(OtherPartyReadiness.AWAY, OtherPartyReadiness.NOT_READY, OtherPartyReadiness.AWAY)) {
