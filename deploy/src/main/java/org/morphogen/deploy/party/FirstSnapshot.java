@@ -1,11 +1,17 @@
 package org.morphogen.deploy.party;
 
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.transport.GrpcChannels;
+import org.morphogen.transport.Limits;
 import org.morphogen.transport.PartyName;
 
 /** The way in which a new party gets its snapshot. Every step resumes where an earlier run has stopped. */
@@ -17,6 +23,11 @@ interface FirstSnapshot {
     static FirstSnapshot of(PartyOptions options, SnapshotCommands commands, PartyProgress progress) {
         Optional<URI> client = options.executionClients().stream().findFirst();
         if (options.state.isPresent()) {
+            options.other()
+                    .filter(FirstSnapshot::serves)
+                    .ifPresent(other -> progress.warnOnce(other
+                            + " serves already, and a new build would probably differ from its snapshot. If this party has lost its folder, stop it, and give --join "
+                            + other + " --token-file FILE in place of --state and --other."));
             return new BuiltSnapshot(readable("--state", options.state.get()), client, commands, progress);
         }
         PartyName first = options.join()
@@ -27,6 +38,20 @@ interface FirstSnapshot {
                 .because("--join needs --token-file.")
                 .advising("Ask the other operator for the file join-token in their party's folder."));
         return new JoinedSnapshot(first, readable("--token-file", token), client, commands, progress);
+    }
+
+    private static boolean serves(PartyName party) {
+        ManagedChannel channel = GrpcChannels.channel(party.endpoint(), party.trust(), Runnable::run);
+        try {
+            return ClusterViewServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(Limits.UNARY_DEADLINE)
+                    .get(GetViewRequest.getDefaultInstance())
+                    .hasServing();
+        } catch (StatusRuntimeException _) {
+            return false;
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private static Path readable(String option, Path file) {

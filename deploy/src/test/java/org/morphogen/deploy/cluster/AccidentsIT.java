@@ -110,6 +110,7 @@ class AccidentsIT {
     void theAdviceLeadsThroughARenewalBesideTheLastReleaseAndALostFolder() throws Exception {
         a.install(Path.of(System.getProperty("released"), "morphogen"));
         parties.age();
+        parties.follow(1, a, b);
         long block = announceRenewal();
         parties.follow(6);
         b.awaitLine("'morphogen admin --config " + b.file("admin.yaml") + " publish renewed-" + block + " --pause'");
@@ -129,11 +130,8 @@ class AccidentsIT {
         a.stop();
         WorkFolder.remove(a.file(""));
         parties.start(a);
-        await().atMost(PartyService.TIMEOUT)
-                .untilAsserted(() -> assertThat(a.output())
-                        .contains("delete " + a.file("snapshots/first"), "give --join in place of --state"));
         a.awaitExit();
-        WorkFolder.remove(a.file("snapshots/first"));
+        assertThat(a.output()).contains("give --join " + b.listen() + " --token-file FILE in place of --state");
         parties.joinBack();
         parties.start(a);
         parties.awaitAgreement();
