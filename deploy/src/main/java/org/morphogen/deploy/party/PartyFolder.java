@@ -206,7 +206,7 @@ record PartyFolder(Path root) {
         }
     }
 
-    private static List<Path> list(Path folder) throws IOException {
+    static List<Path> list(Path folder) throws IOException {
         return Files.isDirectory(folder) ? MoreFiles.listFiles(folder) : List.of();
     }
 

@@ -46,6 +46,9 @@ final class PartyServers {
     /** Starts all servers or none, on the rejoined snapshot if there is one. */
     synchronized void start() throws IOException, InterruptedException {
         folder.finishRejoin();
+        ManifestRepair.run(folder)
+                .forEach(file ->
+                        progress.say("warning: " + file + " was damaged, and is restored from the node's copy."));
         Path coordinator = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
         Path node = PartySettings.file(folder.run(), PartySettings.NODE);
         Endpoint zooKeeper = ports.of(PrivatePorts.Port.ZOOKEEPER);

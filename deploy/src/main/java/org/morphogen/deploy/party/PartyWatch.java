@@ -58,7 +58,8 @@ final class PartyWatch {
         } catch (MorphogenException e) {
             if (answered) {
                 progress.show("DOWN: the coordinator does not answer.");
-                progress.say("warning: " + e.getMessage());
+                progress.say("DOWN: COORDINATOR_UNREACHABLE. If it has ended or hangs, its supervisor restarts it. "
+                        + e.getMessage());
             }
             answered = false;
             return Optional.empty();

@@ -11,6 +11,7 @@ import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.RenewalStatus;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StagedGeneration;
 import org.morphogen.server.cluster.CatchUpText;
 
@@ -67,8 +68,15 @@ final class StatusReporter {
                         "warning: " + warning.getDescription() + " " + warning.getAdvice()));
         progress(status)
                 .ifPresent(line -> lines.put("progress " + nanos.getAsLong() / PROGRESS_INTERVAL.toNanos(), line));
-        long blocksLeft = status.getRenewal().getExpectedBlock()
-                - status.getView().getServing().getHead().getBlockNumber();
+        ServedGeneration serving = status.getView().getServing();
+        if (serving.getGeneration() > 1) {
+            lines.put(
+                    "generation " + serving.getGeneration(),
+                    "The party is at generation " + serving.getGeneration() + ", from block "
+                            + serving.getBaseEpoch().getBlockNumber() + ".");
+        }
+        long blocksLeft =
+                status.getRenewal().getExpectedBlock() - serving.getHead().getBlockNumber();
         if (blocksLeft > 0) {
             lines.put(
                     "forecast",

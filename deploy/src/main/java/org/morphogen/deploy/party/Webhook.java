@@ -29,7 +29,7 @@ final class Webhook implements Notifier.Receiver {
         } catch (IllegalArgumentException | MorphogenException _) {
             throw FailureReason.SETTINGS_INVALID
                     .because(option + ": must be one URL and nothing else.")
-                    .advising("Write it like https://ntfy.example/TOPIC.");
+                    .advising("Write it with its scheme, like https://ntfy.example/TOPIC.");
         }
     }
 
@@ -41,7 +41,7 @@ final class Webhook implements Notifier.Receiver {
             throw FailureReason.SETTINGS_INVALID
                     .because("--notify-file cannot be read: "
                             + String.valueOf(e.getMessage()).replace(file.toString(), "FILE") + ".")
-                    .advising("Name a text file that holds the URL.");
+                    .advising("Name a text file that holds the URL, or give the URL to --notify.");
         }
     }
 

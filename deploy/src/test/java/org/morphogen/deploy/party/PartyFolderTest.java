@@ -148,4 +148,23 @@ class PartyFolderTest {
         assertThat(folder.joinToken()).content().hasSize(65);
         assertThat(root.resolve("join-token.damaged")).hasContent("!");
     }
+
+    @Test
+    void onlyASoundManifestOfTheNodeMendsTheSnapshots() throws IOException {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/releases/0.6.0-parties.zip"))) {
+            FolderArchive.read(archive, root);
+        }
+        PartyFolder folder = new PartyFolder(root.resolve("a"));
+        Path manifest = folder.firstSnapshot().resolve("manifest.json");
+        byte[] sound = Files.readAllBytes(manifest);
+        byte[] damaged = sound.clone();
+        damaged[100] ^= 1;
+
+        Files.write(manifest, damaged);
+        assertThat(ManifestRepair.run(folder)).containsExactly(manifest);
+        Files.write(folder.node().resolve("generations/0000000001/manifest.json"), damaged);
+        assertThat(ManifestRepair.run(folder)).isEmpty();
+
+        assertThat(manifest).hasBinaryContent(sound);
+    }
 }
