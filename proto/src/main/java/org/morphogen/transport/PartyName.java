@@ -1,6 +1,5 @@
 package org.morphogen.transport;
 
-import com.google.common.net.InetAddresses;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -43,7 +42,9 @@ public record PartyName(Endpoint endpoint, boolean tls) {
         }
         String v6 = parts.group("v6");
         String host = v6 == null ? parts.group("host") : v6;
-        if (v6 == null ? !isNameOrIpV4(host) : !(v6.contains(":") && InetAddresses.isInetAddress(v6))) {
+        if (v6 == null
+                ? !isNameOrIpV4(host)
+                : !(v6.contains(":") && IpLiteral.parse(v6).isPresent())) {
             throw malformed(text);
         }
         String scheme = parts.group("scheme");
@@ -69,7 +70,7 @@ public record PartyName(Endpoint endpoint, boolean tls) {
     }
 
     private static boolean isNameOrIpV4(String host) {
-        return NUMERIC.matcher(host).matches() ? InetAddresses.isInetAddress(host) : !host.contains("..");
+        return NUMERIC.matcher(host).matches() ? IpLiteral.parse(host).isPresent() : !host.contains("..");
     }
 
     private static boolean allowsPlainText(Endpoint endpoint) {

@@ -1,6 +1,5 @@
 package org.morphogen.transport;
 
-import com.google.common.net.InetAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -32,7 +31,7 @@ public record SocksProxy(Endpoint endpoint) {
     private static final String FORM = "write socks5h://HOST:PORT, such as socks5h://127.0.0.1:9050 for Tor";
 
     public SocksProxy {
-        if (!endpoint.isLoopback() && !InetAddresses.isInetAddress(endpoint.host())) {
+        if (!endpoint.isLoopback() && IpLiteral.parse(endpoint.host()).isEmpty()) {
             throw invalid("name the proxy by its IP address, since no host name is resolved without it");
         }
         if (endpoint.port() == 0) {
@@ -65,7 +64,7 @@ public record SocksProxy(Endpoint endpoint) {
     /** Returns where the proxy listens, without a DNS query. */
     public InetSocketAddress address() {
         String host = endpoint.host().equals("localhost") ? "127.0.0.1" : endpoint.host();
-        return new InetSocketAddress(InetAddresses.forString(host), endpoint.port());
+        return new InetSocketAddress(IpLiteral.parse(host).orElseThrow(), endpoint.port());
     }
 
     /** Fails with UNAVAILABLE unless a SOCKS5 proxy answers there, so that its absence is not taken for a slow party. */

@@ -38,4 +38,9 @@ class PartyNameTest {
                 .readTree(Path.of("src/test/resources/vectors/party-names.json").toFile())
                 .path(kind);
     }
+
+    @Test
+    void anAddressMayHaveLeadingZeros() {
+        assertThat(PartyName.parse("192.000.002.010").endpoint()).isEqualTo(new Endpoint("192.000.002.010", 443));
+    }
 }

@@ -14,7 +14,8 @@ class SocksProxyTest {
         "socks5h://127.0.0.1:9050, 127.0.0.1",
         "' SOCKS5H://localhost:9050/ ', 127.0.0.1",
         "socks5h://[::1]:9050, 0:0:0:0:0:0:0:1",
-        "socks5h://10.152.152.10:9050, 10.152.152.10"
+        "socks5h://10.152.152.10:9050, 10.152.152.10",
+        "socks5h://010.152.152.010:9050, 10.152.152.10"
     })
     void anAddressIsRead(String text, String host) {
         assertThat(SocksProxy.parse(text).address().getAddress().getHostAddress())
