@@ -79,8 +79,8 @@ public final class BlockArchiver implements AutoCloseable {
             try {
                 recorder.record(chain, Long.MAX_VALUE, archive::add);
             } catch (IOException | MorphogenException e) {
-                // Otherwise a full disk would never get room again. A client of another chain must not age the archive.
-                expire(isOffChain() ? 0 : nodes.newestBlock().orElse(0));
+                // Otherwise a full disk would never get room again.
+                expire(knownHead());
                 throw e;
             }
             expire(chain.getLast().number());
@@ -97,6 +97,16 @@ public final class BlockArchiver implements AutoCloseable {
                 LOG.error("Keeping blocks failed, and is tried again", e);
             }
             problem = e.toString();
+        }
+    }
+
+    /** A client that is down, or of another chain, must not age the archive. */
+    private long knownHead() throws InterruptedException {
+        long own = chain.getLast().number();
+        try {
+            return isOffChain() ? own : nodes.newestBlock().orElse(own);
+        } catch (MorphogenException _) {
+            return own;
         }
     }
 

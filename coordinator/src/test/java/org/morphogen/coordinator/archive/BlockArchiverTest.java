@@ -36,12 +36,16 @@ class BlockArchiverTest {
     @BeforeEach
     void start() {
         archive = new BlockArchive(folder);
-        startArchiver();
+        startArchiver(Duration.ofDays(1));
     }
 
     private void startArchiver() {
+        startArchiver(Duration.ofDays(1));
+    }
+
+    private void startArchiver(Duration keep) {
         BlockSources places = new BlockSources(List.of(archive), List.of(), List.of(), _ -> {});
-        archiver = new BlockArchiver(archive, places, node, Duration.ofDays(1), Duration.ofMillis(5));
+        archiver = new BlockArchiver(archive, places, node, keep, Duration.ofMillis(5));
         archiver.start();
     }
 
@@ -118,5 +122,20 @@ class BlockArchiverTest {
 
         assertThat(archive.oldest().orElseThrow()).isGreaterThan(last + 300);
         assertThat(archive.after(Chains.info('a', last))).isEmpty();
+    }
+
+    @Test
+    void deletesOldFilesAlsoWhileTheExecutionClientIsDown() throws IOException {
+        archiver.close();
+        for (long number = 999; number <= 1002; number++) {
+            archive.add(ForgetfulNode.block('a', number, Chains.info('a', number - 1)));
+        }
+        Path old = folder.resolve("blocks-000000999.jsonl.gz");
+        Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+        node.setAway(true);
+
+        startArchiver(Duration.ofSeconds(12));
+
+        await().until(() -> Files.notExists(old));
     }
 }
