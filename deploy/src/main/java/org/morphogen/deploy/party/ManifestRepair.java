@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.disk.SpareCopy;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
 
@@ -29,7 +30,7 @@ final class ManifestRepair {
                     HexFormat.of().formatHex(ManifestCodec.digest(copy).bytes()));
             if (isSound && manifests.stream().noneMatch(file -> Arrays.equals(read(file), copy))) {
                 for (Path file : manifests) {
-                    if (differInOneByte(read(file), copy)) {
+                    if (SpareCopy.differInOneByte(read(file), copy)) {
                         DurableFile.write(file, copy);
                         repaired.add(file);
                     }
@@ -37,11 +38,6 @@ final class ManifestRepair {
             }
         }
         return repaired;
-    }
-
-    private static boolean differInOneByte(byte[] one, byte[] other) {
-        int next = Arrays.mismatch(one, other) + 1;
-        return one.length == other.length && Arrays.equals(one, next, one.length, other, next, other.length);
     }
 
     private static byte[] read(Path file) {

@@ -51,7 +51,8 @@ public final class SpareCopy {
         }
     }
 
-    private static boolean differInOneByte(byte[] one, byte[] other) {
+    /** Whether a difference looks like damage, and not like another version. */
+    public static boolean differInOneByte(byte[] one, byte[] other) {
         return one.length == other.length
                 && IntStream.range(0, one.length)
                                 .filter(i -> one[i] != other[i])
