@@ -47,8 +47,8 @@ if [ "${1:-}" = --long ]; then
     # For web3.py. Debian keeps only the newest version.
     python3 -c 'import ensurepip' 2>/dev/null || from_debian python3-venv
     # nvcc finds its headers beside itself, so it gets no link: long.sh puts its folder on the PATH.
-    if missing nvcc && [ ! -x /opt/nvcc/bin/nvcc ]; then
+    if missing nvdisasm && [ ! -x /opt/nvcc/bin/nvdisasm ]; then
         echo "Installing nvcc."
-        micromamba create -qy -p /opt/nvcc -c conda-forge cuda-nvcc-impl=13.0.88
+        micromamba create -qy -p /opt/nvcc -c conda-forge cuda-nvcc-impl=13.0.88 cuda-nvdisasm=13.0.85
     fi
 fi

@@ -4,7 +4,7 @@ set -eu
 trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
-required="units parties accidents chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+required="units gpu parties accidents chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=ee9fffae
@@ -14,13 +14,14 @@ usage() {
 Usage: ./morphogen test --long [PART...] [MAVEN OPTION...]
 Without a PART, all but soak run. Each of those takes under 45 minutes on two cores.
   units        the full forms of tests without real processes
+  gpu          the tag gpu on the emulator, with each of the two PTX files
   parties      parties of real processes lose disks and ZooKeeper, heal, renew and catch up
   accidents    two parties recover by themselves from full disks, hangs, damaged files and long absences
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
   gateway-osaka, provider-osaka, gateway-amsterdam, provider-amsterdam
                wallet libraries compare the gateway's or the provider's answers with geth's, on that fork
-  bench        small runs of the benchmarks that need geth
+  bench        small runs of the benchmarks that need geth, and the packed GPU check
   soak         hours of random faults and schedules, and the Java tests of --all with a new seed
 As root on Debian, missing programs are installed. MORPHOGEN_TEST_DATA names the folder with the public test sets.
 TEXT
@@ -79,6 +80,13 @@ run_its() {
     run -pl '!bench' -Dtest=None "-Dit.groups=$full_forms" "-Dit.test=$classes" "$@"
 }
 
+# run_gpu COMPUTE_CAPABILITY MAVEN_OPTION...
+run_gpu() {
+    capability=$1
+    shift
+    run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=$capability" "$@"
+}
+
 # The provider's twin of TwoWorldsTest, at the same size, and the public test sets. A failure names its seed.
 units_in_typescript() {
     SEED=${SEED:-$(date +%s)} TIMES=10 npm test --silent --prefix client-lib/typescript -- two-worlds light-client-sets evm-mainnet
@@ -88,12 +96,14 @@ units_in_typescript() {
 run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
+        gpu) run_gpu 9 "$@" && run_gpu 10 "$@" ;;
         parties) run_its "*IT,!AccidentsIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
         chains) run_its "$chains" "$@" ;;
         releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;
         gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" "$@" ;;
-        bench) run -DskipITs '-Dtest=org/morphogen/bench/**/*Test' "-Dtest.groups=$full_forms" "$@" ;;
+        # The GPU check packs the benchmarks' jars, which Maven makes only after their tests.
+        bench) MORPHOGEN_NO_BUILD='' ./morphogen bench --version && run -DskipITs '-Dtest=org/morphogen/bench/**/*Test' "-Dtest.groups=$full_forms" "$@" ;;
         soak) run '-Dtest.groups=!long & !sized | soak' '-Dit.groups=!long & !sized | soak' "$@" ;;
     esac
 }

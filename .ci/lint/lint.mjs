@@ -13,8 +13,9 @@ const CLIENT = 'client-lib/typescript';
 const SCRIPT = /\.[cm]?[jt]s$/;
 const JAVASCRIPT = /\.[cm]?js$/;
 const NOT_SHIPPED = /(^|\/)(test|bench)\//;
-const C_FAMILY = /\.(c|h|cc|cpp|hpp|cu|cuh)$/;
-const CPP = /\.(cc|cpp|hpp|cu|cuh)$/;
+/** CUDA needs nvcc, so the kernels' compile.sh checks it. */
+const C_FAMILY = /\.(c|h|cc|cpp|hpp)$/;
+const CPP = /\.(cc|cpp|hpp)$/;
 /** The rules and their test have to spell the refused words. */
 const QUOTING_NAMES = [`${HERE}/names.mjs`, `${HERE}/test.sh`];
 
@@ -185,7 +186,7 @@ function checkC() {
   const folders = [...new Set(sources.map((source) => dirname(source)))].flatMap((folder) => ['-iquote', folder]);
   // Some warnings come only from the optimiser, so -fsyntax-only would miss them.
   const flags = ['-O2', '-Wall', '-Wextra', '-Werror', '-S', '-o', '/dev/null', ...folders];
-  const cpp = ['-std=c++17', '-Wno-unknown-pragmas', '-DMORPHOGEN_HOST', '-x', 'c++'];
+  const cpp = ['-std=c++17', '-x', 'c++'];
   const remedy = 'Install a C and a C++ compiler (Debian: apt-get install g++), or name them in CC and CXX.';
   return joined(
     [...units].map((unit) =>

@@ -1,7 +1,4 @@
-/*
- * What the kernels need from the machine that they run on: a GPU or, in tests, a shim that runs the same source on the
- * processor (compiled with MORPHOGEN_HOST).
- */
+/* What the kernels need from the GPU. */
 #pragma once
 
 #include <stdint.h>
@@ -10,12 +7,6 @@
 #define THREADS 256
 #define WARP 32
 #define WARPS (THREADS / WARP)
-
-#ifdef MORPHOGEN_HOST
-
-#include "shim.h"
-
-#else
 
 #define DEVICE __device__ __forceinline__
 #define DEVICE_DATA __device__
@@ -48,17 +39,32 @@ DEVICE void xor_into(uint32_t *to, uint32_t value) { atomicXor(to, value); }
 
 DEVICE void xor_into(unsigned long long *to, unsigned long long value) { atomicXor(to, value); }
 
+#ifdef BYTE_MMA
+
+/*
+ * From compute capability 10 on, the tensor cores have no product of bits, and ptxas calls a slow routine for it. A scan
+ * uses only the lowest bit of a count, and that of a sum of products of bytes depends on their lowest bits alone. So
+ * eight products of shifted words do, without masks. The fragments lie as below.
+ */
+#define MMA_STEPS 8
+#define MMA "mma.sync.aligned.m16n8k32.row.col.s32.u8.u8.s32 "
+
+#else
+
+#define MMA_STEPS 1
+#define MMA "mma.sync.aligned.m16n8k256.row.col.s32.b1.b1.s32.and.popc "
+
+#endif
+
 /*
  * Does one step of the tensor cores over single bits: c[row][column] += number of k with a[row][k] & b[k][column], for
  * 16 rows, 256 k and 8 columns (mma.sync.m16n8k256). With lane = 4g + j: a = (row g, k-word j), (row g + 8, k-word j),
  * the same of k-word j + 4; b = (k-word j, column g), (k-word j + 4, column g); c = (g, 2j), (g, 2j + 1), (g + 8, 2j),
- * (g + 8, 2j + 1).
+ * (g + 8, 2j + 1). The lowest bits of c are right after all MMA_STEPS steps.
  */
-DEVICE void count_common_bits(uint32_t c[4], uint4 a, uint2 b) {
-    asm volatile("mma.sync.aligned.m16n8k256.row.col.s32.b1.b1.s32.and.popc "
-                 "{%0, %1, %2, %3}, {%4, %5, %6, %7}, {%8, %9}, {%0, %1, %2, %3};"
+DEVICE void count_common_bits(uint32_t c[4], uint4 a, uint2 b, int step) {
+    asm volatile(MMA "{%0, %1, %2, %3}, {%4, %5, %6, %7}, {%8, %9}, {%0, %1, %2, %3};"
                  : "+r"(c[0]), "+r"(c[1]), "+r"(c[2]), "+r"(c[3])
-                 : "r"(a.x), "r"(a.y), "r"(a.z), "r"(a.w), "r"(b.x), "r"(b.y));
+                 : "r"(a.x >> step), "r"(a.y >> step), "r"(a.z >> step), "r"(a.w >> step), "r"(b.x >> step),
+                   "r"(b.y >> step));
 }
-
-#endif

@@ -151,11 +151,18 @@ DEVICE void count_some(const ScanArguments &a, const ScanMemory &memory, Counts<
     }
 #pragma unroll
     for (int i = 0; i < AHEAD; i++) {
+        /* All octets use a shifted word before the next is made, or the registers would have to hold every shift. */
+        uint2 bits[OCTETS];
 #pragma unroll
-        for (int octet = 0; octet < OCTETS; octet++) {
-            uint2 bits = selection(a, memory, pair + i * step, octet);
-            count_common_bits(counts.of[octet][0], data[i][0], bits);
-            count_common_bits(counts.of[octet][1], data[i][1], bits);
+        for (int shift = 0; shift < MMA_STEPS; shift++) {
+#pragma unroll
+            for (int octet = 0; octet < OCTETS; octet++) {
+                if (shift == 0) {
+                    bits[octet] = selection(a, memory, pair + i * step, octet);
+                }
+                count_common_bits(counts.of[octet][0], data[i][0], bits[octet], shift);
+                count_common_bits(counts.of[octet][1], data[i][1], bits[octet], shift);
+            }
         }
     }
 }
@@ -257,11 +264,11 @@ template <int OCTETS, int AHEAD> DEVICE void scan(const ScanArguments &a) {
     }
 }
 
-/* The scan for up to 8, 16, 32 and 64 keys. More loads overlap where the counts leave registers for them. */
+/* The scan for up to 8, 16, 32 and 64 keys. More loads overlap where counts and shifted words leave registers for them. */
 KERNEL(scan_8, 3, ScanArguments) { scan<1, 4>(a); }
 KERNEL(scan_16, 3, ScanArguments) { scan<2, 4>(a); }
-KERNEL(scan_32, 2, ScanArguments) { scan<4, 4>(a); }
-KERNEL(scan_64, 2, ScanArguments) { scan<8, 2>(a); }
+KERNEL(scan_32, 2, ScanArguments) { scan<4, MMA_STEPS == 1 ? 4 : 2>(a); }
+KERNEL(scan_64, 2, ScanArguments) { scan<8, MMA_STEPS == 1 ? 2 : 1>(a); }
 
 /*
  * The differences between the rows and the epochs that some queries ask for: stretches of entries, each for some of the

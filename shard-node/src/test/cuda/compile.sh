@@ -14,7 +14,6 @@ leave_out() {
 }
 
 here=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
-kernels=$here/../../main/cuda
 library=$1/libcuda.so.1
 strict=
 [ "${CI:-}" != true ] || strict=-Werror
@@ -24,7 +23,7 @@ if [ "$(uname -s)" != Linux ]; then
     exit 0
 fi
 if [ -f "$library" ]; then
-    newer=$(find "$here" "$kernels" -newer "$library" 2>/dev/null | head -n 1)
+    newer=$(find "$here" -newer "$library" 2>/dev/null | head -n 1)
     if [ -z "$newer" ]; then
         exit 0
     fi
@@ -38,14 +37,16 @@ done
 if [ -z "$compiler" ]; then
     leave_out "No C++ compiler was found (CXX, c++, g++, clang++)"
 fi
-# Every x86-64 processor that can run the rest of the project has the instruction popcnt.
-case $(uname -m) in x86_64) set -- "$1" -mpopcnt ;; esac
+# The interpreter's lanes are several times faster with AVX2, which implies popcnt.
+if grep -qw avx2 /proc/cpuinfo; then
+    set -- "$1" -mavx2
+fi
 mkdir -p "$1"
 rm -f "$library"
 # JCuda's binding looks for a library with this SONAME.
-if ! "$compiler" -std=c++17 -O2 -g -Wall -Wextra ${strict:+"$strict"} -Wno-unknown-pragmas -fPIC -shared -pthread \
-    -Wl,-soname,libcuda.so.1 -I "$here" -I "$kernels" -DMORPHOGEN_HOST -o "$library.new" ${2:+"$2"} \
-    "$here"/*.cpp -x c++ "$kernels/kernels.cu"; then
+if ! "$compiler" -std=c++17 -O2 -Wall -Wextra ${strict:+"$strict"} -fPIC -fvisibility-inlines-hidden -shared -pthread \
+    -Wl,-soname,libcuda.so.1 -o "$library.new" ${2:+"$2"} \
+    "$here"/*.cpp "$here"/ptx/*.cpp; then
     rm -f "$library.new"
     leave_out "$compiler could not compile the CUDA driver for the CPU"
 fi

@@ -4,25 +4,18 @@
 //
 // Asynchronous work is asynchronous here too: every stream has a thread. Memory is filled with a pattern when it is
 // allocated and lies between red zones. Wherever a call names memory, it must be allocated, on the right device and, on
-// the host, pinned. The shim runs one kernel at a time. A kernel that writes far from any allocation kills the JVM.
+// the host, pinned. The interpreter in ptx/ runs the kernels, one at a time.
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 
 #include "machine.h"
-
-namespace shim {
-// Where the kernels are not linked in, only the probes can run.
-__attribute__((weak)) const Kernel *find(const char *name);
-__attribute__((weak)) std::string launch(const Kernel &, Dim grid, Dim block, size_t dynamic_shared_bytes,
-                                         const void *parameters);
-}  // namespace shim
 
 using namespace host_gpu;
 
 namespace {
 
-constexpr int MULTIPROCESSORS = 4;
 // Lower numbers are more urgent.
 constexpr int MOST_PRIORITY = -5;
 constexpr int SHARED_BYTES = 48 << 10;
@@ -147,7 +140,7 @@ int shared_bytes_per_multiprocessor(const Device &device) {
 int attribute(const Device &device, int which) {
     switch (which) {
         case 8: return SHARED_BYTES;
-        case 16: return MULTIPROCESSORS;
+        case 16: return device.multiprocessors;
         case 75: return device.major;
         case 76: return device.minor;
         case 81: return shared_bytes_per_multiprocessor(device);
@@ -188,19 +181,23 @@ int check_pointers(Machine &m, const Device &device, const std::vector<char> &pa
     return SUCCESS;
 }
 
-int run_kernel(const Function &function, shim::Dim grid, shim::Dim block, size_t dynamic_bytes,
-               const std::vector<char> &parameters) {
+int run_kernel(const Function &function, const ptx::Launch &launch) {
     static std::mutex &one_at_a_time = *new std::mutex();
     std::string wrong;
     {
         std::lock_guard<std::mutex> held(one_at_a_time);
         if (function.probe != nullptr) {
-            const char *said = function.probe->run(parameters.data());
+            const char *said = function.probe->run(launch.parameters);
             wrong = said == nullptr ? "" : said;
-        } else {
-            wrong = machine().computing
-                        ? shim::launch(*function.kernel, grid, block, dynamic_bytes, parameters.data())
-                        : std::string();
+        } else if (const char *file = getenv("MORPHOGEN_HOST_GPU_CRASH"); file != nullptr && remove(file) == 0) {
+            // For whole programs: a test creates that file to crash one kernel.
+            wrong = "it was told to crash";
+        } else if (machine().computing) {
+            try {
+                ptx::run(*function.kernel, launch);
+            } catch (const std::exception &e) {
+                wrong = e.what();
+            }
         }
     }
     std::lock_guard<std::mutex> held(machine().lock);
@@ -370,7 +367,6 @@ int cuModuleUnload(void *module) {
     return call.result;
 }
 
-// The module must name the kernel, and this library must contain it.
 int cuModuleGetFunction(void **function, void *module, const char *name) {
     ContextCall call("cuModuleGetFunction");
     Module *holder = call.result == SUCCESS ? call.of(call.m.modules, module, "module") : nullptr;
@@ -378,9 +374,13 @@ int cuModuleGetFunction(void **function, void *module, const char *name) {
         return call.result;
     }
     const Probe *probe = find_probe(name);
-    const shim::Kernel *kernel = probe == nullptr && shim::find != nullptr ? shim::find(name) : nullptr;
-    if (holder->text.find(std::string(".entry ") + name + "(") == std::string::npos ||
-        (probe == nullptr && kernel == nullptr)) {
+    std::shared_ptr<ptx::Kernel> kernel;
+    try {
+        kernel = ptx::parse(holder->text, name);
+    } catch (const ptx::Fault &e) {
+        return call.m.complain(INVALID_PTX, e.what());
+    }
+    if (kernel == nullptr) {
         return call.m.complain(NOT_FOUND, std::string("no kernel ") + name);
     }
     uintptr_t handle = call.m.new_handle();
@@ -544,7 +544,7 @@ int cuMemsetD8Async(uintptr_t to, unsigned char value, size_t bytes, void *strea
     if (call.result == SUCCESS && call.is_device_memory(to, bytes)) {
         Work work;
         work.run = [=] {
-            memset(pointer(to), value, bytes);
+            Memory::fill(to, value, bytes);
             return SUCCESS;
         };
         call.m.note("zeroed " + std::to_string(bytes));
@@ -564,6 +564,9 @@ int cuLaunchKernel(void *function, unsigned gx, unsigned gy, unsigned gz, unsign
         bz == 0 || uint64_t(bx) * by * bz > 1024) {
         return call.m.complain(INVALID_VALUE, "a grid or a block of a size that no device takes");
     }
+    if (found->probe == nullptr && (bx % ptx::WARP != 0 || by != 1 || bz != 1 || gz != 1)) {
+        return call.m.complain(INVALID_VALUE, "the interpreter needs whole warps, in one dimension of a block and two of a grid");
+    }
     if (dynamic_bytes > unsigned(found->most_dynamic_bytes)) {
         return call.m.complain(INVALID_VALUE, "more shared memory than the kernel was allowed");
     }
@@ -577,15 +580,17 @@ int cuLaunchKernel(void *function, unsigned gx, unsigned gy, unsigned gz, unsign
                 std::to_string(dynamic_bytes) + " shared");
     Work work;
     Device *device = call.device;
-    work.run = [kernel = *found, device, gx, gy, gz, bx, by, bz, dynamic_bytes, parameters] {
+    work.run = [kernel = *found, device, gx, gy, bx, dynamic_bytes, parameters] {
+        ptx::Launch launch{gx, gy, bx, dynamic_bytes, parameters.data(), {}};
         {
             std::lock_guard<std::mutex> held(machine().lock);
             int bad = check_pointers(machine(), *device, parameters);
             if (bad != SUCCESS) {
                 return bad;
             }
+            launch.memory = machine().device_memory.ranges(device->index);
         }
-        return run_kernel(kernel, {gx, gy, gz}, {bx, by, bz}, dynamic_bytes, parameters);
+        return run_kernel(kernel, launch);
     };
     call.add(stream, std::move(work));
     return call.result;
@@ -726,6 +731,11 @@ void morphogen_host_gpu_compute_capability(int device, int major, int minor) {
     Call call("compute_capability", false);
     call.m.devices[device].major = major;
     call.m.devices[device].minor = minor;
+}
+
+void morphogen_host_gpu_multiprocessors(int device, int count) {
+    Call call("multiprocessors", false);
+    call.m.devices[device].multiprocessors = count;
 }
 
 void morphogen_host_gpu_driver_version(int version) {

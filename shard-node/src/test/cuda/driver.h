@@ -42,6 +42,8 @@ void morphogen_host_gpu_reset();
 void morphogen_host_gpu_devices(int count, int64_t bytes_each);
 // Sets the compute capability of a device.
 void morphogen_host_gpu_compute_capability(int device, int major, int minor);
+// Sets the number of a device's multiprocessors, which decides how scans are divided into blocks.
+void morphogen_host_gpu_multiprocessors(int device, int count);
 // Sets the driver's version, e.g. 13000 for CUDA 13.0.
 void morphogen_host_gpu_driver_version(int version);
 // Makes the nth next call of a function (1 is the next) return this result and do nothing. "execute" is the work of

@@ -180,11 +180,7 @@ void Machine::reset() {
     wait_for_all(held, nullptr);
     for (Device &device : devices) {
         forget(device);
-        device.bytes = 0;
-        device.major = 9;
-        device.minor = 0;
-        device.retained = 0;
-        device.stuck = SUCCESS;
+        device = Device{device.index, 0};
     }
     changed.wait(held, [&] { return running.empty(); });
     device_memory.clear();

@@ -15,7 +15,7 @@
 
 #include "driver.h"
 #include "memory.h"
-#include "shim.h"
+#include "ptx/kernel.h"
 
 namespace host_gpu {
 
@@ -27,6 +27,7 @@ struct Device {
     size_t bytes;
     int major = 9;
     int minor = 0;
+    int multiprocessors = 4;
     int retained = 0;
     // The result of every call after the device is lost or a kernel has failed. As on a real device, it stays.
     int stuck = SUCCESS;
@@ -67,7 +68,7 @@ struct Module {
 struct Function {
     uintptr_t module;
     const Probe *probe;
-    const shim::Kernel *kernel;
+    std::shared_ptr<ptx::Kernel> kernel;
     std::string name;
     int most_dynamic_bytes;
 

@@ -3,6 +3,7 @@
 #include <cstring>
 #include <iterator>
 #include <sys/mman.h>
+#include <unistd.h>
 #include <vector>
 
 namespace host_gpu {
@@ -41,14 +42,27 @@ void unmap(uintptr_t address, size_t bytes) {
 
 }  // namespace
 
+void Memory::fill(uintptr_t address, int value, size_t bytes) {
+    if (value != 0 || bytes < SPARSE) {
+        memset(pointer(address), value, bytes);
+        return;
+    }
+    size_t page = sysconf(_SC_PAGESIZE);
+    uintptr_t first = (address + page - 1) / page * page;
+    uintptr_t end = (address + bytes) / page * page;
+    memset(pointer(address), 0, first - address);
+    madvise(pointer(first), end - first, MADV_DONTNEED);
+    memset(pointer(end), 0, address + bytes - end);
+}
+
 uintptr_t Memory::allocate(int device, size_t bytes) {
-    void *base = mmap(nullptr, mapped(bytes), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    void *base = mmap(nullptr, mapped(bytes), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (base == MAP_FAILED) {
         return 0;
     }
     uintptr_t address = reinterpret_cast<uintptr_t>(base) + RED_ZONE;
     memset(base, FENCE, RED_ZONE);
-    memset(pointer(address), POISON, bytes);
+    fill(address, bytes < SPARSE ? POISON : 0, bytes);
     memset(pointer(address + bytes), FENCE, RED_ZONE);
     live[address] = Block{device, bytes};
     return address;
@@ -112,7 +126,8 @@ bool Memory::is_freed(uintptr_t address) const {
 
 std::string Memory::broken_fence() const {
     for (const auto &[address, block] : live) {
-        std::string complaint = fences(address, block.bytes);
+        // Large blocks are checked when they are freed. A hundred of them here would distort benchmarks.
+        std::string complaint = block.bytes < SPARSE ? fences(address, block.bytes) : "";
         if (!complaint.empty()) {
             return complaint;
         }
@@ -127,6 +142,16 @@ std::string Memory::damage() const {
         }
     }
     return broken_fence();
+}
+
+std::vector<ptx::Range> Memory::ranges(int device) const {
+    std::vector<ptx::Range> found;
+    for (const auto &[address, block] : live) {
+        if (block.device == device) {
+            found.push_back({address, block.bytes});
+        }
+    }
+    return found;
 }
 
 size_t Memory::live_blocks(int device) const {

@@ -7,6 +7,8 @@
 #include <map>
 #include <string>
 
+#include "ptx/kernel.h"
+
 namespace host_gpu {
 
 // A piece of device memory or of pinned memory.
@@ -26,7 +28,10 @@ class Memory {
   public:
     static constexpr size_t RED_ZONE = 512;
     static constexpr size_t KEPT = size_t{32} << 20;
+    // Blocks of this size take no RAM while they hold zeros, so that a small machine can stand in for a large card.
+    static constexpr size_t SPARSE = size_t{256} << 20;
 
+    static void fill(uintptr_t address, int value, size_t bytes);
     // Returns 0 if the machine has no more memory.
     uintptr_t allocate(int device, size_t bytes);
     // Returns false if no block starts there. Sets `complaint` in that case, or if a red zone was written to.
@@ -41,6 +46,7 @@ class Memory {
     std::string broken_fence() const;
     // Does the same, and also checks the freed blocks. Reads all memory that is kept.
     std::string damage() const;
+    std::vector<ptx::Range> ranges(int device) const;
     size_t live_blocks(int device) const;
     size_t live_bytes(int device) const;
     void release_all(int device);

@@ -29,7 +29,7 @@ final class GpuSpeedMeter implements AutoCloseable {
 
     private GpuSpeedMeter(GpuProperties facts) {
         this.facts = facts;
-        this.driver = CudaDriver.open(facts.index(), CudaEngine.kernels());
+        this.driver = CudaDriver.open(facts.index(), CudaEngine.kernels(facts));
         this.stream = driver.newStream();
         this.begin = driver.newEvent();
         this.end = driver.newEvent();
@@ -117,12 +117,12 @@ final class GpuSpeedMeter implements AutoCloseable {
      * Returns how many milliseconds the GPU takes to scan rows once. The content of the rows does not matter.
      *
      * @param keys number of keys to scan with, 1 to 64
-     * @param bytes size of the rows, which fill a power of two of leaves
+     * @param bytes size of the rows, which is rounded down to whole pairs of leaves
      * @param reading false to expand the keys without reading the rows
      */
     double passMillis(int keys, int rowBytes, long bytes, boolean reading) {
-        int leaves = (int) (bytes / rowBytes / DpfDomain.ROWS_PER_LEAF);
-        int height = Integer.numberOfTrailingZeros(leaves);
+        int leaves = (int) (bytes / rowBytes / DpfDomain.ROWS_PER_LEAF) & -2;
+        int height = Integer.SIZE - Integer.numberOfLeadingZeros(leaves - 1);
         int rowWords = rowBytes / Integer.BYTES;
         ScanLaunchConfig shape = ScanLaunchConfig.of(facts, keys, rowWords, height, leaves);
         long keyBytes = (long) keys * SubtreeKey.bytes(height);
@@ -137,7 +137,7 @@ final class GpuSpeedMeter implements AutoCloseable {
             return timed(() -> driver.launch(
                     shape.kernel(),
                     shape.gridX(),
-                    reading ? shape.gridY() : 1,
+                    shape.gridY(),
                     ScanLaunchConfig.THREADS,
                     shape.sharedBytes(),
                     stream,
@@ -148,8 +148,8 @@ final class GpuSpeedMeter implements AutoCloseable {
                             .put(address + bytes + keyBytes)
                             .put(keyTable)
                             .put(keys)
-                            .put(reading ? rowWords : 0)
-                            .put(shape.blockWords())
+                            .put(rowWords)
+                            .put(reading ? shape.blockWords() : 0)
                             .put(height)
                             .put(leaves)
                             .put(shape.tileHeight())

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.engine.SegmentScan;
@@ -29,17 +30,25 @@ public final class CudaEngine implements ScanEngine {
     /** Ends the message that says why a GPU cannot be used. */
     static final String ADVICE = "; check it with nvidia-smi, or leave it out with CUDA_VISIBLE_DEVICES.";
 
-    private static final String KERNELS = "kernels.ptx";
+    /** The kernels with the product of bits, and with that of bytes. */
+    public static final List<String> PTX_FILES = List.of("kernels.ptx", "kernels-byte-mma.ptx");
+
+    /** The first compute capability whose tensor cores lack the product of bits. */
+    private static final int BYTE_MMA_MAJOR = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(CudaEngine.class);
 
     private final List<Gpu> gpus = new ArrayList<>();
 
     /** Opens the engine on these GPUs, without testing whether they compute correctly. Fails with CudaFailure. */
     CudaEngine(List<GpuProperties> found) {
-        byte[] ptx = kernels();
+        this(found, CudaEngine::kernels);
+    }
+
+    CudaEngine(List<GpuProperties> found, Function<GpuProperties, byte[]> ptx) {
         try {
             for (GpuProperties facts : found) {
-                gpus.add(new Gpu(facts, ptx));
+                gpus.add(new Gpu(facts, ptx.apply(facts)));
                 LOG.info("GPU {}: {}, {} for chunks", facts.index(), facts.name(), new ByteSize(roomBytes(facts)));
             }
         } catch (RuntimeException | Error e) {
@@ -77,7 +86,7 @@ public final class CudaEngine implements ScanEngine {
         } catch (RuntimeException e) {
             return new EngineAvailability.Unavailable("a GPU cannot be used: " + e.getMessage() + ADVICE);
         }
-        Optional<String> problem = SelfTest.of(engine, engine.gpus);
+        Optional<String> problem = SelfTest.of(engine.gpus);
         if (problem.isPresent()) {
             engine.close();
             return new EngineAvailability.Unavailable(problem.get());
@@ -90,11 +99,12 @@ public final class CudaEngine implements ScanEngine {
         return Math.max(0, facts.freeBytes() - OWN_BYTES);
     }
 
-    /** Returns the PTX of all kernels. */
-    public static byte[] kernels() {
-        try (InputStream ptx = CudaEngine.class.getResourceAsStream(KERNELS)) {
+    /** Returns the PTX of all kernels, in the form that is fastest on this GPU. */
+    public static byte[] kernels(GpuProperties gpu) {
+        String file = gpu.computeMajor() >= BYTE_MMA_MAJOR ? PTX_FILES.getLast() : PTX_FILES.getFirst();
+        try (InputStream ptx = CudaEngine.class.getResourceAsStream(file)) {
             if (ptx == null) {
-                throw new IllegalStateException(KERNELS + " is missing from the build");
+                throw new IllegalStateException(file + " is missing from the build");
             }
             return ptx.readAllBytes();
         } catch (IOException e) {

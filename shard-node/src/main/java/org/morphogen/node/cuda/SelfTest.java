@@ -3,9 +3,13 @@ package org.morphogen.node.cuda;
 import java.lang.foreign.MemorySegment;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.morphogen.addressing.HashSeed;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
@@ -14,129 +18,132 @@ import org.morphogen.dpf.DpfNodes;
 import org.morphogen.epoch.DeltaPiece;
 import org.morphogen.epoch.DeltaPieceBuilder;
 import org.morphogen.node.engine.Accumulators;
-import org.morphogen.node.engine.ScalarEngine;
 import org.morphogen.node.engine.SegmentKeyBatch;
-import org.morphogen.node.engine.SegmentScan;
 import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.ChunkRows;
 import org.morphogen.node.memory.DeltaEntries;
-import org.morphogen.node.memory.HostMemory;
-import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.memory.RowGatherer;
 import org.morphogen.snapshot.ChunkId;
 
 /**
- * Tests GPUs before they hold any chunks: runs every kernel once over a few rows and compares the results with those of
- * the plain Java engine. This also makes the driver load the kernels, so that no query has to wait for that.
+ * Tests GPUs before they hold any chunks: runs every kernel over rows as wide as the tables', and compares the sums with
+ * rows that are selected one by one. This also makes the driver load the kernels, so that no query has to wait for that.
  */
 final class SelfTest {
-    private static final int ROWS = 512;
-    private static final int ROW_BYTES = 48;
-    /** Numbers of keys to test with, one for each of the GPU functions that scan. */
-    private static final int[] BATCHES = {1, 16, 32, 64};
+    private static final int FEW_ROWS = 256;
 
-    private static final long SEED = 1;
+    /** One for each kernel that scans. The first has a portfolio's lanes and two stripes, and several blocks share a stripe. */
+    private static final List<Case> CASES = List.of(
+            new Case(560, Lanes.stripeRows(560) + FEW_ROWS, 10, 3),
+            new Case(4096, FEW_ROWS, 8, 1),
+            new Case(2048, FEW_ROWS, 32, 1),
+            new Case(560, FEW_ROWS, 64, 1));
 
-    private final byte[] plain = new byte[ROWS * ROW_BYTES];
-    private final SegmentGeometry geometry = new SegmentGeometry(ROW_BYTES, 0, ROWS, 1);
-    private final DpfDomain domain = new DpfDomain(ROWS);
-    private final DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
-    private final DpfEvaluator evaluator = new DpfEvaluator();
+    private record Case(int rowBytes, int rows, int lanes, int keysPerLane) {}
+
+    private final int rowBytes;
+    private final int rows;
+    private final Lanes lanes;
+    private final byte[] plain;
+    private final byte[] changed;
     private final DeltaPiece piece;
+    private final List<DpfKey> keys;
+    private final DpfEvaluator evaluator = new DpfEvaluator();
 
-    private SelfTest() {
-        new Random(SEED).nextBytes(plain);
-        byte[] difference = new byte[ROW_BYTES];
-        Arrays.fill(difference, (byte) 0x5a);
-        piece = new DeltaPieceBuilder(new ChunkId("accounts", 0, 0), ROW_BYTES)
-                .add(7, difference)
+    private SelfTest(Case size) {
+        rowBytes = size.rowBytes();
+        rows = size.rows();
+        lanes = new Lanes(size.lanes(), size.keysPerLane(), new HashSeed(1, 2), rowBytes);
+        plain = new byte[rows * rowBytes];
+        new SplittableRandom(1).nextBytes(plain);
+        // The delta clears the last row.
+        piece = new DeltaPieceBuilder(new ChunkId("accounts", 0, 0), rowBytes)
+                .add(rows - 1, lastRows(1))
                 .build();
+        changed = plain.clone();
+        Arrays.fill(changed, plain.length - rowBytes, plain.length, (byte) 0);
+        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        keys = IntStream.range(0, lanes.keys())
+                .mapToObj(key -> generator.generate(new DpfDomain(rows), key).of(key % 2))
+                .toList();
     }
 
     /** Returns which GPU fails the test and why, in one sentence; empty if all work. */
-    static Optional<String> of(CudaEngine engine, List<Gpu> gpus) {
-        SelfTest test = new SelfTest();
+    static Optional<String> of(List<Gpu> gpus) {
         for (Gpu gpu : gpus) {
+            String name = "GPU " + gpu.facts().index() + " (" + gpu.facts().name() + ")";
             try {
-                if (!test.agrees(engine, gpu)) {
+                if (!CASES.stream().allMatch(size -> new SelfTest(size).agrees(gpu))) {
                     return Optional.of(
-                            "GPU " + gpu.facts().index() + " (" + gpu.facts().name()
-                                    + ") does not compute right; check it, or leave it out with CUDA_VISIBLE_DEVICES.");
+                            name + " does not compute right; check it, or leave it out with CUDA_VISIBLE_DEVICES.");
                 }
             } catch (RuntimeException | OutOfMemoryError e) {
-                return Optional.of("GPU " + gpu.facts().index() + " ("
-                        + gpu.facts().name() + ") cannot be used: " + e.getMessage() + CudaEngine.ADVICE);
+                return Optional.of(name + " cannot be used: " + e.getMessage() + CudaEngine.ADVICE);
             }
         }
         return Optional.empty();
     }
 
-    private boolean agrees(CudaEngine engine, Gpu gpu) {
-        ChunkRows hostRows = new HostMemory(new MemoryBudget(Long.MAX_VALUE)).allocate(ROW_BYTES, ROWS, 0);
+    /** Each scan asks for the epoch at which the rows are not. */
+    private boolean agrees(Gpu gpu) {
+        ChunkRows onGpu = GpuRows.allocate(gpu, rowBytes, rows);
         try {
-            return agrees(engine, gpu, filled(hostRows));
+            onGpu.write(MemorySegment.ofArray(plain), 0);
+            onGpu.written();
+            boolean equal = readsBack(onGpu) && Arrays.equals(correctedSums(onGpu), expectedSums(changed));
+            onGpu.xor(each -> each.entry(piece, 0));
+            return equal && Arrays.equals(correctedSums(onGpu), expectedSums(plain));
         } finally {
-            hostRows.free();
+            onGpu.free();
         }
     }
 
-    private boolean agrees(CudaEngine engine, Gpu gpu, ChunkRows hostRows) {
-        ChunkRows gpuRows = GpuRows.allocate(gpu, ROW_BYTES, ROWS);
-        try {
-            filled(gpuRows);
-            byte[] back = new byte[plain.length];
-            gpuRows.read(0, ROWS, back, 0);
-            byte[] last = new GpuRowGatherer(gpu)
-                    .gather(List.of(new RowGatherer.Place(gpuRows, ROWS - 1)))
-                    .getFirst();
-            boolean equal = Arrays.equals(back, plain)
-                    && Arrays.equals(last, Arrays.copyOfRange(plain, plain.length - ROW_BYTES, plain.length))
-                    && sameSums(engine.newScan(), gpuRows, hostRows);
-            merge(gpuRows);
-            merge(hostRows);
-            return equal && sameSums(engine.newScan(), gpuRows, hostRows);
-        } finally {
-            gpuRows.free();
+    private boolean readsBack(ChunkRows onGpu) {
+        byte[] read = new byte[FEW_ROWS * rowBytes];
+        onGpu.read(rows - FEW_ROWS, FEW_ROWS, read, 0);
+        List<byte[]> gathered = onGpu.gatherer().orElseThrow().gather(List.of(new RowGatherer.Place(onGpu, rows - 1)));
+        return Arrays.equals(read, lastRows(FEW_ROWS)) && Arrays.equals(gathered.getFirst(), lastRows(1));
+    }
+
+    private byte[] lastRows(int count) {
+        return Arrays.copyOfRange(plain, (rows - count) * rowBytes, plain.length);
+    }
+
+    private byte[] correctedSums(ChunkRows onGpu) {
+        SegmentKeyBatch batch = new SegmentKeyBatch();
+        batch.begin(new SegmentGeometry(rowBytes, 0, Integer.highestOneBit(2 * rows - 1), 1), onGpu, 0, 0);
+        DeltaEntries differences = new DeltaEntries(0, rows);
+        differences.add(piece);
+        batch.correct(differences, lanes.lanes());
+        DpfNodes[] roots = new DpfNodes[keys.size()];
+        for (int key = 0; key < roots.length; key++) {
+            roots[key] = new DpfNodes();
+            evaluator.expand(keys.get(key), 0, 0, 1, roots[key]);
         }
+        batch.addInLanes(
+                keys,
+                roots,
+                IntStream.iterate(0, row -> row < rows, row -> row + Lanes.stripeRows(rowBytes))
+                        .mapToObj(lanes::keysOf)
+                        .toList());
+        Accumulators sums = new Accumulators(keys.size(), rowBytes);
+        new CudaScan().scan(batch, sums);
+        return sums.toBytes();
     }
 
-    private ChunkRows filled(ChunkRows rows) {
-        rows.write(MemorySegment.ofArray(plain), 0);
-        rows.written();
-        return rows;
-    }
-
-    private void merge(ChunkRows rows) {
-        rows.xor(each -> each.entry(piece, 0));
-    }
-
-    private boolean sameSums(SegmentScan scan, ChunkRows gpuRows, ChunkRows hostRows) {
-        SegmentScan reference = new ScalarEngine().newScan();
-        for (int count : BATCHES) {
-            DpfKey[] keys = new DpfKey[count];
-            Arrays.setAll(keys, key -> generator.generate(domain, key).of(key % 2));
-            Accumulators found = new Accumulators(count, ROW_BYTES);
-            Accumulators expected = new Accumulators(count, ROW_BYTES);
-            scan.scan(batch(keys, gpuRows), found);
-            reference.scan(batch(keys, hostRows), expected);
-            if (!Arrays.equals(found.toBytes(), expected.toBytes())) {
-                return false;
+    private byte[] expectedSums(byte[] content) {
+        byte[] sums = new byte[keys.size() * rowBytes];
+        byte[] leaf = new byte[DpfDomain.LEAF_BYTES];
+        for (int first = 0; first < rows; first += DpfDomain.ROWS_PER_LEAF) {
+            for (int key : lanes.keysOf(first)) {
+                evaluator.leaves(keys.get(key), first / DpfDomain.ROWS_PER_LEAF, 1, leaf, 0);
+                for (int row : BitSet.valueOf(leaf).stream().toArray()) {
+                    for (int i = 0; i < rowBytes; i++) {
+                        sums[key * rowBytes + i] ^= content[(first + row) * rowBytes + i];
+                    }
+                }
             }
         }
-        return true;
-    }
-
-    private SegmentKeyBatch batch(DpfKey[] keys, ChunkRows rows) {
-        SegmentKeyBatch batch = new SegmentKeyBatch();
-        batch.begin(geometry, rows, 0, 0);
-        DeltaEntries differences = new DeltaEntries(0, ROWS);
-        differences.add(piece);
-        batch.correct(differences, keys.length);
-        for (DpfKey key : keys) {
-            DpfNodes root = new DpfNodes();
-            evaluator.expand(key, 0, 0, 1, root);
-            batch.add(key, root);
-        }
-        return batch;
+        return sums;
     }
 }

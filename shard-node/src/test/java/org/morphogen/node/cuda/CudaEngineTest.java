@@ -26,7 +26,9 @@ class CudaEngineTest {
             for (String kernel : new String[] {"scan_8", "scan_16", "scan_32", "scan_64", "correct"}) {
                 assertThat(host.count("launches " + kernel)).as(kernel).isGreaterThanOrEqualTo(4);
             }
-            assertThat(host.count("launches merge_rows")).isEqualTo(2);
+            assertThat(host.count("launches merge_rows"))
+                    .as("four cases on each GPU")
+                    .isEqualTo(8);
             host.assertNothingIsLeft();
         }
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A CUDA driver that runs kernels on the processor, with controls for tests. It has devices only between {@link #with}
+ * A CUDA driver that interprets PTX on the processor, with controls for tests. It has devices only between {@link #with}
  * and {@link #close}. A process has a single such driver, so only one test at a time can use it.
  *
  * <pre>{@code
@@ -51,6 +51,10 @@ public final class HostGpu implements AutoCloseable {
 
     public void setComputeCapability(int device, int major, int minor) {
         call("compute_capability", FunctionDescriptor.ofVoid(INT, INT, INT), device, major, minor);
+    }
+
+    public void setMultiprocessors(int device, int count) {
+        call("multiprocessors", FunctionDescriptor.ofVoid(INT, INT), device, count);
     }
 
     /** Sets the driver's version, e.g. 13000 for CUDA 13.0, which is the default. */

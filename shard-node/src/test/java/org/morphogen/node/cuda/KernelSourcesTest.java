@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.hash.Sha256;
 
@@ -36,8 +38,9 @@ class KernelSourcesTest {
     @TempDir
     Path folder;
 
-    @Test
-    void isThatOfTheSources() throws IOException {
+    @ParameterizedTest
+    @FieldSource("org.morphogen.node.cuda.CudaEngine#PTX_FILES")
+    void isThatOfTheSources(String name) throws IOException {
         List<Path> files = new ArrayList<>();
         for (String ending : new String[] {".cu", ".cuh"}) {
             try (Stream<Path> all = Files.list(SOURCES)) {
@@ -48,7 +51,7 @@ class KernelSourcesTest {
         for (Path file : files) {
             sources.append(Files.readString(file));
         }
-        assertThat(ptx().lines().findFirst().orElseThrow())
+        assertThat(ptx(name).lines().findFirst().orElseThrow())
                 .as("a kernel was changed: run shard-node/src/main/cuda/compile.sh")
                 .endsWith(" "
                         + Sha256.of(sources.toString().getBytes(StandardCharsets.UTF_8))
@@ -62,25 +65,25 @@ class KernelSourcesTest {
         assumeThat(version).as("nvcc is there").isPresent();
         assumeThat(compiler(version.orElseThrow()))
                 .as("nvcc is of that release")
-                .isEqualTo(compiler(ptx()));
+                .isEqualTo(compiler(ptx("kernels.ptx")));
 
-        Path made = folder.resolve("kernels.ptx");
-        assertThat(run(List.of("sh", SOURCES.resolve("compile.sh").toString(), made.toString())))
+        assertThat(run(List.of("sh", SOURCES.resolve("compile.sh").toString(), folder.toString())))
                 .isPresent();
-        assertThat(Files.readString(made)).isEqualTo(ptx());
+        for (String name : CudaEngine.PTX_FILES) {
+            assertThat(Files.readString(folder.resolve(name))).isEqualTo(ptx(name));
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sm_80", "sm_90"})
+    @CsvSource({
+        "kernels.ptx, sm_80",
+        "kernels.ptx, sm_90",
+        "kernels-byte-mma.ptx, sm_100",
+        "kernels-byte-mma.ptx, sm_120"
+    })
     @Tag("long")
-    void assemblesWithFewSpills(String architecture) throws Exception {
-        assumeThat(run(List.of("ptxas", "--version"))).as("ptxas is there").isPresent();
-
-        Path ptx = folder.resolve("kernels.ptx");
-        Files.writeString(ptx, ptx());
-        String made = folder.resolve(architecture).toString();
-        String report = run(List.of("ptxas", "-v", "-arch=" + architecture, ptx.toString(), "-o", made))
-                .orElseThrow();
+    void assemblesWithFewSpillsAndNoCallInTheInnerLoop(String name, String architecture) throws Exception {
+        String report = assemble(name, architecture);
         List<MatchResult> kernels = KERNEL.matcher(report).results().toList();
         kernels.forEach(kernel -> System.out.printf(
                 "%s %s: %s registers, %s bytes spilled, %s read back%n",
@@ -90,22 +93,58 @@ class KernelSourcesTest {
                 .allSatisfy(kernel -> assertThat(Integer.parseInt(kernel.group(2)))
                         .as(kernel.group(1))
                         .isLessThanOrEqualTo(MAX_SPILLED_BYTES));
+        assertThat(innerLoops()).hasSize(4).allMatch(loop -> loop.contains("MMA") && !loop.contains("CALL"));
+    }
+
+    /** The product of bits on a new GPU shows that the test above would see a call. */
+    @ParameterizedTest
+    @CsvSource({
+        "kernels.ptx, sm_100, true",
+        "kernels.ptx, sm_120, true",
+        "kernels-byte-mma.ptx, sm_80, false",
+        "kernels-byte-mma.ptx, sm_90, false"
+    })
+    @Tag("long")
+    void assemblesForTheOtherGpusToo(String name, String architecture, boolean calls) throws Exception {
+        assemble(name, architecture);
+        assertThat(innerLoops()).hasSize(4).allMatch(loop -> loop.contains("CALL") == calls);
+    }
+
+    /** Returns ptxas's report. */
+    private String assemble(String name, String architecture) throws Exception {
+        assumeThat(run(List.of("ptxas", "--version"))).as("ptxas is there").isPresent();
+        Path ptx = Files.writeString(folder.resolve(name), ptx(name));
+        return run(List.of("ptxas", "-v", "-arch=" + architecture, ptx.toString(), "-o", folder + "/cubin"))
+                .orElseThrow();
+    }
+
+    /** Returns each scan's SASS from its first load of rows to the shuffles that combine the counts. */
+    private List<String> innerLoops() throws Exception {
+        Optional<String> sass = run(List.of("nvdisasm", "-c", folder + "/cubin"));
+        assumeThat(sass).as("nvdisasm is there").isPresent();
+        return Pattern.compile("(?ms)^\\.text\\.scan_.*?(LDG\\.E\\.EF.*?)SHFL\\.BFLY")
+                .matcher(sass.orElseThrow())
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     /** The tests on the processor cannot check this, since they never run two threads at the same time. */
     @ParameterizedTest
     @ValueSource(strings = {"scan_8", "scan_16", "scan_32", "scan_64", "correct", "merge_rows"})
     void xorsIntoWhatOthersXorIntoAtOnce(String kernel) throws IOException {
-        String ptx = ptx();
-        int from = ptx.indexOf(".entry " + kernel + "(");
-        assertThat(from).isPositive();
-        int next = ptx.indexOf(".entry ", from + 1);
-        assertThat(ptx.substring(from, next < 0 ? ptx.length() : next))
-                .containsPattern("(atom|red)\\.global\\.xor\\.b");
+        for (String name : CudaEngine.PTX_FILES) {
+            String ptx = ptx(name);
+            int from = ptx.indexOf(".entry " + kernel + "(");
+            assertThat(from).isPositive();
+            int next = ptx.indexOf(".entry ", from + 1);
+            assertThat(ptx.substring(from, next < 0 ? ptx.length() : next))
+                    .containsPattern("(atom|red)\\.global\\.xor\\.b");
+        }
     }
 
-    private static String ptx() throws IOException {
-        try (InputStream ptx = CudaEngine.class.getResourceAsStream("kernels.ptx")) {
+    private static String ptx(String name) throws IOException {
+        try (InputStream ptx = CudaEngine.class.getResourceAsStream(name)) {
             return new String(ptx.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

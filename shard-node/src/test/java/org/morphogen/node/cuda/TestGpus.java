@@ -1,13 +1,15 @@
 package org.morphogen.node.cuda;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Assumptions;
 import org.morphogen.node.memory.RowMemory;
 import org.morphogen.node.numa.MemoryBanks;
 
 /**
  * The CUDA engine on GPUs that the processor simulates, or with {@code -Dmorphogen.gpu=device} on the machine's GPUs.
- * Closing it checks that everything was released.
+ * {@code -Dmorphogen.capability=10} gives the simulated ones the byte-wide mma. Closing it checks that everything was released.
  */
 public final class TestGpus implements AutoCloseable {
     /** Whether tests run on the machine's GPUs. */
@@ -45,12 +47,31 @@ public final class TestGpus implements AutoCloseable {
     }
 
     static TestGpus open(int count, long bytesEach) {
+        return open(count, bytesEach, Integer.getInteger("morphogen.capability", 9), 4, UnaryOperator.identity());
+    }
+
+    /** Opens one emulated GPU, with its PTX after an edit. */
+    static TestGpus emulated(int capability, int multiprocessors, UnaryOperator<String> edit) {
+        return open(1, 1 << 30, capability, multiprocessors, edit);
+    }
+
+    private static TestGpus open(
+            int count, long bytesEach, int capability, int multiprocessors, UnaryOperator<String> edit) {
         Optional<HostGpu> host = REAL ? Optional.empty() : Optional.of(HostGpu.with(count, bytesEach));
+        for (int device = 0; host.isPresent() && device < count; device++) {
+            host.get().setComputeCapability(device, capability, 0);
+            host.get().setMultiprocessors(device, multiprocessors);
+        }
         return switch (CudaDriver.find()) {
             case GpuAvailability.Available runs -> {
                 Assumptions.assumeTrue(runs.gpus().size() >= count, "the machine has fewer GPUs");
                 // Skips the engine's self-test, so that a test's counts contain only its own work.
-                yield new TestGpus(host, new CudaEngine(runs.gpus()));
+                yield new TestGpus(
+                        host,
+                        new CudaEngine(
+                                runs.gpus(),
+                                gpu -> edit.apply(new String(CudaEngine.kernels(gpu), StandardCharsets.UTF_8))
+                                        .getBytes(StandardCharsets.UTF_8)));
             }
             case GpuAvailability.Unavailable lacks -> throw new AssertionError(lacks.reason());
         };
