@@ -16,6 +16,7 @@ public final class DpfNodes {
     static final int NODE_WORDS = 2;
 
     private static final int SPARE_MASKS = 8;
+    private static final byte[] NONE = {};
 
     /**
      * The seed of each node after the linear map sigma, ready for AES. The seed's lowest bit is cleared, except for the
@@ -27,6 +28,9 @@ public final class DpfNodes {
      * bytes at the end let vectors be loaded and stored beyond the last node.
      */
     byte[] controlMasks = new byte[0];
+
+    /** What {@link SubtreeKey#writeCached} has kept for these nodes; empty before that. */
+    volatile byte[] subtreeKey = NONE;
 
     private int level;
     /**
@@ -70,6 +74,9 @@ public final class DpfNodes {
             byte[] newMasks = new byte[slots * NODE_WORDS + SPARE_MASKS];
             seeds = new byte[slots * NODE_BYTES];
             controlMasks = newMasks;
+        }
+        if (subtreeKey.length > 0) {
+            subtreeKey = NONE;
         }
         level = newLevel;
         slotZero = newSlotZero;

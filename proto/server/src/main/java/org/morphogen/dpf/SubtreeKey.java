@@ -37,21 +37,42 @@ public final class SubtreeKey {
      * @param into needs room for {@link #bytes} of the key's depth minus the nodes' level
      */
     public static void write(DpfKey key, DpfNodes nodes, long node, ByteBuffer into, int at) {
-        if (node < nodes.first() || node >= nodes.first() + nodes.count() || nodes.level() > key.depth()) {
+        if (nodes.level() > key.depth()) {
             throw new IllegalArgumentException("node: is not one of the nodes that are known");
         }
-        int slot = nodes.slot(node);
-        AesBlock seed = seed(nodes, slot);
-        int control = nodes.controlMasks[slot * DpfNodes.NODE_WORDS] & 1;
         ByteBuffer bytes = into.slice(at, bytes(key.depth() - nodes.level())).order(ByteOrder.LITTLE_ENDIAN);
-        put(bytes, seed.low(), seed.high());
-        put(bytes, control, 0);
+        putHead(nodes, node, bytes);
         for (int level = nodes.level(); level < key.depth(); level++) {
             DpfKey.Correction correction = key.correction(level);
             put(bytes, correction.lowLeft(), correction.seed().high());
             put(bytes, correction.lowRight(), correction.seed().high());
         }
         put(bytes, key.valueCorrection().low(), key.valueCorrection().high());
+    }
+
+    /**
+     * Appends the same to a little-endian buffer. All nodes of a level have the same corrections, so those stay in {@code nodes}
+     * for the next call.
+     */
+    public static void writeCached(DpfKey key, DpfNodes nodes, long node, ByteBuffer into) {
+        byte[] kept = nodes.subtreeKey;
+        if (kept.length == 0) {
+            kept = new byte[bytes(key.depth() - nodes.level())];
+            write(key, nodes, node, ByteBuffer.wrap(kept), 0);
+            nodes.subtreeKey = kept;
+        }
+        putHead(nodes, node, into);
+        into.put(kept, HEAD_BLOCKS * AesBlock.BYTES, kept.length - HEAD_BLOCKS * AesBlock.BYTES);
+    }
+
+    private static void putHead(DpfNodes nodes, long node, ByteBuffer into) {
+        if (node < nodes.first() || node >= nodes.first() + nodes.count()) {
+            throw new IllegalArgumentException("node: is not one of the nodes that are known");
+        }
+        int slot = nodes.slot(node);
+        AesBlock seed = seed(nodes, slot);
+        put(into, seed.low(), seed.high());
+        put(into, nodes.controlMasks[slot * DpfNodes.NODE_WORDS] & 1, 0);
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -25,16 +26,20 @@ class SubtreeKeyTest {
     void holdsAllThatTheLeavesBelowItsNodeNeed(int depth, int level) {
         Random random = new Random(SEED + depth + level);
         DpfDomain domain = new DpfDomain(128L << depth);
-        DpfKeyPair pair = new DpfKeyGenerator(Seeds.secureRandom()).generate(domain, random.nextLong(domain.rows()));
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
+        DpfNodes nodes = new DpfNodes();
         for (int party = 0; party < 2; party++) {
-            DpfKey key = pair.of(party);
-            DpfNodes nodes = new DpfNodes();
+            DpfKey key =
+                    generator.generate(domain, random.nextLong(domain.rows())).of(party);
             int first = level == 0 ? 0 : 1;
             evaluator.expand(key, level, first, (1 << level) - first, nodes);
             for (int node = first; node < 1 << level; node++) {
                 int height = depth - level;
                 ByteBuffer bytes = ByteBuffer.allocate(SubtreeKey.bytes(height) + 2 * GUARD_BYTES);
                 SubtreeKey.write(key, nodes, node, bytes, GUARD_BYTES);
+                ByteBuffer cached = ByteBuffer.allocate(bytes.capacity()).order(ByteOrder.LITTLE_ENDIAN);
+                SubtreeKey.writeCached(key, nodes, node, cached.position(GUARD_BYTES));
+                assertThat(cached.array()).isEqualTo(bytes.array());
                 byte[] leaves = new byte[16 << height];
                 evaluator.leavesBelow(key, nodes, node - first, 1, leaves, 0);
                 assertThat(leavesOf(bytes.array(), height))

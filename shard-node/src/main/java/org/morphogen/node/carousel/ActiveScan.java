@@ -56,8 +56,10 @@ final class ActiveScan {
         this.remainingInBank = new int[banks];
         this.current = new ChunkScan[banks];
         for (int wayIndex = 0; wayIndex < request.ways().size(); wayIndex++) {
-            for (WayScan.Chunk chunk : request.ways().get(wayIndex).chunks()) {
-                add(new ChunkScan(this, wayIndex, chunk));
+            WayScan way = request.ways().get(wayIndex);
+            WayNodes nodes = new WayNodes(way);
+            for (WayScan.Chunk chunk : way.chunks()) {
+                add(new ChunkScan(this, wayIndex, nodes, chunk));
             }
         }
     }

@@ -1,18 +1,16 @@
 package org.morphogen.node.carousel;
 
 import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.dpf.DpfEvaluator;
-import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfNodes;
-import org.morphogen.node.layout.SegmentGeometry;
 
 /** One query's scan of one chunk. The carousel's lock guards which segments remain. */
 final class ChunkScan {
     private final ActiveScan scan;
     private final int wayIndex;
     private final WayScan way;
+    private final WayNodes wayNodes;
     private final WayScan.Chunk chunk;
     /** The segments that no worker has taken for this query yet. */
     private final BitSet needed = new BitSet();
@@ -21,10 +19,11 @@ final class ChunkScan {
     /** The DPF tree nodes of the query's keys for the chunk's segments, computed when the first is scanned. */
     private volatile DpfNodes @Nullable [] nodes;
 
-    ChunkScan(ActiveScan scan, int wayIndex, WayScan.Chunk chunk) {
+    ChunkScan(ActiveScan scan, int wayIndex, WayNodes wayNodes, WayScan.Chunk chunk) {
         this.scan = scan;
         this.wayIndex = wayIndex;
         this.way = scan.request().ways().get(wayIndex);
+        this.wayNodes = wayNodes;
         this.chunk = chunk;
         this.remaining = chunk.geometry().usedSegments(chunk.rows().bytes());
         needed.set(0, remaining);
@@ -74,7 +73,7 @@ final class ChunkScan {
     synchronized DpfNodes[] nodes(DpfEvaluator evaluator) {
         DpfNodes[] made = nodes;
         if (made == null) {
-            made = expand(evaluator);
+            made = wayNodes.of(chunk, evaluator);
             nodes = made;
         }
         return made;
@@ -83,17 +82,5 @@ final class ChunkScan {
     /** Frees the memory of the DPF tree nodes. A worker that still needs them computes them again. */
     void forgetNodes() {
         nodes = null;
-    }
-
-    private DpfNodes[] expand(DpfEvaluator evaluator) {
-        SegmentGeometry geometry = chunk.geometry();
-        List<DpfKey> keys = way.keys();
-        int segments = geometry.usedSegments(chunk.rows().bytes());
-        DpfNodes[] made = new DpfNodes[keys.size()];
-        for (int key = 0; key < made.length; key++) {
-            made[key] = new DpfNodes();
-            evaluator.expand(keys.get(key), geometry.level(), geometry.firstNode(chunk.index()), segments, made[key]);
-        }
-        return made;
     }
 }

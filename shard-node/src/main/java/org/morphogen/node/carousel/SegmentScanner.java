@@ -12,6 +12,7 @@ import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfNodes;
 import org.morphogen.node.engine.Accumulators;
+import org.morphogen.node.engine.BatchSums;
 import org.morphogen.node.engine.FoldEncoder;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.engine.SegmentKeyBatch;
@@ -47,9 +48,7 @@ final class SegmentScanner {
                         && batch.hasRoom(waiting.element().way().keys().size())) {
                     riders.add(gather(waiting.remove()));
                 }
-                sums.reshape(batch.count(), batch.geometry().rowBytes());
-                scan.scan(batch, sums);
-                riders.forEach(this::deliver);
+                scan.scan(batch, sums, found -> riders.forEach(rider -> deliver(rider, found)));
             }
         } finally {
             batch.clear();
@@ -67,15 +66,14 @@ final class SegmentScanner {
                 .filter(queried -> !queried.isAtEpoch(batch.segment()))
                 .ifPresent(queried -> batch.correct(queried.differences(batch.segment()), way.keysPerRow()));
         DpfNodes[] nodes = chunkScan.nodes(evaluator);
-        List<int[]> keysOfStripes = new ArrayList<>();
-        for (long row = 0; row < batch.segmentRows(); row += way.rowsWithSameKeys()) {
-            keysOfStripes.add(way.keysOf(firstRowInWay() + row));
-        }
-        if (keysOfStripes.size() > 1) {
-            batch.addInLanes(way.keys(), nodes, keysOfStripes);
+        if (batch.segmentRows() > way.rowsWithSameKeys()) {
+            batch.addInLanes(
+                    way.keys(),
+                    nodes,
+                    new StripeKeys(way.lanes().orElseThrow(), firstRowInWay(), batch.segmentRows()).get());
             return new Rider(chunkScan, firstSum, ImmutableIntArray.copyOf(IntStream.range(0, nodes.length)));
         }
-        int[] keys = keysOfStripes.getFirst();
+        int[] keys = way.keysOf(firstRowInWay());
         for (int key : keys) {
             batch.add(way.keys().get(key), nodes[key]);
         }
@@ -88,7 +86,7 @@ final class SegmentScanner {
     }
 
     /** Adds a query's sums in the batch to those that it has so far. */
-    private void deliver(Rider rider) {
+    private void deliver(Rider rider, BatchSums found) {
         ChunkScan chunkScan = rider.chunkScan();
         Optional<Folds> folds = chunkScan.way().folds();
         chunkScan.scan().addToSums(chunkScan.wayIndex(), answers -> {
@@ -96,7 +94,7 @@ final class SegmentScanner {
                 encoder.add(folds.get(), firstRowInWay(), sums, rider.firstSum(), answers);
             } else {
                 for (int i = 0; i < rider.keys().length(); i++) {
-                    answers.xor(rider.keys().get(i), sums, rider.firstSum() + i);
+                    found.moveTo(answers, rider.keys().get(i), rider.firstSum() + i);
                 }
             }
         });

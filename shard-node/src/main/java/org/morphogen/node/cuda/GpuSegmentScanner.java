@@ -4,10 +4,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.Consumer;
 import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.SubtreeKey;
 import org.morphogen.node.engine.Accumulators;
+import org.morphogen.node.engine.BatchSums;
 import org.morphogen.node.engine.SegmentKeyBatch;
 import org.morphogen.server.lifecycle.ClosingStack;
 
@@ -54,11 +56,8 @@ final class GpuSegmentScanner implements AutoCloseable {
         }
     }
 
-    /**
-     * XORs the segment's rows that each key of the batch selects into that key's sum in {@code into}. Waits for the
-     * GPU.
-     */
-    void scan(SegmentKeyBatch batch, GpuRows rows, Accumulators into) {
+    /** Waits for the GPU's sums, and lends them to {@code receiver}. */
+    void scan(SegmentKeyBatch batch, GpuRows rows, Consumer<BatchSums> receiver) {
         int rowBytes = rows.rowBytes();
         long sumBytes = (long) batch.count() * rowBytes;
         if (sums.bytes() < sumBytes) {
@@ -66,7 +65,7 @@ final class GpuSegmentScanner implements AutoCloseable {
         }
         int height = batch.keys()[0].depth() - batch.geometry().level();
         long keysBytes = (long) batch.count() * SubtreeKey.bytes(height);
-        sendKeys(batch, height);
+        sendKeys(batch);
         driver.zero(sums.device(), sumBytes, stream);
         long keyTable = keys.device() + keysBytes;
         corrections.run(batch, height, keys.device(), keyTable, sums.device());
@@ -77,9 +76,9 @@ final class GpuSegmentScanner implements AutoCloseable {
         driver.zero(keys.device(), keysBytes, stream);
         driver.zero(sums.device(), sumBytes, stream);
         driver.await(stream);
-        add(batch.count() * rowBytes / Long.BYTES, into);
+
         keys.pinned(keysBytes).fill((byte) 0);
-        sums.pinned(sumBytes).fill((byte) 0);
+        receiver.accept(this::moveSum);
     }
 
     /**
@@ -92,13 +91,11 @@ final class GpuSegmentScanner implements AutoCloseable {
         small.close();
     }
 
-    private void sendKeys(SegmentKeyBatch batch, int height) {
-        int keyBytes = SubtreeKey.bytes(height);
-        ByteBuffer into = keys.pinned(KEY_BYTES).asByteBuffer();
+    private void sendKeys(SegmentKeyBatch batch) {
+        ByteBuffer into = keys.pinned(KEY_BYTES).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
         for (int key = 0; key < batch.count(); key++) {
-            SubtreeKey.write(batch.keys()[key], batch.nodes()[key], batch.node(), into, key * keyBytes);
+            SubtreeKey.writeCached(batch.keys()[key], batch.nodes()[key], batch.node(), into);
         }
-        into.order(ByteOrder.LITTLE_ENDIAN).position(batch.count() * keyBytes);
         for (int stripe = 0; stripe < batch.stripes(); stripe++) {
             for (int lane = 0; lane < batch.keysPerRow(); lane++) {
                 into.putInt(batch.keyOf(stripe, lane));
@@ -140,11 +137,15 @@ final class GpuSegmentScanner implements AutoCloseable {
                 struct);
     }
 
-    private void add(int words, Accumulators into) {
-        MemorySegment found = sums.pinned((long) words * Long.BYTES);
-        long[] rows = into.words();
-        for (int i = 0; i < words; i++) {
-            rows[i] ^= found.getAtIndex(WORD, i);
+    /** Wipes the sum in the same pass, since fetching it into the cache is what takes the time. */
+    private void moveSum(Accumulators answers, int key, int batchKey) {
+        MemorySegment found = sums.pinned().asSlice((long) batchKey * answers.rowBytes(), answers.rowBytes());
+        long[] words = answers.words();
+        int first = answers.offset(key);
+        int count = answers.rowBytes() / Long.BYTES;
+        for (int i = 0; i < count; i++) {
+            words[first + i] ^= found.getAtIndex(WORD, i);
+            found.setAtIndex(WORD, i, 0);
         }
     }
 
@@ -155,6 +156,9 @@ final class GpuSegmentScanner implements AutoCloseable {
     @Override
     public void close() {
         Gpu.closeQuietly(() -> driver.await(stream));
+        // A scan that has failed has wiped nothing.
+        keys.pinned().fill((byte) 0);
+        sums.pinned().fill((byte) 0);
         Gpu.closeQuietly(sums);
         resources.close();
     }

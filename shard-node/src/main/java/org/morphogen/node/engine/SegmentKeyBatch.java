@@ -2,8 +2,8 @@ package org.morphogen.node.engine;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
@@ -72,11 +72,14 @@ public final class SegmentKeyBatch {
      */
     public void addInLanes(List<DpfKey> all, DpfNodes[] ofSegments, List<int[]> keysOfStripes) {
         stripes = keysOfStripes.size();
-        IntStream.range(0, keysOfStripes.getFirst().length)
-                .mapToObj(lane -> keysOfStripes.stream()
-                        .mapToInt(scanning -> count + scanning[lane])
-                        .toArray())
-                .forEach(lanes::add);
+        int[][] ofLanes = new int[keysOfStripes.getFirst().length][stripes];
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            int[] scanning = keysOfStripes.get(stripe);
+            for (int lane = 0; lane < scanning.length; lane++) {
+                ofLanes[lane][stripe] = count + scanning[lane];
+            }
+        }
+        Collections.addAll(lanes, ofLanes);
         for (int key = 0; key < all.size(); key++) {
             store(all.get(key), ofSegments[key]);
         }

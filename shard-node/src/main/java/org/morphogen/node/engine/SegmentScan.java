@@ -1,5 +1,7 @@
 package org.morphogen.node.engine;
 
+import java.util.function.Consumer;
+
 /**
  * Scans segments, each with the keys of many queries at once. Time and memory accesses depend on sizes alone, never on
  * a key. Has buffers of its own. Not thread-safe; must not be used again after a failure.
@@ -13,4 +15,14 @@ public interface SegmentScan {
      * @param sums sums for as many keys, with the segment's row width
      */
     void scan(SegmentKeyBatch batch, Accumulators sums);
+
+    /**
+     * Scans likewise, and lends the sums to {@code receiver}. An engine with a buffer of its own saves two passes over them,
+     * and leaves {@code scratch} alone; any other has them there.
+     */
+    default void scan(SegmentKeyBatch batch, Accumulators scratch, Consumer<BatchSums> receiver) {
+        scratch.reshape(batch.count(), batch.geometry().rowBytes());
+        scan(batch, scratch);
+        receiver.accept((answers, key, batchKey) -> answers.xor(key, scratch, batchKey));
+    }
 }
