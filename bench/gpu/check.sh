@@ -29,7 +29,7 @@ if ! grep -q '\[ *0 tests failed' "$here/tests.txt" || grep -q '\[ *0 tests succ
     status=1
 fi
 
-small="--memory 24MiB --row-bytes 32,256 --batches 2,64 --probe 4MiB --iterations 1"
+small="--memory 10MiB --batches 16 --probe 4MiB --iterations 1"
 if command -v compute-sanitizer >/dev/null; then
     for tool in memcheck racecheck synccheck initcheck; do
         echo "== compute-sanitizer $tool"

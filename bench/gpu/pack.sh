@@ -4,6 +4,7 @@
 #
 #   bench/gpu/pack.sh [OUT]   OUT: the script, bench/target/morphogen-gpu-check.sh if not given
 #   JAVA_HOME                 a JDK 25 with jlink
+#   MORPHOGEN_NO_BUILD        set to 1: pack the jars and tests that are there
 set -eu
 
 root=$(CDPATH= cd -- "$(dirname -- "$0")/../.." && pwd)
@@ -14,7 +15,7 @@ JUNIT=1.14.4
 DEPENDENCY_PLUGIN=org.apache.maven.plugins:maven-dependency-plugin:3.9.0
 
 cd "$root"
-./mvnw -B -q -pl bench,deploy -am -DskipTests package
+[ "${MORPHOGEN_NO_BUILD:-}" = 1 ] || ./mvnw -B -q -Pquick -pl bench,deploy -am -DskipTests package
 rm -rf "$pack"
 mkdir -p "$pack/lib" "$pack/shard-node/tests" "$pack/proto/src/test/resources/vectors"
 
@@ -34,10 +35,13 @@ find "$pack/natives" -type f ! -name 'libJCudaDriver*' -exec rm {} +
 (cd "$pack/natives" && "$JAVA_HOME/bin/jar" cf "$pack/lib/jcuda-driver-natives.jar" lib)
 rm -r "$pack/natives"
 
-./mvnw -B -q -N $DEPENDENCY_PLUGIN:copy -DoutputDirectory="$pack/lib" \
-    -Dartifact=org.junit.platform:junit-platform-console-standalone:$JUNIT
-./mvnw -B -q -pl shard-node $DEPENDENCY_PLUGIN:copy-dependencies -DoutputDirectory="$pack/lib" \
-    -DincludeScope=test -DincludeArtifactIds=assertj-core,byte-buddy
+version() {
+    sed -n "s|.*<$1.version>\(.*\)</.*|\1|p" pom.xml
+}
+for artifact in org.junit.platform:junit-platform-console-standalone:$JUNIT "org.assertj:assertj-core:$(version assertj)" \
+    "org.awaitility:awaitility:$(version awaitility)" org.hamcrest:hamcrest:2.1; do
+    ./mvnw -B -q -N $DEPENDENCY_PLUGIN:copy -DoutputDirectory="$pack/lib" -Dartifact="$artifact"
+done
 cp -r shard-node/target/test-classes/org "$pack/shard-node/tests"
 rm -rf "$pack/shard-node/tests/org/morphogen/node/cuda/host"
 cp proto/src/test/resources/vectors/dpf-vectors.json "$pack/proto/src/test/resources/vectors"

@@ -16,8 +16,11 @@ import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.epoch.DeltaPiece;
 import org.morphogen.epoch.DeltaPieceBuilder;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.node.carousel.Carousel;
+import org.morphogen.node.cuda.CudaDriver;
 import org.morphogen.node.cuda.CudaEngine;
+import org.morphogen.node.cuda.GpuAvailability;
 import org.morphogen.node.cuda.GpuProperties;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.memory.ChunkMemory;
@@ -34,13 +37,16 @@ import org.morphogen.transport.Limits;
  * scans its own chunks independently.
  */
 public final class GpuBench {
-    private static final int WAYS = 3;
+
     private static final int WARM_UPS = 3;
     private static final int NARROW_ROW_BYTES = 32;
     private static final int WIDE_ROW_BYTES = 4096;
-    private static final Lanes LANES = new Lanes(12, 22, new HashSeed(1, 2), WIDE_ROW_BYTES);
+    private static final int BRANCH_ROW_BYTES = 560;
     private static final int MERGED_ENTRIES = 1500;
-    private static final int AES_BLOCKS_OF_THREAD = 20_000;
+
+    /** A small probe asks for a short run. */
+    private static final int PROBE_BYTES_PER_AES_BLOCK = 1 << 16;
+
     private static final int[] AES_KEYS = {1, 16, 64};
     private static final double GOAL = 0.85;
     private static final double NARROW_GOAL = 0.70;
@@ -74,6 +80,20 @@ public final class GpuBench {
         }
     }
 
+    /** Returns the GPU with this number; fails with SETTINGS_INVALID if it cannot be used. */
+    public static GpuProperties find(int gpu) {
+        return switch (CudaDriver.find()) {
+            case GpuAvailability.Unavailable lacks ->
+                throw FailureReason.SETTINGS_INVALID.because("gpu: " + lacks.reason());
+            case GpuAvailability.Available runs ->
+                runs.gpus().stream()
+                        .filter(facts -> facts.index() == gpu)
+                        .findFirst()
+                        .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
+                                "gpu: there is no GPU " + gpu + " that can be used."));
+        };
+    }
+
     /** Runs all measurements on a GPU and returns their results. */
     public static List<Result> run(Plan plan, GpuProperties facts) throws Exception {
         GpuBench bench = new GpuBench(plan, facts);
@@ -91,8 +111,9 @@ public final class GpuBench {
                     read / copy,
                     Optional.empty(),
                     String.format(Locale.ROOT, "read %.0f GB/s; copied, both ways counted, %.0f GB/s", read, copy));
-            double tables = probe.aesPerMilli(GpuSpeedMeter.Aes.TABLES, AES_BLOCKS_OF_THREAD);
-            double bits = probe.aesPerMilli(GpuSpeedMeter.Aes.BITS, AES_BLOCKS_OF_THREAD);
+            int blocks = (int) (plan.probeBytes() / PROBE_BYTES_PER_AES_BLOCK);
+            double tables = probe.aesPerMilli(GpuSpeedMeter.Aes.TABLES, blocks);
+            double bits = probe.aesPerMilli(GpuSpeedMeter.Aes.BITS, blocks);
             ratio(
                     "AES by tables over AES by bits",
                     tables / bits,
@@ -125,15 +146,15 @@ public final class GpuBench {
                     if (bytes > memory.budget().limitBytes()) {
                         continue;
                     }
-                    try (RandomMatrix matrix = new RandomMatrix(WAYS, width, bytes, memory)) {
+                    try (RandomMatrix matrix = new RandomMatrix(1, width, bytes, memory)) {
                         double one = lookup(engine, matrix, width, bytes);
                         if (bytes == plan.matrixBytes().getFirst()) {
                             batches(engine, matrix, width, one);
+                            lanes(engine, matrix, width);
                         }
                     }
                 }
             }
-            lanes(engine, memory);
             plainRead(memory);
             merge(memory);
             upload(memory);
@@ -173,12 +194,13 @@ public final class GpuBench {
         }
     }
 
-    private void lanes(ScanEngine engine, RowMemory memory) throws Exception {
-        try (RandomMatrix matrix = new RandomMatrix(1, LANES.rowBytes(), plan.probeBytes(), memory);
-                Carousel carousel = new Carousel(engine.scanThreads(), engine)) {
-            Iterations times = CarouselBench.coded(matrix, carousel, LANES.lanes(), LANES, 1, plan.rounds());
+    /** These are a portfolio's lanes. */
+    private void lanes(ScanEngine engine, RandomMatrix matrix, int width) throws Exception {
+        Lanes lanes = new Lanes(12, 22, new HashSeed(1, 2), width);
+        try (Carousel carousel = new Carousel(engine.scanThreads(), engine)) {
+            Iterations times = CarouselBench.coded(matrix, carousel, lanes.lanes(), lanes, 1, plan.rounds());
             results.add(Result.ratio(
-                    "12 x 22 keys in lanes in the time of 12 plain keys",
+                    "12 x 22 keys in lanes in the time of 12 plain keys, " + width + " B rows",
                     times.subjectInBaselines(),
                     Optional.empty(),
                     detail(times)));
@@ -211,7 +233,7 @@ public final class GpuBench {
         }
     }
 
-    private static String detail(Iterations times) {
+    static String detail(Iterations times) {
         return String.format(
                 Locale.ROOT,
                 "%.2f ms against %.2f ms",
@@ -220,7 +242,8 @@ public final class GpuBench {
     }
 
     private void merge(RowMemory memory) throws Exception {
-        ChunkMemory chunk = ChunkMemory.allocate(64, (int) (plan.probeBytes() / 64), memory);
+        ChunkMemory chunk = ChunkMemory.allocate(
+                BRANCH_ROW_BYTES, Integer.highestOneBit((int) (plan.probeBytes() / BRANCH_ROW_BYTES)), memory);
         try {
             ChunkRows rows = chunk.rows();
             DeltaPiece piece = randomPiece(rows);
@@ -234,7 +257,7 @@ public final class GpuBench {
                     })
                     .subjectMillis();
             results.add(new Result(
-                    String.format(Locale.ROOT, "merging %d entries of 64 B", MERGED_ENTRIES),
+                    String.format(Locale.ROOT, "merging %d entries of %d B", MERGED_ENTRIES, BRANCH_ROW_BYTES),
                     millis,
                     Unit.MILLIS,
                     Optional.of(Goal.atMost(1)),
@@ -258,7 +281,7 @@ public final class GpuBench {
     private void upload(RowMemory memory) {
         long began = System.nanoTime();
         long bytes;
-        try (RandomMatrix matrix = new RandomMatrix(1, 64, plan.probeBytes(), memory)) {
+        try (RandomMatrix matrix = new RandomMatrix(1, WIDE_ROW_BYTES, plan.probeBytes(), memory)) {
             bytes = matrix.bytes();
         }
         double chunkSpeed = gigabytesPerSecond(bytes, (System.nanoTime() - began) / 1e6);

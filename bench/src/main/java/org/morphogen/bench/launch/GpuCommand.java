@@ -1,12 +1,15 @@
 package org.morphogen.bench.launch;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.bench.gpu.GpuBench;
+import org.morphogen.bench.gpu.HostShareBench;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.node.cuda.CudaDriver;
-import org.morphogen.node.cuda.GpuAvailability;
 import org.morphogen.node.cuda.GpuProperties;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
@@ -21,7 +24,11 @@ import picocli.CommandLine.Spec;
         description = "Lookups and batches over a matrix in GPU memory, against reading that memory.",
         mixinStandardHelpOptions = true)
 final class GpuCommand implements Callable<Integer> {
-    @Option(names = "--row-bytes", split = ",", defaultValue = "32,64,256", description = "Row widths.")
+    @Option(
+            names = "--row-bytes",
+            split = ",",
+            defaultValue = "560,2048,4096",
+            description = "Row widths (${DEFAULT-VALUE}).")
     private List<Integer> rowBytes = List.of();
 
     @Option(names = "--memory", split = ",", defaultValue = "8GiB,64GiB", description = "Matrix sizes.")
@@ -39,6 +46,17 @@ final class GpuCommand implements Callable<Integer> {
     @Option(names = "--gpu", defaultValue = "0", description = "Which GPU (${DEFAULT-VALUE}).")
     private int gpu;
 
+    @Option(
+            names = "--host-only",
+            description = "Measure only the host's work for a portfolio's wave, with the kernels off.")
+    private boolean hostOnly;
+
+    @Option(
+            names = "--release-jars",
+            paramLabel = "DIR",
+            description = "Compare the host's work with that of the release whose jars are there.")
+    private Optional<Path> releaseJars = Optional.empty();
+
     @Mixin
     private ReportOptions report = new ReportOptions();
 
@@ -48,7 +66,12 @@ final class GpuCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        GpuProperties facts = facts();
+        if (releaseJars.filter(folder -> !hasNode(folder)).isPresent()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--release-jars: " + releaseJars.get() + " has no shard-node jar.")
+                    .advising("Name the folder lib of an installed release.");
+        }
+        GpuProperties facts = GpuBench.find(gpu);
         spec.commandLine()
                 .getOut()
                 .printf(
@@ -62,22 +85,20 @@ final class GpuCommand implements Callable<Integer> {
         List<Long> sizes =
                 memory.stream().map(size -> ByteSize.parse(size).bytes()).toList();
         long probeBytes = ByteSize.parse(probe).bytes();
-        List<Result> results =
-                GpuBench.run(new GpuBench.Plan(rowBytes, sizes, batches, probeBytes, report.rounds()), facts);
+        if (probeBytes < Lanes.STRIPE_BYTES / 2 || Long.bitCount(probeBytes) != 1) {
+            throw FailureReason.SETTINGS_INVALID.because("--probe: must be a power of two, and at least 4MiB.");
+        }
+        List<Result> results = new ArrayList<>(HostShareBench.run(facts, probeBytes, report.rounds(), releaseJars));
+        if (!hostOnly) {
+            results.addAll(
+                    GpuBench.run(new GpuBench.Plan(rowBytes, sizes, batches, probeBytes, report.rounds()), facts));
+        }
         report.show("what each line says", results);
         return 0;
     }
 
-    private GpuProperties facts() {
-        return switch (CudaDriver.find()) {
-            case GpuAvailability.Unavailable lacks ->
-                throw FailureReason.SETTINGS_INVALID.because("gpu: " + lacks.reason());
-            case GpuAvailability.Available runs ->
-                runs.gpus().stream()
-                        .filter(facts -> facts.index() == gpu)
-                        .findFirst()
-                        .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
-                                "gpu: there is no GPU " + gpu + " that can be used."));
-        };
+    private static boolean hasNode(Path folder) {
+        String[] jars = folder.toFile().list((_, name) -> name.startsWith("shard-node-"));
+        return jars != null && jars.length > 0;
     }
 }

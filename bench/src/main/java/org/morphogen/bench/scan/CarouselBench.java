@@ -103,7 +103,8 @@ public final class CarouselBench {
                 () -> scanAll(carousel, queries, () -> matrix.scanRequest(coded, Optional.of(code))));
     }
 
-    private static List<List<Accumulators>> scanAll(Carousel carousel, int queries, Supplier<ScanRequest> query) {
+    /** Submits queries at once, and waits for all. */
+    public static List<List<Accumulators>> scanAll(Carousel carousel, int queries, Supplier<ScanRequest> query) {
         List<CompletableFuture<List<Accumulators>>> answers = new ArrayList<>();
         for (ScanRequest request : Stream.generate(query).limit(queries).toList()) {
             CompletableFuture<List<Accumulators>> rows = new CompletableFuture<>();

@@ -1,0 +1,135 @@
+package org.morphogen.bench.gpu;
+
+import com.google.common.io.Closer;
+import com.google.common.io.MoreFiles;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.LongSupplier;
+import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
+import org.morphogen.bench.measure.Result;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.node.cuda.CudaEngine;
+import org.morphogen.node.cuda.GpuProperties;
+import org.morphogen.settings.ByteSize;
+
+/**
+ * Measures what a portfolio's wave costs the host. The kernels are switched off by empty ones that come first on the class
+ * path, which works with any driver and any release.
+ */
+public final class HostShareBench {
+    /** Two processes share the card. */
+    private static final double MAX_SHARE_OF_GPU = 0.4;
+
+    private static final int WARM_UPS = 6;
+    private static final double RELEASE_GOAL = 0.5;
+
+    private HostShareBench() {}
+
+    /**
+     * Returns the host's time, in tables as large as mainnet's if the GPU has the room.
+     *
+     * @param releaseJars the folder with the jars of a release to compare with
+     */
+    public static List<Result> run(GpuProperties gpu, long probeBytes, int rounds, Optional<Path> releaseJars)
+            throws IOException {
+        long bytes = Math.min(PortfolioWaves.MAINNET_BYTES, (long) (gpu.freeBytes() * MAX_SHARE_OF_GPU));
+        Path folder = Files.createTempDirectory("morphogen-gpu");
+        try (Closer processes = Closer.create()) {
+            processes.register(() -> MoreFiles.deleteRecursively(folder));
+            writeEmptyKernels(gpu, folder);
+            Waves own = processes.register(new Waves(gpu, bytes, folder.toString()));
+            LongSupplier baseline = releaseJars.isPresent()
+                    ? processes.register(new Waves(
+                            gpu,
+                            bytes,
+                            folder + File.pathSeparator + releaseJars.get().resolve("*")))
+                    : reading(gpu, probeBytes, bytes);
+            List<Long> baselines = new ArrayList<>();
+            List<Long> subjects = new ArrayList<>();
+
+            for (int round = 0; round < WARM_UPS + rounds; round++) {
+                baselines.add(baseline.getAsLong());
+                subjects.add(own.getAsLong());
+            }
+            Iterations times = new Iterations(
+                    baselines.subList(WARM_UPS, baselines.size()), subjects.subList(WARM_UPS, subjects.size()));
+            return List.of(Result.ratio(
+                    "the host's processor time for a portfolio's wave, to "
+                            + (releaseJars.isPresent() ? "the release's" : "reading its rows"),
+                    times.subjectInBaselines(),
+                    releaseJars.map(_ -> Goal.atMost(RELEASE_GOAL)),
+                    GpuBench.detail(times) + ", for " + new ByteSize(bytes).display()));
+        }
+    }
+
+    private static LongSupplier reading(GpuProperties gpu, long probeBytes, long bytes) {
+        try (GpuSpeedMeter meter = GpuSpeedMeter.open(gpu)) {
+            long nanos = (long) (meter.readMillis(probeBytes) * 1e6 * bytes / probeBytes);
+            return () -> nanos;
+        }
+    }
+
+    private static void writeEmptyKernels(GpuProperties gpu, Path classes) throws IOException {
+        String empty =
+                new String(CudaEngine.kernels(gpu), StandardCharsets.UTF_8).replaceAll("(?ms)^\\{$.*?^}$", "{ ret; }");
+        Path folder = Files.createDirectories(
+                classes.resolve(CudaEngine.class.getPackageName().replace('.', '/')));
+        for (String file : CudaEngine.PTX_FILES) {
+            Files.writeString(folder.resolve(file), empty);
+        }
+    }
+
+    /** A running {@link PortfolioWaves}. */
+    private static final class Waves implements LongSupplier, Closeable {
+        private final Process process;
+
+        Waves(GpuProperties gpu, long bytes, String firstOnClassPath) throws IOException {
+            process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "--add-modules=jdk.incubator.vector",
+                            "--enable-native-access=ALL-UNNAMED",
+                            "-Xms1g",
+                            "-Xmx1g",
+                            "-XX:+AlwaysPreTouch",
+                            "-XX:+UseG1GC",
+                            "-XX:G1HeapRegionSize=4m",
+                            "-cp",
+                            firstOnClassPath + File.pathSeparator + System.getProperty("java.class.path"),
+                            PortfolioWaves.class.getName(),
+                            Integer.toString(gpu.index()),
+                            Long.toString(bytes))
+                    .redirectErrorStream(true)
+                    .start();
+        }
+
+        @Override
+        public long getAsLong() {
+            new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8).println();
+            StringJoiner output = new StringJoiner("\n");
+            return process.inputReader(StandardCharsets.UTF_8)
+                    .lines()
+                    .peek(output::add)
+                    .filter(line -> line.matches("\\d+"))
+                    .findFirst()
+                    .map(Long::parseLong)
+                    .orElseThrow(
+                            () -> FailureReason.UNAVAILABLE.because("The process that scans has ended: " + output));
+        }
+
+        @Override
+        public void close() {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}
