@@ -8,10 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.generation.publication.TimeLeft;
+import org.morphogen.coordinator.otherparty.GenerationPair;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +57,9 @@ public final class ConditionWatch {
                 .setFollowsNoChain(!now.maintenance().fallbacks().followsChain());
         now.blockAge().age().ifPresent(age -> checked.setBlockAgeSeconds(age.toSeconds()));
         new OtherPartyCheck(now).commonBlock().ifPresent(checked::setCommonBlock);
+        GenerationPair used =
+                now.used().orElse(new GenerationPair(now.view().getServing(), ServedGeneration.getDefaultInstance()));
+        FoldsCheck.warning(used.own(), used.theirs()).ifPresent(checked::addWarnings);
         PartyCondition condition = checked.setState(ProblemChecks.state(problems))
                 .addAllProblems(history.date(problems, time).stream()
                         .map(problem -> HealingAdvice.addedTo(problem, now, time))

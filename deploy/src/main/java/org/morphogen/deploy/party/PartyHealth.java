@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.PartyWarning;
 
 /**
  * A party's state in codes alone, so that it can leave the machine.
@@ -26,8 +27,9 @@ record PartyHealth(boolean isDown, SortedSet<String> reasons) {
         condition
                 .getProblemsList()
                 .forEach(problem -> reasons.add(problem.getKind().name()));
-        condition
-                .getWarningsList()
+        // The operators have chosen their engines, so that is no trouble to call them about.
+        condition.getWarningsList().stream()
+                .filter(warning -> warning.getKind() != PartyWarning.Kind.FOLDS_OFF)
                 .forEach(warning -> reasons.add(warning.getKind().name()));
         return new PartyHealth(
                 condition.getState() != PartyCondition.State.SERVING
