@@ -21,7 +21,9 @@ public enum EngineChoice {
     /** The engine in C. */
     NATIVE,
     /** The engine for NVIDIA GPUs, which keeps the chunks in their memory. */
-    CUDA;
+    CUDA,
+    /** The fastest engine that keeps the chunks in main memory. */
+    CPU;
 
     private static final Logger LOG = LoggerFactory.getLogger(EngineChoice.class);
     private static final String VECTOR_MODULE = "jdk.incubator.vector";
@@ -33,21 +35,19 @@ public enum EngineChoice {
      * @param memoryBytes memory that chunks may take
      */
     public ScanEngine open(long memoryBytes) {
-        ScanEngine engine = switch (this) {
-            case AUTO -> fastest(memoryBytes);
-            case VECTOR, SCALAR, NATIVE, CUDA -> required(find(memoryBytes));
-        };
+        ScanEngine engine = required(find(memoryBytes));
         LOG.info("engine: {}", engine.name());
         return engine;
     }
 
     /**
-     * Opens the scan engine, or returns why it cannot run on this machine with that much memory for chunks. AUTO always
-     * returns an engine.
+     * Opens the scan engine, or returns why it cannot run on this machine with that much memory for chunks. AUTO and CPU
+     * always return an engine.
      */
     public EngineAvailability find(long memoryBytes) {
         return switch (this) {
-            case AUTO -> new EngineAvailability.Available(fastest(memoryBytes));
+            case AUTO -> new EngineAvailability.Available(first(memoryBytes, CUDA, NATIVE, VECTOR));
+            case CPU -> new EngineAvailability.Available(first(memoryBytes, NATIVE, VECTOR));
             case VECTOR -> findVector();
             case SCALAR -> new EngineAvailability.Available(new ScalarEngine());
             case NATIVE -> NativeEngine.find();
@@ -55,8 +55,8 @@ public enum EngineChoice {
         };
     }
 
-    private static ScanEngine fastest(long memoryBytes) {
-        for (EngineChoice choice : new EngineChoice[] {CUDA, NATIVE, VECTOR}) {
+    private static ScanEngine first(long memoryBytes, EngineChoice... choices) {
+        for (EngineChoice choice : choices) {
             switch (choice.find(memoryBytes)) {
                 case EngineAvailability.Available runs -> {
                     return runs.engine();
@@ -89,7 +89,8 @@ public enum EngineChoice {
         return "engine: " + label() + " cannot run here: " + lacks.reason() + " Or set engine: auto.";
     }
 
-    private String label() {
+    /** Returns the name in settings files. */
+    public String label() {
         return name().toLowerCase(java.util.Locale.ROOT);
     }
 }

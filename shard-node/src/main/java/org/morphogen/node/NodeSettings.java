@@ -46,7 +46,13 @@ public record NodeSettings(
         @Setting("Memory that chunks may take: off-heap, or GPU memory with engine cuda.")
         ByteSize memory,
 
-        @Setting(value = "Scan engine; auto takes the fastest that this machine can run.", byDefault = "auto")
+        @Setting("With engine cuda, start with less than memory if the GPUs have at least this much free.")
+        Optional<ByteSize> minGpuMemory,
+
+        @Setting(
+                value =
+                        "Scan engine; auto takes the fastest that this machine can run, and cpu the fastest without a GPU.",
+                byDefault = "auto")
         EngineChoice engine,
 
         @Setting(value = "Scanning threads; 0 means one per CPU, or two per GPU.", byDefault = "0")
@@ -151,5 +157,10 @@ public record NodeSettings(
 
     int scanThreadCount(ScanEngine engine) {
         return scanThreads == 0 ? engine.scanThreads() : scanThreads;
+    }
+
+    /** Returns the memory that the GPUs must have free, if the node is to use them. */
+    public long requiredGpuBytes() {
+        return Math.min(memory.bytes(), minGpuMemory.orElse(memory).bytes());
     }
 }

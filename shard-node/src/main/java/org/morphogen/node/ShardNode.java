@@ -84,8 +84,7 @@ public final class ShardNode implements AutoCloseable {
         try {
             ExecutorService calls =
                     parts.add(Executors.newVirtualThreadPerTaskExecutor(), ExecutorService::shutdownNow);
-            ScanEngine engine =
-                    parts.add(settings.engine().open(settings.memory().bytes()));
+            ScanEngine engine = parts.add(settings.engine().open(settings.requiredGpuBytes()));
             RowMemory memory = engine.memory(
                     settings.memory().bytes(), settings.numa().banks().besideThreads(settings.scanThreadCount(engine)));
             DataDirectory directory = parts.add(DataDirectory.open(settings.dataDirectory()));

@@ -51,6 +51,8 @@ class CudaShardNodeTest {
 
     private static final ByteSize MEMORY = new ByteSize(3 << 20);
 
+    private Optional<ByteSize> minGpuMemory = Optional.empty();
+
     @TempDir
     private Path folder;
 
@@ -176,6 +178,15 @@ class CudaShardNodeTest {
     }
 
     @Test
+    void aNodeWithAMinimumStartsAlthoughAnotherProgramHasTakenSomeMemory() {
+        try (HostGpu gpus = HostGpu.with(1, OWN_BYTES + (2 << 20))) {
+            minGpuMemory = Optional.of(new ByteSize(2 << 20));
+            assertTakes(EngineChoice.CUDA, "cuda");
+            gpus.assertNothingIsLeft();
+        }
+    }
+
+    @Test
     void autoTakesGpusThatHaveRoom() {
         try (HostGpu gpus = HostGpu.with(1, OWN_BYTES + MEMORY.bytes())) {
             assertTakes(EngineChoice.AUTO, "cuda");
@@ -192,7 +203,7 @@ class CudaShardNodeTest {
     }
 
     private void assertTakes(EngineChoice choice, String taken) {
-        try (ScanEngine engine = choice.open(MEMORY.bytes())) {
+        try (ScanEngine engine = choice.open(settings(choice).requiredGpuBytes())) {
             assertThat(engine.name()).isEqualTo(taken);
         }
         assertThat(logged()).contains("engine: " + taken);
@@ -214,6 +225,7 @@ class CudaShardNodeTest {
                 Optional.empty(),
                 folder.resolve("data"),
                 memory,
+                minGpuMemory,
                 engine,
                 0,
                 NumaPlacement.AUTO,

@@ -174,6 +174,7 @@ class OtherClusterTest {
                 Optional.empty(),
                 folder.resolve("data"),
                 new ByteSize(1 << 20),
+                Optional.empty(),
                 EngineChoice.SCALAR,
                 1,
                 NumaPlacement.AUTO,

@@ -103,6 +103,7 @@ final class NodeListBuilder {
                 .toList();
         info.setStateValue(status.getStateValue())
                 .setEngine(status.getEngine())
+                .setFault(status.getFault())
                 .setVersion(status.getVersion())
                 .setMemoryLimitBytes(status.getMemoryLimitBytes())
                 .setMemoryUsedBytes(status.getMemoryUsedBytes())

@@ -115,7 +115,7 @@ final class StartChecks {
     private static void engineAndMemory(NodeSettings node) {
         long bytes = node.memory().bytes();
         EngineChoice choice = node.engine() == EngineChoice.AUTO ? EngineChoice.CUDA : node.engine();
-        switch (choice.find(bytes)) {
+        switch (choice.find(node.requiredGpuBytes())) {
             case EngineAvailability.Available found -> {
                 found.engine().close();
                 if (choice == EngineChoice.CUDA) {

@@ -1,7 +1,9 @@
 package org.morphogen.deploy.party;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.cli.admin.AdminClient;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.failure.MorphogenException;
@@ -25,12 +27,20 @@ record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implemen
         return isNodeIn(Set.of(NodeInfo.State.READY));
     }
 
+    Optional<String> engineFault() {
+        return nodes().map(NodeInfo::getFault).filter(fault -> !fault.isEmpty()).findFirst();
+    }
+
     private boolean isNodeIn(Set<NodeInfo.State> states) {
+        return nodes().anyMatch(node ->
+                states.contains(node.getState()) && node.getFault().isEmpty());
+    }
+
+    private Stream<NodeInfo> nodes() {
         try {
-            return admin().ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList().stream()
-                    .anyMatch(node -> states.contains(node.getState()));
+            return admin().ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList().stream();
         } catch (MorphogenException _) {
-            return false;
+            return Stream.empty();
         }
     }
 

@@ -13,8 +13,12 @@ import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.settings.ByteSize;
 
-/** The memory and disk that a party may use, and the snapshots that fit them. docs/operating/first-party.md has the rules. */
-record Capacity(long memoryBytes, long diskBytes) {
+/**
+ * The memory and disk that a party may use, and the snapshots that fit them. docs/operating/first-party.md has the rules.
+ *
+ * @param gpuBytes if positive, the rows lie on GPUs with this much room, and not in {@code memoryBytes}
+ */
+record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
     /** Four JVMs with a small state. */
     private static final long BASE_BYTES = 3L << 29;
 
@@ -28,7 +32,7 @@ record Capacity(long memoryBytes, long diskBytes) {
     private static final long MAX_HEAP_BYTES = 22L << 30;
 
     /** The size of a renewed generation, to that of the one before. */
-    private static final double GROWTH = 1.15;
+    static final double GROWTH = 1.15;
 
     /** The snapshot, the node's rows with their log, a joining party's copy with its reserve, and the block archive. */
     private static final double SERVING_COPIES = 1 + 1.2 + 1.25 + 0.45;
@@ -55,28 +59,45 @@ record Capacity(long memoryBytes, long diskBytes) {
                         .orElse(last.published() && last.memoryBytes() > 0 ? last.memoryBytes() : available));
     }
 
-    static long memoryFor(double rows) {
+    boolean isOnGpu() {
+        return gpuBytes > 0;
+    }
+
+    long memoryFor(double rows) {
         double heaps = Math.min(rows * SMALL_HEAP_SHARE, WINDOW_BYTES + rows * LARGE_HEAP_SHARE);
-        return BASE_BYTES + (long) Math.ceil(rows + Math.min(heaps, MAX_HEAP_BYTES));
+        return BASE_BYTES + (long) Math.ceil((isOnGpu() ? 0 : rows) + Math.min(heaps, MAX_HEAP_BYTES));
     }
 
     /** Returns the memory that is left for rows: the inverse of {@link #memoryFor}. */
     long rowBytes() {
         long rest = Math.max(0, memoryBytes - BASE_BYTES);
+        if (isOnGpu()) {
+            double byHeaps = Math.max(rest / SMALL_HEAP_SHARE, (rest - WINDOW_BYTES) / LARGE_HEAP_SHARE);
+            return rest >= MAX_HEAP_BYTES ? gpuBytes : Math.min(gpuBytes, (long) byHeaps);
+        }
         double rows = Math.max(rest / (1 + SMALL_HEAP_SHARE), (rest - WINDOW_BYTES) / (1 + LARGE_HEAP_SHARE));
         return Math.max((long) rows, rest - MAX_HEAP_BYTES);
     }
 
     /** Fails with CAPACITY_LACKING unless a snapshot of this size can be served, and so can the next one in its place. */
     void require(long rows) {
+        require(rows, rows * GROWTH, diskFor(rows, SERVING_COPIES));
+    }
+
+    private void require(long rows, double heldBytes, long neededDisk) {
         List<String> lacks = new ArrayList<>();
         List<String> remedies = new ArrayList<>();
-        if (memoryFor(rows * GROWTH) > memoryBytes) {
-            lacks.add(text(memoryFor(rows * GROWTH)) + " of memory, and has " + text(memoryBytes));
+        if (isOnGpu() && heldBytes > gpuBytes) {
+            lacks.add(text((long) heldBytes) + " of GPU memory, and has " + text(gpuBytes));
+            remedies.add(
+                    "Add a GPU, stop other programs that use one, or scan in main memory with --set node.engine=cpu.");
+        }
+        if (memoryFor(heldBytes) > memoryBytes) {
+            lacks.add(text(memoryFor(heldBytes)) + " of memory, and has " + text(memoryBytes));
             remedies.add("Add memory, stop other programs, or raise --memory.");
         }
-        if (diskFor(rows, SERVING_COPIES) > diskBytes) {
-            lacks.add(text(diskFor(rows, SERVING_COPIES)) + " of disk, and has " + text(diskBytes));
+        if (neededDisk > diskBytes) {
+            lacks.add(text(neededDisk) + " of disk, and has " + text(diskBytes));
             remedies.add("Make room, or move --folder to a larger disk.");
         }
         if (!lacks.isEmpty()) {
@@ -87,17 +108,28 @@ record Capacity(long memoryBytes, long diskBytes) {
         }
     }
 
+    /** Fails with CAPACITY_LACKING unless a snapshot of this size can be loaded. */
+    void requireMemory(long rows) {
+        require(rows, (double) rows, 0);
+    }
+
     /** Returns what a renewal of a snapshot of this size will lack. */
     List<String> warnings(long rows) {
         List<String> warnings = new ArrayList<>();
-        long forTwo = memoryFor(rows * (1 + GROWTH));
-        if (forTwo > memoryBytes) {
+        double two = rows * (1 + GROWTH);
+        List<String> wanted = new ArrayList<>();
+        if (isOnGpu() && two > gpuBytes) {
+            wanted.add(text((long) two) + " of GPU memory in place of " + text(gpuBytes));
+        }
+        if (memoryFor(two) > memoryBytes) {
+            wanted.add("a --memory of " + text(memoryFor(two)) + " in place of " + text(memoryBytes));
+        }
+        if (!wanted.isEmpty()) {
             warnings.add(
                     "Memory holds only one generation. At each renewal, which comes when the state has grown by about a tenth,"
                             + " wallets get no answers until "
                             + text(rows)
-                            + " are loaded and have caught up. With a --memory of " + text(forTwo) + " in place of "
-                            + text(memoryBytes)
+                            + " are loaded and have caught up. With " + String.join(", and ", wanted)
                             + ", renewals need no pause.");
         }
         if (diskFor(rows, RENEWAL_COPIES) > diskBytes) {

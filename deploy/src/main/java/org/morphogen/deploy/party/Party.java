@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.deploy.party.PrivatePorts.Port;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.GpuRoom;
+import org.morphogen.node.NodeSettings;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -44,6 +47,7 @@ public final class Party implements AutoCloseable {
     private final ClosingStack parts;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<SelfHealing> healing = Optional.empty();
+    private String announcedEngine = "";
 
     /** The party's number, once it has served and this process holds its folder. Until then, nobody is called. */
     private volatile OptionalInt served = OptionalInt.empty();
@@ -147,8 +151,7 @@ public final class Party implements AutoCloseable {
         }
         options.ports().requireFree(options.listen());
         PartyRecord last = folder.read();
-        Capacity capacity = new Capacity(Capacity.memoryBytes(options.memory(), last), folder.diskBytes());
-        writeOwnSettings(last.party(), capacity);
+        EnginePlanner engines = checkSettings(last);
         PublicPort port = openPorts();
         // The servers stop before the port does, so that running lookups get their answers.
         parts.add(supervisor);
@@ -157,11 +160,40 @@ public final class Party implements AutoCloseable {
         progress.chain(chain);
         obtainCertificate(port);
         if (source.isPresent()) {
-            setUp(source.get(), chain, capacity);
-        } else {
-            folder.write(new PartyRecord(last.party(), last.joined(), chain, capacity.memoryBytes(), last.published()));
+            setUp(source.get(), chain, engines);
         }
+        // The forecast may have been too small.
+        Capacity capacity = announce(engines.plan(folder.snapshotBytes()));
+        if (capacity.isOnGpu() || last.capacity().isOnGpu()) {
+            // A party that stays in main memory may run with less than the plan wants.
+            capacity.requireMemory(folder.heldBytes());
+        }
+        folder.write(folder.read().with(chain, capacity));
         return startServers(supervisor, capacity);
+    }
+
+    /** Finds mistakes in the settings, and GPUs that are asked for but missing, before any long work. */
+    private EnginePlanner checkSettings(PartyRecord last) throws IOException {
+        Capacity host = new Capacity(Capacity.memoryBytes(options.memory(), last), 0, folder.diskBytes());
+        writeOwnSettings(last.party(), new Capacity(host.memoryBytes(), PartyRecord.NO_ENGINE, 0));
+        NodeSettings node = SettingsFile.load(PartySettings.file(folder.run(), PartySettings.NODE), NodeSettings.class);
+        boolean setsMemory = options.settings.stream().anyMatch(setting -> setting.startsWith("node.memory="));
+        EnginePlanner engines = new EnginePlanner(
+                node.engine(),
+                setsMemory ? OptionalLong.of(node.memory().bytes()) : OptionalLong.empty(),
+                last,
+                host,
+                GpuRoom::measure);
+        var _ = engines.plan(0);
+        return engines;
+    }
+
+    private Capacity announce(EnginePlanner.Plan plan) {
+        if (!plan.reason().equals(announcedEngine)) {
+            announcedEngine = plan.reason();
+            progress.say(announcedEngine);
+        }
+        return plan.capacity();
     }
 
     /** Ending instead would call nobody, since a message that cannot be noted would be repeated at every start. */
@@ -182,17 +214,24 @@ public final class Party implements AutoCloseable {
                 + options.name().endpoint() + "/");
     }
 
-    private void setUp(FirstSnapshot source, String chain, Capacity capacity) throws IOException, InterruptedException {
+    private void setUp(FirstSnapshot source, String chain, EnginePlanner engines)
+            throws IOException, InterruptedException {
         if (options.join().isEmpty()) {
             progress.say(
                     "Give " + folder.joinToken() + " to the other operator, who runs 'morphogen party' with --join "
                             + options.name() + " --token-file FILE.");
         }
         FirstSnapshot.Forecast forecast = source.forecast();
+        Capacity capacity = announce(engines.plan(forecast.rowBytes()));
         capacity.require(forecast.rowBytes());
         warn(capacity, forecast.rowBytes());
-        folder.write(
-                new PartyRecord(forecast.party(), options.join().isPresent(), chain, capacity.memoryBytes(), false));
+        folder.write(new PartyRecord(
+                forecast.party(),
+                options.join().isPresent(),
+                chain,
+                capacity.memoryBytes(),
+                capacity.gpuBytes(),
+                false));
         source.make();
     }
 
@@ -229,7 +268,7 @@ public final class Party implements AutoCloseable {
     }
 
     private PartySettings settings(int party, Capacity capacity) {
-        return new PartySettings(options, folder, party, capacity.rowBytes());
+        return new PartySettings(options, folder, party, capacity);
     }
 
     private void writeOwnSettings(int party, Capacity capacity) throws IOException {
@@ -260,7 +299,7 @@ public final class Party implements AutoCloseable {
                     .because("--write-settings: " + directory + " exists.")
                     .advising("Name a new folder.");
         }
-        PartySettings settings = settings(record.party(), new Capacity(record.memoryBytes(), 0));
+        PartySettings settings = settings(record.party(), record.capacity());
         settings.write(Files.createDirectories(directory), "'morphogen check FILE' finds mistakes in this file.");
         settings.writeAdmin(directory.resolve("admin.yaml"));
         settings.writeFurtherNode(directory);

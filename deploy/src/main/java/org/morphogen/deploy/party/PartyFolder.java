@@ -3,6 +3,7 @@ package org.morphogen.deploy.party;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -97,16 +98,19 @@ record PartyFolder(Path root) {
     }
 
     PartyRecord read() throws IOException {
+        if (!Files.exists(recordFile())) {
+            return PartyRecord.NEW;
+        }
         try {
-            return Files.exists(recordFile())
-                    ? JSON.readValue(recordFile().toFile(), PartyRecord.class)
-                    : PartyRecord.NEW;
+            ObjectNode stored = JSON.readValue(recordFile().toFile(), ObjectNode.class);
+            stored.putIfAbsent("gpuBytes", stored.numberNode(PartyRecord.NO_ENGINE));
+            return JSON.treeToValue(stored, PartyRecord.class);
         } catch (JacksonException e) {
             throw FailureReason.STORAGE_FAILED
                     .because(recordFile() + " is damaged.")
                     .advising(
                             "Write it again with this party's number and chain id, as in"
-                                    + " {\"party\": 0, \"joined\": false, \"chain\": \"1\", \"memoryBytes\": 0, \"published\": true}.")
+                                    + " {\"party\": 0, \"joined\": false, \"chain\": \"1\", \"memoryBytes\": 0, \"published\": true}. A party on GPUs then needs --set node.engine=cuda once.")
                     .causedBy(e);
         }
     }
@@ -126,6 +130,15 @@ record PartyFolder(Path root) {
                 .flatMap(folder -> manifest(folder).stream())
                 .mapToLong(Manifest::matrixBytes)
                 .max()
+                .orElse(0);
+    }
+
+    /** Returns the bytes of rows in the smallest generation that the node has; 0 if there is none. */
+    long heldBytes() throws IOException {
+        return list(node().resolve("generations")).stream()
+                .flatMap(folder -> manifest(folder).stream())
+                .mapToLong(Manifest::matrixBytes)
+                .min()
                 .orElse(0);
     }
 

@@ -113,6 +113,10 @@ final class PartyServers {
         }
     }
 
+    void restartNode() {
+        supervisor.stop(PartySettings.NODE);
+    }
+
     /** Whether the servers wait to be started again. */
     boolean areStopped() {
         return running.isEmpty() && !shutDown;

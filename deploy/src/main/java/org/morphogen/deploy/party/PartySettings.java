@@ -16,13 +16,14 @@ import org.morphogen.deploy.acme.AcmeCertificate;
 import org.morphogen.deploy.party.PrivatePorts.Port;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.EngineChoice;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 
 /** Derives the settings files of a party's servers from its options. */
-record PartySettings(PartyOptions options, PartyFolder folder, int party, long rowBytes) {
+record PartySettings(PartyOptions options, PartyFolder folder, int party, Capacity capacity) {
     static final String COORDINATOR = "coordinator";
     static final String NODE = "node";
 
@@ -36,10 +37,12 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
 
     /** Writes coordinator.yaml and node.yaml; fails with SETTINGS_INVALID if a server would refuse its file. */
     void write(Path directory, String comment) throws IOException {
-        Map<String, ObjectNode> servers = Map.of(COORDINATOR, coordinator(), NODE, node());
+        ObjectNode node = node();
+        Map<String, ObjectNode> servers = Map.of(COORDINATOR, coordinator(), NODE, node);
         for (String setting : options.settings) {
             apply(setting, servers);
         }
+        pinEngine(node);
         for (Map.Entry<String, ObjectNode> server : servers.entrySet()) {
             DurableFile.writePrivate(
                     file(directory, server.getKey()),
@@ -53,6 +56,17 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
         }
     }
 
+    /** Left at auto, a node could change its engine at any restart. Another program on its GPU must not keep it from starting. */
+    private void pinEngine(ObjectNode node) throws IOException {
+        if (capacity.gpuBytes() != PartyRecord.NO_ENGINE
+                && node.path("engine").asText("auto").strip().equalsIgnoreCase("auto")) {
+            node.put("engine", (capacity.isOnGpu() ? EngineChoice.CUDA : EngineChoice.CPU).label());
+        }
+        if (capacity.isOnGpu()) {
+            node.putIfAbsent("minGpuMemory", node.textNode(((folder.snapshotBytes() >> 20) + 1) + "MiB"));
+        }
+    }
+
     /** Writes node-b.yaml. The ingress leads to the first node alone, so this one has public ports of its own. */
     void writeFurtherNode(Path directory) throws IOException {
         int first = options.ports().first() + FURTHER_PORTS;
@@ -60,6 +74,9 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
                 .put("dataDirectory", folder.root().resolve("node-b").toString())
                 .put("listen", "127.0.0.1:" + first)
                 .put("httpListen", "127.0.0.1:" + (first + 1));
+        if (capacity.isOnGpu()) {
+            pinEngine(node);
+        }
         ObjectNode clients = ownPort(node.putObject("clients"), first + 2);
         ownPort(node.putObject("web"), first + 3);
         if (options.isPublic()) {
@@ -74,6 +91,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
         DurableFile.writePrivate(
                 file(directory, "node-b"),
                 "# A further node. Clients must reach both of its advertised ports, and all nodes' memory must fit the machine.\n"
+                        + (capacity.isOnGpu() ? "# Give each node GPUs of its own, with CUDA_VISIBLE_DEVICES.\n" : "")
                         + YAML.writeValueAsString(node));
     }
 
@@ -122,7 +140,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, long r
         return server(Port.NODE, Port.NODE_HTTP, Port.NODE_CLIENTS, Port.NODE_WEB)
                 .put("nodeId", "node-a")
                 .put("dataDirectory", folder.node().toString())
-                .put("memory", ((rowBytes >> 20) + 1) + "MiB");
+                .put("memory", ((capacity.rowBytes() >> 20) + 1) + "MiB");
     }
 
     private ObjectNode server(Port own, Port http, Port clients, Port web) {

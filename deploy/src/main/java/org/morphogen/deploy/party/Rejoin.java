@@ -91,8 +91,11 @@ final class Rejoin implements Healing.LastResort {
     }
 
     private void requireRoom(long matrixBytes, PartyRecord own) throws IOException {
-        if (Capacity.memoryFor((double) matrixBytes) > own.memoryBytes()) {
-            throw obstacle("That party's snapshot exceeds this one's memory.", "Start it with more --memory.");
+        if (matrixBytes > own.capacity().rowBytes()) {
+            throw obstacle(
+                    "That party's snapshot exceeds this one's memory.",
+                    "Start it with more "
+                            + (own.capacity().isOnGpu() && matrixBytes > own.gpuBytes() ? "GPU memory." : "--memory."));
         }
         long fetched = Files.exists(folder.unverified())
                 ? FileUtils.sizeOfDirectory(folder.unverified().toFile())

@@ -103,6 +103,9 @@ final class SelfHealing implements AutoCloseable {
     private void step() throws InterruptedException {
         Optional<PartyStatus> status = statuses.take();
         try {
+            if (status.filter(now -> !isWell(now)).isPresent()) {
+                restartFailedEngine();
+            }
             healing.step(status);
             if (servers.areStopped()) {
                 progress.phase("Starting the servers again.");
@@ -113,6 +116,17 @@ final class SelfHealing implements AutoCloseable {
             }
         } catch (IOException e) {
             progress.warnOnce("The party cannot use its files: " + e + ".");
+        }
+    }
+
+    /** Only a new process can use a GPU again, and it loads the rows from disk. */
+    private void restartFailedEngine() throws InterruptedException {
+        Optional<String> fault = remedies.engineFault();
+        if (fault.isPresent()) {
+            progress.say("warning: The party restarts its node, which reports: " + fault.get());
+            servers.restartNode();
+            // The coordinator may still have the old process's report.
+            Thread.sleep(Healing.CONFIRMATION);
         }
     }
 

@@ -35,6 +35,7 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Tier;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -74,7 +75,11 @@ class PartyCommandIT {
         String[] first = {
             node, STILL_CHAIN, MEMORY, "--state=" + folder.resolve("state.rlp.gz"), "--other=" + b.listen()
         };
-        String[] second = {node, STILL_CHAIN, MEMORY, "--join=" + a.listen(), "--token-file=" + a.file("join-token")};
+        // The second party has a GPU, and plans with all of the machine's memory.
+        b.install(EmulatedGpu.launcher(folder.resolve("with-gpu"), 4L << 30));
+        String[] second = {
+            node, STILL_CHAIN, "--set=node.engine=cuda", "--join=" + a.listen(), "--token-file=" + a.file("join-token")
+        };
 
         startAndKill(a, first, "snapshots/first.unfinished/journal", "snapshots/first", "run/node.pid", "node");
         a.awaitLine("waiting for the other party");
@@ -82,6 +87,11 @@ class PartyCommandIT {
         a.awaitLine("SERVING");
         b.awaitLine("SERVING");
         agreeOnANewBlock(geth, a, b);
+        assertThat(a.output()).contains("The party scans on the CPU");
+        assertThat(b.output()).contains("The party scans on the GPU");
+        assertThat(b.file("logs/node.log")).content().contains("engine: cuda");
+        a.awaitLine("Folds are off, because a node of the other party");
+        b.awaitLine("Folds are off, because a node of this party");
         try (MorphogenClient client = MorphogenClient.connect(
                 ClientSettings.named(a.listen().toString(), b.listen().toString()))) {
             assertThat(client.isPastAmsterdam())
@@ -98,6 +108,10 @@ class PartyCommandIT {
 
         b.killServer("node");
         b.awaitLine("Restarting the node");
+        agreeOnANewBlock(geth, a, b);
+        Files.createFile(folder.resolve("with-gpu.crash"));
+        pay(geth);
+        b.awaitLine("The party restarts its node, which reports: GPU 0");
         a.killAll();
         Files.delete(folder.resolve("state.rlp.gz"));
         a.start(first);
@@ -112,6 +126,45 @@ class PartyCommandIT {
 
         growIntoACluster(a, first);
         agreeOnANewBlock(geth, a, b);
+    }
+
+    @Test
+    @Tag("sized")
+    void aStateThatIsTooLargeForTheGpuIsRefusedBeforeTheBuild() throws IOException {
+        PartyService party = party("a");
+        // The engine and the party's margin take 640 MiB.
+        party.install(EmulatedGpu.launcher(folder.resolve("small-gpu"), (640L << 20) + 5000));
+        String state = "--state="
+                + Files.write(
+                        folder.resolve("state.rlp"),
+                        SyntheticState.random(58, 100, 100).export());
+
+        assertThat(party.refusal(state, "--set=node.engine=cuda")).contains("of GPU memory", "node.engine=cpu");
+        assertThat(party.output()).doesNotContain("Building");
+    }
+
+    @Test
+    @Tag("long")
+    void aNewPartyTakesItsGpuAndThenKeepsItsEngine() throws IOException {
+        PartyService party = party("a");
+        Path withGpu = EmulatedGpu.launcher(folder.resolve("with-gpu"), 4L << 30);
+        party.install(withGpu);
+        serveOnce(party, "cuda", "--state=src/release/examples/genesis.json");
+
+        party.install(TestLauncher.path());
+        assertThat(party.refusal()).contains("engine is cuda", "--set node.engine=cpu");
+        serveOnce(party, "(native|vector)", "--set=node.engine=cpu");
+
+        party.install(withGpu);
+        serveOnce(party, "(native|vector)", MEMORY);
+    }
+
+    private static void serveOnce(PartyService party, String engine, String option) throws IOException {
+        Files.deleteIfExists(party.file("logs/node.log"));
+        party.start(option);
+        party.awaitLine("SERVING");
+        party.stop();
+        assertThat(party.file("logs/node.log")).content().containsPattern("engine: " + engine);
     }
 
     /**
@@ -188,7 +241,10 @@ class PartyCommandIT {
         Launched drain = party.admin("drain", "node-a");
         assertThat(drain.code()).as(drain.err()).isZero();
         await().atMost(PartyService.TIMEOUT)
-                .during(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(party.status().getCondition().getProblemsList())
+                        .anyMatch(problem -> problem.getKind() == Problem.Kind.CLIENT_PORT_UNREACHABLE
+                                && problem.getSubject().equals("node-b")));
+        await().atMost(PartyService.TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(party.status().getView().getServing().getShardsList())
                                 .isNotEmpty()

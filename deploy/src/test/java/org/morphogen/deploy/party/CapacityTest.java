@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,7 +15,7 @@ class CapacityTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 7, 8, 36, 140, 400})
     void theNodeGetsTheRowsThatTheCheckAllows(long gigabytes) {
-        assertThat(new Capacity(Capacity.memoryFor((double) gigabytes * GB), 0).rowBytes())
+        assertThat(new Capacity(capacity(0, 0).memoryFor((double) gigabytes * GB), 0, 0).rowBytes())
                 .isCloseTo(gigabytes * GB, within(2L));
     }
 
@@ -36,7 +37,29 @@ class CapacityTest {
                 .contains("Enlarge the disk");
     }
 
+    @Test
+    void rowsOnGpusTakeMainMemoryForHeapsAlone() {
+        Capacity one = new Capacity(24 * GB, 161 * GB, 1000 * GB);
+        one.require(140 * GB);
+        assertThat(one.rowBytes()).isEqualTo(161 * GB);
+        assertThat(one.warnings(140 * GB))
+                .singleElement()
+                .asString()
+                .contains("only one generation", "of GPU memory", "--memory");
+        assertThat(new Capacity(26 * GB, 301 * GB, 1000 * GB).warnings(140 * GB))
+                .isEmpty();
+        assertThat(new Capacity(one.memoryFor(36e9), 161 * GB, 0).rowBytes()).isEqualTo(36 * GB);
+    }
+
+    @Test
+    void mainMemoryDoesNotMakeUpForASmallGpu() {
+        Capacity small = new Capacity(1000 * GB, 160 * GB, 1000 * GB);
+        assertThatThrownBy(() -> small.require(140 * GB)).hasMessageContaining("of GPU memory");
+        small.requireMemory(160 * GB);
+        assertThatThrownBy(() -> small.requireMemory(161 * GB)).hasMessageContaining("of GPU memory");
+    }
+
     private static Capacity capacity(long memory, long disk) {
-        return new Capacity(memory * GB, disk * GB);
+        return new Capacity(memory * GB, 0, disk * GB);
     }
 }

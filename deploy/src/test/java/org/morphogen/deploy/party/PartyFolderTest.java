@@ -24,7 +24,7 @@ class PartyFolderTest {
     @Test
     void keepsItsTokenAndRecordAndAdmitsOneParty() throws IOException {
         PartyFolder folder = new PartyFolder(root);
-        PartyRecord record = new PartyRecord(1, true, "1 (mainnet)", 7, true);
+        PartyRecord record = new PartyRecord(1, true, "1 (mainnet)", 7, 5, true);
         String token;
         try (var _ = folder.open()) {
             token = Files.readString(folder.joinToken());
@@ -50,7 +50,7 @@ class PartyFolderTest {
 
         folder.open().close();
 
-        assertThat(folder.read()).isEqualTo(new PartyRecord(party, joined, "", 2L << 30, true));
+        assertThat(folder.read()).isEqualTo(new PartyRecord(party, joined, "", 2L << 30, PartyRecord.NO_ENGINE, true));
         assertThat(folder.joinToken()).hasContent(token);
         assertThat(folder.snapshotBytes()).isPositive();
         assertThat(List.of(folder.firstSnapshot(), folder.node(), folder.zooKeeper(), folder.paired()))
@@ -135,7 +135,7 @@ class PartyFolderTest {
     @Test
     void outlivesALostRecordAndADamagedToken() throws IOException {
         PartyFolder folder = new PartyFolder(root);
-        PartyRecord record = new PartyRecord(1, true, "1 (mainnet)", 7, true);
+        PartyRecord record = new PartyRecord(1, true, "1 (mainnet)", 7, 5, true);
         folder.open().close();
         folder.write(record);
         Files.delete(root.resolve("party.json"));

@@ -105,7 +105,7 @@ class PartySettingsTest {
         "false, 1, --state=x, needs its --ethereum-node"
     })
     void aFolderKeepsItsKindOfParty(boolean joined, String chain, String option, String cause) {
-        assertThatThrownBy(() -> options(option).requireSameKind(new PartyRecord(0, joined, chain, 0, true)))
+        assertThatThrownBy(() -> options(option).requireSameKind(new PartyRecord(0, joined, chain, 0, 0, true)))
                 .hasMessageContaining(cause);
     }
 
@@ -120,7 +120,12 @@ class PartySettingsTest {
                         Stream.of("--domain=pir.b.example", "--join=pir.a.example", "--ethereum-node=http://geth:8545"),
                         Stream.of(more))
                 .toArray(String[]::new));
-        new PartySettings(options, new PartyFolder(folder), 1, 1 << 30).write(folder, "A test.");
+        new PartySettings(
+                        options,
+                        new PartyFolder(folder),
+                        1,
+                        new Capacity(PartyRecord.NEW.capacity().memoryFor(1 << 30), 0, 0))
+                .write(folder, "A test.");
     }
 
     private CoordinatorSettings coordinator() {
