@@ -21,6 +21,7 @@
 #   OTHER_DOMAIN                        the other party's; if its coordinators have other names, change settings/coordinator.yaml
 #   ETHEREUM_NODE, SPARE_ETHEREUM_NODE  two execution clients, which you run beside this (docs/operating/chain.md)
 #   the claim "backups"                 its storage class
+#   GPUs                                see gpu/kustomization.yaml
 #   image, replicas, memory, storage
 #
 # With the Prometheus Operator, also run `kubectl --namespace morphogen apply -f monitoring.yaml`.

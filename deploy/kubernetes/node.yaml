@@ -63,6 +63,7 @@ spec:
             - {name: PARTY, value: "0"}
             - {name: DOMAIN, value: party.example}
             - {name: CHUNK_MEMORY, value: 160GiB}
+            - {name: ENGINE, value: auto}
           ports:
             - {name: grpc, containerPort: 7200}
             - {name: clients, containerPort: 7443}

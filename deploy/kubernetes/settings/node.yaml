@@ -5,6 +5,7 @@ advertise: ${POD}.node.morphogen.svc.cluster.local:7200
 dataDirectory: /data/node
 zone: ${ZONE}
 memory: ${CHUNK_MEMORY}
+engine: ${ENGINE}
 zookeeper:
   servers:
     - zookeeper-0.zookeeper.morphogen.svc.cluster.local:2281

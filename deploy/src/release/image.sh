@@ -41,8 +41,13 @@ for tool in sh cat cut dirname find grep head ls mkdir mv readlink rm sleep tar;
 done
 "$JAVA_HOME/bin/jlink" --strip-debug --no-man-pages --no-header-files --output "$out/java" --add-modules \
     java.se,jdk.crypto.ec,jdk.httpserver,jdk.incubator.vector,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported,jdk.zipfs
-find "$out/java/bin" "$out/java/lib" \( -name '*.so' -o -name java \) -exec ldd {} + 2>/dev/null |
-    grep -o '/[^ ]*' | grep -v "^$out" | grep -v ':$' | sort -u | while read -r library; do
+# Some jars unpack a library when they are used. JCuda's also needs NVIDIA's driver, which the container runtime mounts.
+mkdir "$out/natives"
+for jar in "$stage"/lib/*-linux-x86_64.jar "$stage"/lib/shard-node-*.jar; do
+    (cd "$out/natives" && "$JAVA_HOME/bin/jar" tf "$jar" | grep -E '(JCudaDriver|netty|morphogen).*\.so$' | xargs -r "$JAVA_HOME/bin/jar" xf "$jar")
+done
+find "$out/java/bin" "$out/java/lib" "$out/natives" \( -name '*.so' -o -name java \) -exec ldd {} + 2>/dev/null |
+    grep -o '/[^ ]*' | grep -v "^$out" | grep -v -e ':$' -e libcuda | sort -u | while read -r library; do
     mkdir -p "$base$(dirname "$library")"
     cp -L "$library" "$base$library"
 done
@@ -80,9 +85,11 @@ cp -a "$stage/bin" "$stage/lib" "$stage/licences" "$stage/LICENSE" "$stage/sbom.
 xargs node "$here/sbom.mjs" add-image "$out/program/opt/morphogen/sbom.json" "$java_version" <"$out/components"
 layer "$out/program"
 
+# Container runtimes mount NVIDIA's driver into one of the folders of LD_LIBRARY_PATH.
 cat >"$out/config.json" <<CONFIG
 {"created":"$time","architecture":"amd64","os":"linux","config":{"User":"$user:$user","WorkingDir":"/data",
-"Env":["PATH=/opt/morphogen/bin:/bin","MORPHOGEN_JAVA_HOME=/opt/java","HOME=/data"],"Entrypoint":["/opt/morphogen/bin/morphogen"],
+"Env":["PATH=/opt/morphogen/bin:/bin","MORPHOGEN_JAVA_HOME=/opt/java","HOME=/data","NVIDIA_DRIVER_CAPABILITIES=compute,utility",
+"LD_LIBRARY_PATH=/usr/local/nvidia/lib64:/usr/lib64"],"Entrypoint":["/opt/morphogen/bin/morphogen"],
 "Volumes":{"/data":{}},"Labels":{"org.opencontainers.image.title":"Morphogen","org.opencontainers.image.version":"$version",
 "org.opencontainers.image.licenses":"Apache-2.0"}},"rootfs":{"type":"layers","diff_ids":[$diffs]}}
 CONFIG
@@ -104,5 +111,5 @@ INDEX
 printf '[{"Config":"blobs/sha256/%s","RepoTags":["morphogen:%s"],"Layers":[%s]}]' "$config" "$version" "$paths" \
     >"$image/manifest.json"
 tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="$time" -C "$image" -cf "$out/$name-image.tar" .
-rm -rf "$image" "$out/files" "$out/components"
+rm -rf "$image" "$out/natives" "$out/files" "$out/components"
 echo "$out/$name-image.tar"

@@ -30,7 +30,7 @@ command -v node >/dev/null || fail "the SBOM, the gateway's EVM and the demo's p
 rm -rf "$out"
 mkdir -p "$stage/lib" "$stage/licences" "$stage/share/man/man1" "$stage/share/bash-completion/completions"
 cp -r "$jars"/*.jar "$jars/demo" "$stage/lib"
-cp -r "$here/bin" "$here/examples" "$here/monitoring" "$here/systemd" "$root/deploy/compose-party.yaml" "$stage"
+cp -r "$here/bin" "$here/examples" "$here/monitoring" "$here/systemd" "$root"/deploy/compose-*.yaml "$stage"
 cp "$here/lib/launch.sh" "$stage/lib"
 cp -r "$root/deploy/kubernetes" "$stage"
 sed 's|src/release/||' "$root/deploy/compose.yaml" >"$stage/compose.yaml"

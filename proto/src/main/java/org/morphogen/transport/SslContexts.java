@@ -1,18 +1,41 @@
 package org.morphogen.transport;
 
+import com.google.common.base.Throwables;
 import io.netty.handler.ssl.DelegatingSslContext;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.internal.tcnative.SSL;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.morphogen.failure.FailureReason;
 
 /** Builds all of Netty's TLS contexts. */
 public final class SslContexts {
+    static {
+        if (!OpenSsl.isAvailable()) {
+            System.getLogger(SslContexts.class.getName())
+                    .log(System.Logger.Level.WARNING, withoutBoringSsl(OpenSsl.unavailabilityCause()));
+        }
+    }
+
     private SslContexts() {}
+
+    /** Netty tries several files, and keeps each one's failure as a suppressed exception. */
+    private static String withoutBoringSsl(Throwable failure) {
+        Matcher missing = Pattern.compile(" (lib[^ /]+): cannot open shared object")
+                .matcher(Throwables.getStackTraceAsString(failure));
+        return "BoringSSL cannot be loaded"
+                + (missing.find()
+                        ? " without " + missing.group(1) + "; install that library."
+                        : " (" + failure.getMessage()
+                                + "); java.io.tmpdir must be writable and allow running programs.")
+                + " Java's own TLS is used, which is slower and resumes sessions, so a server can link a client's connections.";
+    }
 
     /**
      * Lets no connection resume an earlier session: a client would not check the server's certificate again, and a server

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,19 +164,38 @@ class DeploymentFilesTest {
     }
 
     /** Makes what {@code kubectl apply -k} sends. */
-    @Test
-    void filesOfKubernetesFitTogether() throws Exception {
+    private Path kustomize(Path files) throws Exception {
         boolean installed = Stream.of(System.getenv("PATH").split(":"))
                 .anyMatch(path -> Files.isExecutable(Path.of(path, "kustomize")));
         assumeTrue(installed || "true".equals(System.getenv("CI")), "needs kustomize");
         Path out = folder.resolve("documents.yaml");
-        Process kustomize = new ProcessBuilder("kustomize", "build", "kubernetes")
+        Process kustomize = new ProcessBuilder("kustomize", "build", files.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
         int code = kustomize.waitFor();
+        assertThat(code).as(Files.readString(out)).isZero();
+        return out;
+    }
+
+    @Test
+    void aComponentGivesTheNodesGpus() throws Exception {
+        Path copy = folder.resolve("kubernetes");
+        FileUtils.copyDirectory(Path.of("kubernetes").toFile(), copy.toFile());
+        Files.writeString(copy.resolve("kustomization.yaml"), "components: [gpu]\n", StandardOpenOption.APPEND);
+
+        assertThat(Files.readString(kustomize(copy)).split("\n---\n", -1))
+                .filteredOn(document -> document.contains("nvidia.com/gpu: 1"))
+                .singleElement()
+                .asString()
+                .contains("/settings/node.yaml", "value: cuda", "name: PARTY")
+                .doesNotContain("value: auto", "173Gi");
+    }
+
+    @Test
+    void filesOfKubernetesFitTogether() throws Exception {
+        Path out = kustomize(Path.of("kubernetes"));
         String documents = Files.readString(out);
-        assertThat(code).as(documents).isZero();
         assertThat(documents).contains("kind: StatefulSet", "name: node-3", "image: morphogen:");
         assertThat(documents).as("only the Prometheus Operator knows this kind").doesNotContain("kind: PodMonitor");
         assertThat(Path.of("kubernetes/monitoring.yaml")).content().contains("kind: PodMonitor");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.cluster.EmulatedGpu;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.fixture.Tier;
 
@@ -77,21 +78,53 @@ class ReleaseIT {
                 machine.resolve("data").resolve(archive(".tar.gz").getFileName()));
         Files.writeString(
                 machine.resolve("data/commands"), commands() + "\n" + (FULL ? DEMO : "") + "kill $(jobs -p)\nwait\n");
-        Done done = sh(folder, """
-                unshare --mount --pid --net --fork --kill-child sh -c '
-                  mount -o bind machine machine
-                  mount -t proc proc machine/proc
-                  mount -o bind /dev machine/dev
-                  /bin/busybox ip link set lo up || ip link set lo up
-                  exec chroot --userspec=65532:65532 machine /bin/busybox env -i HOME=/data PATH=/bin \\
-                    MORPHOGEN_JAVA_HOME=/opt/java MORPHOGEN_JAVA_OPTS="$MORPHOGEN_JAVA_OPTS" \\
-                    /bin/sh -ec "cd; . ./commands" '
-                """);
+        Done done = runCommandsIn(machine);
         assertThat(done.code()).as(done.out()).isZero();
         assertThat(done.out()).contains("Building the snapshot.", "SERVING at block 1.");
         if (FULL) {
             assertThat(done.out()).contains("party 0", "noble-ciphers");
         }
+    }
+
+    @Test
+    void theImageLoadsJCudaAndBoringSslOrNamesWhatTheyLack() throws Exception {
+        Path machine = unpackImage(folder.resolve("with-gpu"));
+        String main = NativeLibraries.class.getName();
+        Done copied = sh(
+                machine,
+                "cp -r %s/lib %s/libcuda.so.1 data && cd %s/deploy/target/test-classes && cp --parents %s.class %s/data"
+                        .formatted(archive(""), EmulatedGpu.driver(), ROOT, main.replace('.', '/'), machine));
+        assertThat(copied.code()).as(copied.out()).isZero();
+        Files.writeString(
+                machine.resolve("data/commands"),
+                "LD_LIBRARY_PATH=/data MORPHOGEN_HOST_GPU_BYTES=4000000000 /opt/java/bin/java --enable-native-access=ALL-UNNAMED -cp 'lib/*:.' "
+                        + main);
+
+        assertThat(runCommandsIn(machine).out())
+                .contains("TLS: BoringSSL", "gpus=1")
+                .doesNotContain("cannot be loaded");
+
+        // Unlike NVIDIA's driver, the emulator needs those libraries itself, so another library takes its name.
+        assertThat(sh(machine, "rm lib/*/libstdc++* lib/*/libgcc_s* && cp lib/*/libdl.so.2 data/libcuda.so.1")
+                        .code())
+                .isZero();
+        assertThat(runCommandsIn(machine).out())
+                .contains(
+                        "BoringSSL cannot be loaded without libgcc_s.so.1",
+                        "driver cannot be loaded without libstdc++.so.6");
+    }
+
+    private static Done runCommandsIn(Path machine) throws IOException, InterruptedException {
+        return sh(folder, """
+                unshare --mount --pid --net --fork --kill-child sh -c '
+                  mount -o bind $0 $0
+                  mount -t proc proc $0/proc
+                  mount -o bind /dev $0/dev
+                  /bin/busybox ip link set lo up || ip link set lo up
+                  exec chroot --userspec=65532:65532 $0 /bin/busybox env -i HOME=/data PATH=/bin \\
+                    MORPHOGEN_JAVA_HOME=/opt/java MORPHOGEN_JAVA_OPTS="$MORPHOGEN_JAVA_OPTS" \\
+                    /bin/sh -ec "cd; . ./commands" ' %s
+                """.formatted(machine));
     }
 
     @Test

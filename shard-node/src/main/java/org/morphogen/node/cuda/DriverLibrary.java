@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -18,6 +19,7 @@ final class DriverLibrary {
     private static final String TEMPORARY_FILES = "java.io.tmpdir";
 
     private static final Pattern ERROR = Pattern.compile("^[a-z.]+[A-Za-z]+(Error|Exception): ");
+    private static final Pattern MISSING_LIBRARY = Pattern.compile(" (lib[^ /]+): cannot open shared object");
     private static final Logger LOG = LoggerFactory.getLogger(DriverLibrary.class);
 
     private static boolean loaded;
@@ -69,8 +71,11 @@ final class DriverLibrary {
             loadPrivately(binding);
             return Optional.empty();
         } catch (IOException | LinkageError e) {
-            return Optional.of("JCuda's binding to the NVIDIA driver cannot be loaded (" + cause(e)
-                    + "); java.io.tmpdir must be writable and allow running programs.");
+            Matcher missing = MISSING_LIBRARY.matcher(e.toString());
+            return Optional.of("JCuda's binding to the NVIDIA driver cannot be loaded"
+                    + (missing.find()
+                            ? " without " + missing.group(1) + "; install that library."
+                            : " (" + cause(e) + "); java.io.tmpdir must be writable and allow running programs."));
         }
     }
 
