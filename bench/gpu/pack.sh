@@ -20,7 +20,7 @@ rm -rf "$pack"
 mkdir -p "$pack/lib" "$pack/shard-node/tests" "$pack/proto/src/test/resources/vectors"
 
 "$JAVA_HOME/bin/jlink" --output "$pack/runtime" --strip-debug --no-header-files --no-man-pages --compress zip-9 \
-    --add-modules java.base,java.logging,java.management,java.naming,java.xml,jdk.unsupported,jdk.incubator.vector 2>&1 |
+    --add-modules java.base,java.logging,jdk.management,java.naming,java.xml,jdk.unsupported,jdk.incubator.vector 2>&1 |
     grep -v incubator || true
 
 for jar in bench deploy gateway coordinator coordinator-chain coordinator-snapshot morphogen-client shard-node \

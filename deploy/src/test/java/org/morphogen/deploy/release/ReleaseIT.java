@@ -104,14 +104,14 @@ class ReleaseIT {
                 .contains("TLS: BoringSSL", "gpus=1")
                 .doesNotContain("cannot be loaded");
 
-        // Unlike NVIDIA's driver, the emulator needs those libraries itself, so another library takes its name.
-        assertThat(sh(machine, "rm lib/*/libstdc++* lib/*/libgcc_s* && cp lib/*/libdl.so.2 data/libcuda.so.1")
+        // Unlike NVIDIA's driver, the emulator needs libstdc++ itself, so another library takes its name.
+        assertThat(sh(machine, "rm lib/*/libstdc++* && cp lib/*/libdl.so.2 data/libcuda.so.1")
                         .code())
                 .isZero();
-        assertThat(runCommandsIn(machine).out())
-                .contains(
-                        "BoringSSL cannot be loaded without libgcc_s.so.1",
-                        "driver cannot be loaded without libstdc++.so.6");
+        assertThat(runCommandsIn(machine).out()).contains("driver cannot be loaded without libstdc++.so.6");
+
+        assertThat(sh(machine, "chmod 555 tmp").code()).isZero();
+        assertThat(runCommandsIn(machine).out()).containsPattern("BoringSSL cannot be loaded .*must be writable");
     }
 
     private static Done runCommandsIn(Path machine) throws IOException, InterruptedException {

@@ -35,6 +35,9 @@ class KernelSourcesTest {
     /** Most bytes that a thread may spill. Spilled values are written and read again at least once for every tile. */
     private static final int MAX_SPILLED_BYTES = 16;
 
+    /** For sm_80, ptxas also leaves long loops by a CALL to a local label, which is a jump. */
+    private static final Pattern CALL = Pattern.compile("CALL\\S* (?!`\\(\\.L_x)");
+
     @TempDir
     Path folder;
 
@@ -93,7 +96,9 @@ class KernelSourcesTest {
                 .allSatisfy(kernel -> assertThat(Integer.parseInt(kernel.group(2)))
                         .as(kernel.group(1))
                         .isLessThanOrEqualTo(MAX_SPILLED_BYTES));
-        assertThat(innerLoops()).hasSize(4).allMatch(loop -> loop.contains("MMA") && !loop.contains("CALL"));
+        assertThat(innerLoops())
+                .hasSize(4)
+                .allMatch(loop -> loop.contains("MMA") && !CALL.matcher(loop).find());
     }
 
     /** The product of bits on a new GPU shows that the test above would see a call. */
@@ -107,7 +112,7 @@ class KernelSourcesTest {
     @Tag("long")
     void assemblesForTheOtherGpusToo(String name, String architecture, boolean calls) throws Exception {
         assemble(name, architecture);
-        assertThat(innerLoops()).hasSize(4).allMatch(loop -> loop.contains("CALL") == calls);
+        assertThat(innerLoops()).hasSize(4).allMatch(loop -> CALL.matcher(loop).find() == calls);
     }
 
     /** Returns ptxas's report. */
