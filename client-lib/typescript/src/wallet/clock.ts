@@ -1,8 +1,6 @@
 /** A source of time in milliseconds. Tests inject a fake one. */
 export interface Clock {
-  /**
-   * Monotonic time from an arbitrary origin, so that a change of the system clock does not shift scheduled PIR lookups.
-   */
+  /** Monotonic time from an arbitrary origin, so that a change of the system clock does not shift scheduled waves. */
   now(): number;
   /** Unix time, for the age of blocks and for persisted timestamps. */
   wallTime(): number;

@@ -21,14 +21,14 @@ import { WalletNotes } from './wallet-notes.js';
 import { ProviderEvm } from './worker/provider-evm.js';
 
 /**
- * An EIP-1193 provider that answers as an execution client would. It emits `connect` when both PIR servers answer,
+ * An EIP-1193 provider that answers as an execution client would. It emits `connect` when both parties answer,
  * `disconnect` when one cannot be reached, and five non-standard events:
  *
- * - `problem` (a MorphogenError): a PIR server sent a wrong answer, `notes` failed, or the light client has a problem or
- *   a warning, whose code is in `facts.consensus`. Fires even if no request failed.
- * - `suspectContract` (a SuspectContract): a contract may be signalling data to the PIR servers by triggering lookups.
+ * - `problem` (a MorphogenError): a party sent a wrong answer, `notes` failed, or the light client has a problem or a
+ *   warning, whose code is in `facts.consensus`. Fires even if no request failed.
+ * - `suspectContract` (a SuspectContract): a contract may be signalling data to the parties by triggering lookups.
  * - `droppedTransaction` (a DroppedTransaction): a transaction's nonce is free again, which cancels nothing.
- * - `publicContracts` (a ListProgress): the progress of prefetching well-known contracts without PIR.
+ * - `publicContracts` (a ListProgress): the progress of prefetching public contracts without PIR.
  * - `idle`: a period of use has ended. With `tor`, the connections are closed now, and the next request opens new ones.
  *
  * Show `problem`, `suspectContract` and `droppedTransaction` to the user.
@@ -43,8 +43,8 @@ export interface WalletProvider extends Requests, Events {
    */
   readonly client: Client;
   /**
-   * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
-   * what a malicious PIR server can learn by tampering.
+   * Ends the back-off after a corrupt answer. Call only at the user's request: the back-off limits what a malicious
+   * party can learn by tampering.
    */
   resume(): void;
   /** Returns the user's transactions that have not been seen in a block, and count as pending. Asks nobody. */
@@ -58,8 +58,8 @@ export interface WalletProvider extends Requests, Events {
 type Listener = (...args: any[]) => void;
 
 /**
- * The polling interval for new blocks. The interval is fixed, so that servers cannot infer the user's activity from the
- * timing of header requests.
+ * The polling interval for new blocks. The interval is fixed, so that the parties cannot infer the user's activity from
+ * the timing of header requests.
  */
 const TICK_MILLIS = 500;
 const TIMEOUT_MILLIS = 12_000;
@@ -69,8 +69,8 @@ const TRY_AGAIN_LATER = 1013;
 const SHARED_EVENTS = ['connect', 'disconnect'];
 
 /**
- * Connects to both PIR servers (parties), and returns an EIP-1193 provider that executes calls locally. The upstream
- * RPC endpoint, which supplies old blocks, is not trusted.
+ * Connects to both parties, and returns an EIP-1193 provider that executes calls locally. The upstream, which supplies
+ * old blocks, is not trusted.
  *
  * @example
  * const ethereum = await connectProvider({ parties: ['pir.a.example', 'pir.b.example'] });
@@ -150,8 +150,8 @@ class Provider implements WalletProvider {
       chainId,
       headers: settings.headers,
       consensus,
-      // Cover traffic hides when the wallet is active. An upstream RPC provider would learn those times from requests
-      // for old blocks, so cover traffic disables the upstream.
+      // Cover traffic hides when the wallet is active. An upstream would learn those times from requests for old
+      // blocks, so cover traffic disables the upstream.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? fallback),
       fallback: fallback && kept.storingBefore(fallback),
       evm: this.evm,

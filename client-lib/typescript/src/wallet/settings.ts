@@ -22,19 +22,19 @@ export interface WalletSettings<
   Storage extends AnyNotes = Notes,
 > extends Settings<Parties, Storage> {
   /**
-   * The chain id to report. Nothing is sent while a PIR server or `fallback` states another. Default: the one that both
-   * PIR servers state, or else 1 (mainnet).
+   * The chain id to report. Nothing is sent while a party or `fallback` states another. Default: the one that both
+   * parties state, or else 1 (mainnet).
    */
   readonly chainId?: number | undefined;
   /**
-   * Whether to return the provider without waiting for the PIR servers. It keeps trying, and emits `connect` when both
+   * Whether to return the provider without waiting for the parties. It keeps trying, and emits `connect` when both
    * answer. Needs `chainId`. Default: false.
    */
   readonly startOffline?: boolean | undefined;
   /**
    * Turns on the built-in light client, so that only blocks count which Ethereum's sync committee has signed. Give the
    * URL of a consensus client with the light-client API, best with a `checkpoint`. Default: none, which leaves the
-   * choice of blocks to `headers`, or else to both PIR servers together.
+   * choice of blocks to `headers`, or else to both parties together.
    */
   readonly consensus?: ConsensusSettings | string | undefined;
   /**
@@ -42,12 +42,11 @@ export interface WalletSettings<
    * execution client's URL.
    */
   readonly fallback?: (Requests & Partial<Events>) | string | undefined;
-  /** An untrusted RPC provider for the blocks and receipts that the PIR servers do not serve. Default: `fallback`. */
+  /** An untrusted RPC provider for the blocks and receipts that the parties do not serve. Default: `fallback`. */
   readonly upstream?: Requests | string | undefined;
   /**
-   * Whether to update cached state from the PIR servers' state diffs ("change lists") even when `consensus` or
-   * `headers` is set. The diffs save PIR lookups. But no block header commits to the diffs, so the
-   * two servers could collude to forge a diff. Default: false.
+   * Whether to update cached state from the parties' change lists even when `consensus` or `headers` is set. They save
+   * lookups. But no block header commits to them, so the two parties could collude to forge one. Default: false.
    */
   readonly trustChangeLists?: boolean | undefined;
   /** Additional JSON-RPC methods to forward to the `fallback` provider. That provider sees the calls' parameters. */
@@ -67,16 +66,16 @@ export interface WalletSettings<
    */
   readonly nullReceipts?: boolean | undefined;
   /**
-   * Contracts, such as shielded pools, whose logs may be requested beyond the `searchBlocks` limit. The `upstream` RPC
-   * provider supplies these logs unverified, and learns the contract's address but no topic. Each entry is `ADDRESS` or
+   * Contracts, such as shielded pools, whose logs may be requested beyond the `searchBlocks` limit. The `upstream`
+   * supplies these logs unverified, and learns the contract's address but no topic. Each entry is `ADDRESS` or
    * `ADDRESS@DEPLOYMENT_BLOCK`.
    */
   readonly publicLogs?: readonly string[] | undefined;
   /**
    * Well-known contracts whose code is read without PIR, for speed. Give `'none'`, `'default'`, a token list (text or
    * parsed JSON), or an array that mixes addresses, token lists and `'default'`. Default: `'default'`, a built-in list
-   * for mainnet only. The PIR servers see the list and can recognise a user by an unusual list, so give all users the
-   * same list.
+   * for mainnet only. The parties see the list and can recognise a user by an unusual list, so give all users the same
+   * list.
    */
   readonly publicContracts?: PublicContracts | undefined;
   /**
@@ -86,14 +85,15 @@ export interface WalletSettings<
    */
   readonly remember?: boolean | undefined;
   /**
-   * Whether to also save the values that were read, so that a page load within some 20 minutes needs no lookup. The PIR
-   * servers then learn when the wallet was last in use, so this is refused with `tor` or `coverSeconds`. Default: false.
+   * Whether to also save the values that were read, so that a page load within some 20 minutes needs no lookup. The
+   * parties then learn when the wallet was last in use, so this is refused with `tor` or `coverSeconds`. Default:
+   * false.
    */
   readonly rememberValues?: boolean | undefined;
   /**
-   * Enables cover traffic, and sets its interval in seconds (1 to 60). The wallet sends one fixed-size batch of PIR
-   * lookups per interval, even when idle, so the PIR servers cannot tell when the wallet reads state. Each batch
-   * transfers a few megabytes, reads are slow, and the `upstream` setting is unavailable. Default: off.
+   * Enables cover traffic, and sets its interval in seconds (1 to 60). The wallet sends one wave per interval, even
+   * when idle, so the parties cannot tell when the wallet reads state. Each wave transfers a few megabytes, reads are
+   * slow, and the `upstream` setting is unavailable. Default: off.
    */
   readonly coverSeconds?: number | undefined;
   /**

@@ -47,7 +47,7 @@ import { type SuspectContract, SuspectContracts } from './state/suspect-contract
 const LOCAL = /^(eth_(chainId|accounts)$|net_|web3_)/;
 const SENDING = /^(eth_sendRaw|(eth|wallet|personal)_send)Transaction$/;
 
-/** The wallet's external dependencies (PIR servers, Ethereum nodes, EVM and storage), and its event callbacks. */
+/** The wallet's external dependencies (parties, execution clients, EVM and storage), and its event callbacks. */
 export interface Peers {
   readonly parties: PartiesWithPlainReads;
   readonly chainId: ChainId;
@@ -134,7 +134,7 @@ export class WalletNode {
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);
     // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. If only the
-    // timer started these fetches, a request could fetch a block before the timer did. The PIR servers would then learn
+    // timer started these fetches, a request could fetch a block before the timer did. The parties would then learn
     // that the user needed that block.
     head.onPolled = () => this.followParties();
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
@@ -236,8 +236,8 @@ export class WalletNode {
     void this.state.follow();
     if (unheld !== undefined && !this.isFollowingBlocks && !this.peers.chainId.hasMoved) {
       this.isFollowingBlocks = true;
-      // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
-      // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.
+      // Follow the real chain head. The wallet holds its "latest" block during a burst, so following "latest" would
+      // pause block fetches. The upstream would learn from the pause when the wallet reads state.
       await this.history.follow(unheld).catch(() => {});
       await this.subscriptions.notify();
       this.isFollowingBlocks = false;
@@ -245,8 +245,8 @@ export class WalletNode {
   }
 
   /**
-   * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
-   * what a malicious PIR server can learn by tampering.
+   * Ends the back-off after a corrupt answer. Call only at the user's request: the back-off limits what a malicious
+   * party can learn by tampering.
    */
   resume(): void {
     this.state.resume();
@@ -281,9 +281,9 @@ export class WalletNode {
   }
 
   /**
-   * Fetches new blocks from the PIR servers (parties), up to the real chain head. The wallet freezes its `latest` block
-   * during PIR lookups, so following `latest` would pause block fetches. The PIR servers would learn from the pause
-   * when the lookups end. If a fetch fails, the RPC requests that need the block get the error.
+   * Fetches new blocks from the parties, up to the real chain head. The wallet holds its `latest` block during a burst,
+   * so following `latest` would pause block fetches. The parties would learn from the pause when the burst ends. If a
+   * fetch fails, the RPC requests that need the block get the error.
    */
   private followParties(): void {
     const { unheld } = this.head;

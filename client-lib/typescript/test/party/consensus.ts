@@ -30,7 +30,7 @@ export async function consensusOn(
   return { executionRpc, consensusRpc: url, checkpoint };
 }
 
-/** Returns the URL of an Ethereum node that knows one block, from which the consensus is made. */
+/** Returns the URL of an execution client that knows one block, from which the consensus is made. */
 async function nodeWith(t: TestContext, { number, hash, stateRoot }: Block): Promise<string> {
   const zeros = (bytes: number) => `0x${'00'.repeat(bytes)}`;
   const result = {

@@ -12,9 +12,9 @@ import { isQuantity } from './rlp-shape.js';
  */
 export class BlobPrices {
   /**
-   * @param stated supplies the current blob schedule, if both PIR servers report the same schedule
+   * @param stated supplies the current blob schedule, if both parties report the same schedule
    * @param trustsParties whether to accept a reported schedule that matches no known fork. True if the user runs
-   *   neither a light client nor a node, and so already trusts the PIR servers for chain data
+   *   neither a light client nor an execution client, and so already trusts the parties for chain data
    */
   constructor(
     private readonly chainId: number,
@@ -47,8 +47,8 @@ export class BlobPrices {
 
   /**
    * Returns the block's blob base fee. Computes a candidate fee for each possible blob schedule, and keeps the
-   * candidates that match every fee reported by the RPC provider. Returns no fee unless exactly one candidate remains.
-   * An unknown fork can leave no candidate.
+   * candidates that match every fee reported by the upstream. Returns no fee unless exactly one candidate remains. An
+   * unknown fork can leave no candidate.
    */
   of(header: BlockHeader, stated: readonly unknown[]): bigint | undefined {
     const matching = this.candidatePrices(header).filter((price) => stated.every((one) => statedPrice(one) === price));
@@ -56,8 +56,8 @@ export class BlobPrices {
   }
 
   /**
-   * Parses the blob base fee that an RPC provider reported for the next block; undefined if the fee is malformed, or
-   * more than twice the blob base fee of `header`.
+   * Parses the blob base fee that an upstream reported for the next block; undefined if the fee is malformed, or more
+   * than twice the blob base fee of `header`.
    */
   next(header: BlockHeader, stated: unknown): bigint | undefined {
     const price = statedPrice(stated);
@@ -88,7 +88,7 @@ export class BlobPrices {
 
   /**
    * Returns the blob schedules that may apply to a block. Considers the schedules of known forks and the schedule that
-   * the PIR servers report.
+   * the parties report.
    */
   private schedules(header: BlockHeader): BlobSchedule[] {
     const known = this.knownSchedules(header);

@@ -17,9 +17,9 @@ interface Entry {
 }
 
 /**
- * Caches blocks from the upstream RPC provider, in aligned ranges of 64. The cache evicts only whole ranges, because a
- * partial refetch would show the provider which blocks the user wants. The cache never evicts recent ranges, because a
- * refetch for the user's receipt would show the provider when the user's transaction was mined.
+ * Caches blocks from the upstream, in aligned ranges of 64. The cache evicts only whole ranges, because a partial
+ * refetch would show the upstream which blocks the user wants. The cache never evicts recent ranges, because a refetch
+ * for the user's receipt would show the upstream when the user's transaction was mined.
  */
 export class BlockCache {
   /** Cached ranges of 64 blocks, keyed by their first block number, in insertion order. */

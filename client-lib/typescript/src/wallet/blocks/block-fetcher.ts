@@ -33,9 +33,9 @@ export function isPermanent(error: unknown): boolean {
 }
 
 /**
- * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. A timer retries
- * failed fetches of recent receipts. Retries driven by the wallet's polling would stop once the wallet had its receipt,
- * and so show the provider which block holds the user's transaction.
+ * Fetches either block bodies or receipts from the upstream, with backoff after failures. A timer retries failed
+ * fetches of recent receipts. Retries driven by the wallet's polling would stop once the wallet had its receipt, and so
+ * show the upstream which block holds the user's transaction.
  */
 export class BlockFetcher<T> {
   private readonly fetching = new SharedFetches<T>();

@@ -2,8 +2,8 @@ import type { ProviderError } from '../rpc/rpc-error.js';
 import { upstreamError } from './upstream-failure.js';
 
 /**
- * Except near the chain head, blocks are fetched from the RPC provider in aligned ranges of this size. The provider
- * then cannot tell which block of a range the user wants.
+ * Except near the chain head, blocks are fetched from the upstream in aligned ranges of this size. The upstream then
+ * cannot tell which block of a range the user wants.
  */
 export const ALIGNED = 64;
 

@@ -14,7 +14,7 @@ import { isCausedBy } from './upstream-failure.js';
 
 /**
  * Number of blocks at the chain head that may be fetched individually, since every wallet wants those blocks. All
- * earlier blocks are fetched in ranges of 64, so the RPC provider cannot tell which block the user wants.
+ * earlier blocks are fetched in ranges of 64, so the upstream cannot tell which block the user wants.
  */
 const SINGLY_FETCHED_BLOCKS = 4;
 
@@ -30,8 +30,8 @@ interface Outcome<T> {
 }
 
 /**
- * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. Except near the chain head, blocks
- * are fetched in aligned ranges of 64, so the provider cannot tell which block of a range the user wants.
+ * Fetches, verifies and caches blocks and receipts from the upstream. Except near the chain head, blocks are fetched in
+ * aligned ranges of 64, so the upstream cannot tell which block of a range the user wants.
  */
 export class BlockStore {
   private readonly cache: BlockCache;
@@ -76,16 +76,16 @@ export class BlockStore {
   }
 
   /**
-   * Fetches one block without decoy blocks, so the RPC provider sees which block is wanted. Use only for blocks that
-   * reveal nothing about the user, such as `latest`.
+   * Fetches one block without decoy blocks, so the upstream sees which block is wanted. Use only for blocks that reveal
+   * nothing about the user, such as `latest`.
    */
   single(header: BlockHeader): Promise<VerifiedBlock> {
     return this.bodies.get(header);
   }
 
   /**
-   * Fetches one block and its receipts without decoy blocks, so the RPC provider sees which block is wanted. Use only
-   * for blocks that reveal nothing about the user, such as `latest`.
+   * Fetches one block and its receipts without decoy blocks, so the upstream sees which block is wanted. Use only for
+   * blocks that reveal nothing about the user, such as `latest`.
    */
   singleWithReceipts(header: BlockHeader): Promise<BlockReceipts> {
     return this.receipts.get(header);
@@ -110,7 +110,7 @@ export class BlockStore {
 
   /**
    * Returns the blocks in which to search for a transaction. For recent blocks, also prefetches any unpruned receipts.
-   * Fetching receipts only after a match would show the RPC provider when the user's transaction was found.
+   * Fetching receipts only after a match would show the upstream when the user's transaction was found.
    */
   async blocksToSearch(newest: Block, wanted: Range): Promise<VerifiedBlock[]> {
     this.upstream.setNewest(newest);
@@ -121,8 +121,8 @@ export class BlockStore {
   }
 
   /**
-   * Searches the RPC provider's blocks in `range`, and returns the block that contains the transaction. `range` must
-   * lie within one aligned 64-block range, the unit in which blocks are fetched.
+   * Searches the upstream's blocks in `range`, and returns the block that contains the transaction. `range` must lie
+   * within one aligned 64-block range, the unit in which blocks are fetched.
    */
   async find(newest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
     this.upstream.setNewest(newest);
@@ -135,7 +135,7 @@ export class BlockStore {
   }
 
   /**
-   * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+   * Searches the blocks already fetched from the upstream, canonical or not. Returns the blocks that contain the
    * transaction. Makes no network request.
    */
   findCached(transaction: Hex): Block[] {
@@ -170,9 +170,9 @@ export class BlockStore {
 
   /**
    * Fetches the wanted blocks. Except near the chain head, also fetches the rest of the aligned 64-block range as
-   * decoys. A transient failure of any block fails the whole range. If failed decoys were ignored, the RPC provider
-   * could identify a wanted block by withholding blocks and watching for a retry. A permanent failure causes no retry,
-   * and so fails only the affected block.
+   * decoys. A transient failure of any block fails the whole range. If failed decoys were ignored, the upstream could
+   * identify a wanted block by withholding blocks and watching for a retry. A permanent failure causes no retry, and so
+   * fails only the affected block.
    */
   private async outcomes<T>(newest: Block, wanted: Range, fetcher: BlockFetcher<T>): Promise<Outcome<T>[]> {
     const wantedHeaders = await this.chain.headers(newest, wanted);
@@ -189,8 +189,8 @@ export class BlockStore {
   }
 
   /**
-   * Fails early if the RPC provider has pruned this range. Execution clients prune contiguous history, so the range
-   * counts as pruned if its first and last non-empty blocks are pruned.
+   * Fails early if the upstream has pruned this range. Execution clients prune contiguous history, so the range counts
+   * as pruned if its first and last non-empty blocks are pruned.
    */
   private async requireUnpruned<T>(range: readonly BlockHeader[], fetcher: BlockFetcher<T>): Promise<void> {
     const nonEmpty = range.filter(

@@ -11,9 +11,9 @@ import { MAX_PARTY_BLOCKS, MAX_SUFFIX } from './party-history.js';
 import type { VerifiedBlock } from './verified-block.js';
 
 /**
- * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
- * provider. If neither PIR server offers blocks, the provider supplies every block. Routing depends only on block
- * numbers, not on what the user looks for in the blocks.
+ * Routes block fetches: recent blocks come from the parties, older ones from the upstream. If neither party offers
+ * blocks, the upstream supplies every block. Routing depends only on block numbers, not on what the user looks for in
+ * the blocks.
  */
 export class ChainBlocks {
   constructor(
@@ -26,34 +26,32 @@ export class ChainBlocks {
     return this.parties.areServed;
   }
 
-  /** Returns whether the PIR servers, not the RPC provider, supply the blocks from `number` onwards. */
+  /** Returns whether the parties, not the upstream, supply the blocks from `number` onwards. */
   isFromParties(latest: Block, number: number): boolean {
     return this.areFromParties && this.parties.isInReach(latest, number);
   }
 
   /**
-   * Returns whether the blocks from `number` onwards are prefetched from the PIR servers. Reading a prefetched block
-   * causes no extra traffic.
+   * Returns whether the blocks from `number` onwards are prefetched from the parties. Reading a prefetched block causes
+   * no extra traffic.
    */
   isFollowed(latest: Block, number: number): boolean {
     return this.areFromParties && Math.max(0, number) >= this.parties.followedFrom(latest);
   }
 
-  /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
+  /** Returns the first block number of the recent range that the wallet may download from the parties. */
   firstOfSuffix(latest: Block): number {
     return this.parties.firstOfSuffix(latest);
   }
 
-  /** Throws if the PIR servers cannot supply this block and no upstream RPC provider is configured. */
+  /** Throws if the parties cannot supply this block and no upstream is configured. */
   requireSource(latest: Block, number: number): void {
     if (this.upstream === undefined && !this.isFromParties(latest, number)) {
       throw this.noUpstreamError();
     }
   }
 
-  /**
-   * Returns the error for a block that is too old for the PIR servers, when there is no RPC provider to fall back on.
-   */
+  /** Returns the error for a block that is too old for the parties, when there is no upstream to fall back on. */
   noUpstreamError(): ProviderError {
     if (this.chain.hasCoverTraffic) {
       return notCachedError('This needs blocks that are not cached.');
@@ -104,17 +102,16 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns all recent blocks that the wallet may download from the PIR servers, oldest first. A search by block or
-   * transaction hash fetches this whole range, so the servers cannot tell which block matched.
+   * Returns all recent blocks that the wallet may download from the parties, oldest first. A search by block or
+   * transaction hash fetches this whole range, so the parties cannot tell which block matched.
    */
   suffix(latest: Block): Promise<BlockReceipts[]> {
     return this.parties.get(latest, { first: this.firstOfSuffix(latest), last: latest.number });
   }
 
   /**
-   * Returns the blocks in which to search for a transaction that the user sent. The RPC provider supplies the blocks
-   * only if the PIR servers cannot. `wanted` must lie within one aligned 64-block range, the unit in which blocks are
-   * fetched.
+   * Returns the blocks in which to search for a transaction that the user sent. The upstream supplies the blocks only
+   * if the parties cannot. `wanted` must lie within one aligned 64-block range, the unit in which blocks are fetched.
    */
   async blocksSinceSent(latest: Block, wanted: Range): Promise<VerifiedBlock[]> {
     if (await this.tryFetchOlderHeaders(latest, wanted.first)) {
@@ -127,7 +124,7 @@ export class ChainBlocks {
 
   /**
    * Returns the receipts of block `number`, after a search of the range `searched` found the user's transaction in that
-   * block. Uses the same source as the search: the PIR servers or the RPC provider.
+   * block. Uses the same source as the search: the parties or the upstream.
    */
   async receiptsSinceSent(latest: Block, searched: Range, number: number): Promise<BlockReceipts> {
     if (await this.tryFetchOlderHeaders(latest, searched.first)) {
@@ -140,7 +137,7 @@ export class ChainBlocks {
 
   /**
    * Returns the canonical header of block `number`. Use only to search for a transaction that the user sent: no other
-   * operation may ask the PIR servers for headers more than 256 blocks old.
+   * operation may ask the parties for headers more than 256 blocks old.
    */
   async headerSinceSent(latest: Block, number: number): Promise<BlockHeader> {
     await this.tryFetchOlderHeaders(latest, number);
@@ -148,15 +145,15 @@ export class ChainBlocks {
   }
 
   /**
-   * Searches the RPC provider's blocks in `range`, and returns the block that contains the transaction. `range` must
-   * lie within one aligned 64-block range, the unit in which blocks are fetched.
+   * Searches the upstream's blocks in `range`, and returns the block that contains the transaction. `range` must lie
+   * within one aligned 64-block range, the unit in which blocks are fetched.
    */
   async find(latest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
     return this.store().find(latest, range, transaction);
   }
 
   /**
-   * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+   * Searches the blocks already fetched from the upstream, canonical or not. Returns the blocks that contain the
    * transaction. Makes no network request.
    */
   findCached(transaction: Hex): Block[] {
@@ -174,7 +171,7 @@ export class ChainBlocks {
 
   /**
    * Returns whether block `number` is too old for the wallet's cache of recent blocks, but may still be downloaded from
-   * the PIR servers. If so, also fetches the headers back to the start of that block's aligned 64-block range.
+   * the parties. If so, also fetches the headers back to the start of that block's aligned 64-block range.
    */
   private async tryFetchOlderHeaders(latest: Block, number: number): Promise<boolean> {
     const { first } = around(number, number);

@@ -17,9 +17,8 @@ import { UpstreamFees } from './upstream-fees.js';
 import type { Upstream } from './upstream.js';
 
 /**
- * Answers the JSON-RPC fee methods. If the PIR servers supply the needed blocks, fees are computed from those blocks
- * after verification. If not, the upstream RPC provider supplies the fees. Base fees and gas usage always come from
- * verified headers.
+ * Answers the JSON-RPC fee methods. If the parties supply the needed blocks, fees are computed from those blocks after
+ * verification. If not, the upstream supplies the fees. Base fees and gas usage always come from verified headers.
  */
 export class Fees {
   private readonly upstreamFees: UpstreamFees | undefined;

@@ -8,7 +8,7 @@ import { ALIGNED, around, contains, forAll, missingBlockError, only, type Range,
 import { MAX_PARTY_BLOCKS, MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import type { Upstream } from './upstream.js';
 
-/** Header cache size: all blocks that the PIR servers store, plus room for new ones that arrive during a search. */
+/** Header cache size: all blocks that the parties store, plus room for new ones that arrive during a search. */
 const MAX_HEADERS = MAX_PARTY_BLOCKS + 2048;
 const MAX_NUMBERS = 1 << 16;
 /**
@@ -30,8 +30,8 @@ export interface Anchors {
 }
 
 /**
- * Returns the error for an uncached block when the wallet sends constant-rate cover traffic. Fetching the block on
- * demand would show the PIR servers that the user is active.
+ * Returns the error for an uncached block under cover traffic. Fetching the block on demand would show the parties that
+ * the user is active.
  */
 export function notCachedError(what: string): ProviderError {
   return failed(
@@ -42,7 +42,7 @@ export function notCachedError(what: string): ProviderError {
 
 /**
  * Fetches and caches block headers, verifying each by the parentHash links from a given head block. Recent headers come
- * from the PIR servers, older ones from the upstream RPC provider.
+ * from the parties, older ones from the upstream.
  */
 export class HeaderChain {
   private readonly byHash = new Recent<Hex, BlockHeader>(MAX_HEADERS);
@@ -56,9 +56,8 @@ export class HeaderChain {
   private readonly fetching = new Turns(1);
 
   /**
-   * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC
-   *   requests get only prefetched headers and blocks, since a fetch on demand would show the PIR servers that the user
-   *   is active
+   * @param hasCoverTraffic whether the wallet sends cover traffic. If so, JSON-RPC requests get only prefetched headers
+   *   and blocks, since a fetch on demand would show the parties that the user is active
    */
   constructor(
     private readonly upstream: Upstream | undefined,
@@ -96,18 +95,15 @@ export class HeaderChain {
     return reached?.hash === hash && reached.number === number && reached.stateRoot === stateRoot;
   }
 
-  /**
-   * Returns a recent block's header from the cache, or else from the upstream RPC provider; undefined if neither has
-   * it.
-   */
+  /** Returns a recent block's header from the cache, or else from the upstream; undefined if neither has it. */
   async find(hash: Hex): Promise<BlockHeader | undefined> {
     return this.known(hash) ?? this.add(await this.upstream?.header(hash, true));
   }
 
   /**
-   * Returns the number of the block with this hash, canonical or not. A request by hash would show the RPC provider
-   * which block the user wants. The search therefore fetches headers backwards, 64 at a time, and stops at a match or
-   * at block `oldest`.
+   * Returns the number of the block with this hash, canonical or not. A request by hash would show the upstream which
+   * block the user wants. The search therefore fetches headers backwards, 64 at a time, and stops at a match or at
+   * block `oldest`.
    */
   async search(newest: Link, hash: Hex, oldest: number): Promise<number | undefined> {
     let at = newest;
@@ -160,7 +156,7 @@ export class HeaderChain {
   }
 
   /**
-   * Fetches the uncached headers back to block `first` from the PIR servers. Stops at the first header that the servers
+   * Fetches the uncached headers back to block `first` from the parties. Stops at the first header that the parties
    * lack.
    */
   fetchFromParties(newest: Link, first: number): Promise<void> {
@@ -212,7 +208,7 @@ export class HeaderChain {
       const range = around(number, number);
       const numbers = Array.from({ length: sizeOf(range) }, (_, i) => range.first + i);
       await forAll(numbers, async (one) => this.add(await upstream.headerAt(one)));
-      // An RPC provider on another fork returns a different block for this number, so fall back to the hash.
+      // An upstream on another fork returns a different block for this number, so fall back to the hash.
       header = this.known(hash) ?? this.add(await upstream.header(hash));
     }
     if (header?.number !== number) {

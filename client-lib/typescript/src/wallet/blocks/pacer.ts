@@ -7,7 +7,7 @@ const MAX_REFUSALS = 7;
 const SECOND_MILLIS = 1000;
 const MAX_OWN_PAUSE_MILLIS = 30_000;
 const MAX_PAUSE_MILLIS = 120_000;
-/** Interval between checks for timed-out JSON-RPC requests during a backoff from the RPC provider's rate limit. */
+/** Interval between checks for timed-out JSON-RPC requests during a backoff from the upstream's rate limit. */
 const MAX_SLEEP_MILLIS = 500;
 /** Maximum gap between RPC calls after the first rate-limit error. Limits the slowdown from a one-off error. */
 const MAX_FIRST_GAP_MILLIS = 100;
@@ -17,8 +17,8 @@ const MAX_SLOWING = 4;
 const GAP_HALF_LIFE_MILLIS = 60_000;
 
 /**
- * Priorities of calls to the upstream RPC provider, highest first. Calls for fee data or for blocks near the chain head
- * are urgent. Other blocks rank by age.
+ * Priorities of calls to the upstream, highest first. Calls for fee data or for blocks near the chain head are urgent.
+ * Other blocks rank by age.
  */
 export const RANK = { urgent: 0, recent: 1, old: 2 } as const;
 
@@ -33,9 +33,9 @@ export interface Turn {
 }
 
 /**
- * An adaptive rate limiter and priority queue for calls to the upstream RPC provider. After a rate-limit error all
- * calls pause, then resume somewhat below the rate that the provider last accepted. Delays depend only on the
- * provider's responses and the age of the requested blocks, so the provider learns no user secret from the delays.
+ * An adaptive rate limiter and priority queue for calls to the upstream. After a rate-limit error all calls pause, then
+ * resume somewhat below the rate that the upstream last accepted. Delays depend only on the upstream's responses and
+ * the age of the requested blocks, so the upstream learns no user secret from the delays.
  */
 export class Pacer {
   readonly requests: WaitingRequests;
@@ -105,7 +105,7 @@ export class Pacer {
     return this.await(turn);
   }
 
-  /** Fails all queued and future calls to the RPC provider. */
+  /** Fails all queued and future calls to the upstream. */
   close(): void {
     this.isClosed = true;
     this.cancelSleep?.();
@@ -154,8 +154,8 @@ export class Pacer {
   }
 
   /**
-   * Returns the minimum gap between RPC calls, in milliseconds. The gap shrinks over time, because the RPC provider's
-   * rate limiting may be temporary, for example if another client caused the overload.
+   * Returns the minimum gap between RPC calls, in milliseconds. The gap shrinks over time, because the upstream's rate
+   * limiting may be temporary, for example if another client caused the overload.
    */
   private gap(): number {
     return this.gapMillis / 2 ** ((this.clock.now() - this.gapSetAt) / GAP_HALF_LIFE_MILLIS);

@@ -20,7 +20,7 @@ const MIN_FOLLOWED_BLOCKS = TIP_BLOCKS + 1;
  */
 const MIN_CACHED_BLOCKS = 128;
 /**
- * Number of blocks by which cache eviction is delayed. The wallet's `latest` block stays fixed during a PIR lookup, so
+ * Number of blocks by which cache eviction is delayed. The wallet's `latest` block stays fixed during a burst, so
  * requests may lag the chain head.
  */
 const EVICTION_SLACK_BLOCKS = 8;
@@ -41,14 +41,14 @@ interface Batch {
 }
 
 /**
- * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is in
- * use, every new block is prefetched ("followed"). A request for a block before the prefetched range downloads a whole
- * range that ends at the chain head, so the servers cannot tell which block the user wants. Only a timer retries failed
- * fetches. If JSON-RPC requests caused retries, a server could corrupt a block to learn who needs that block. If the
- * wallet hides user activity behind constant-rate traffic, requests get only prefetched blocks.
+ * Fetches, verifies and caches recent blocks and receipts from the parties. While the wallet is in use, every new block
+ * is prefetched ("followed"). A request for a block before the prefetched range downloads a whole range that ends at
+ * the chain head, so the parties cannot tell which block the user wants. Only a timer retries failed fetches. If
+ * JSON-RPC requests caused retries, a party could corrupt a block to learn who needs that block. If the wallet sends
+ * cover traffic, requests get only prefetched blocks.
  */
 export class PartyBlocks {
-  /** The maximum number of recent blocks that may be downloaded from the PIR servers to answer a JSON-RPC request. */
+  /** The maximum number of recent blocks that may be downloaded from the parties to answer a JSON-RPC request. */
   readonly reach: number;
   private readonly blocks = new Map<Hex, BlockReceipts>();
   private readonly attempts = new Map<Hex, Attempt>();
@@ -65,7 +65,7 @@ export class PartyBlocks {
   /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
   private headersDue = -Infinity;
 
-  /** @param upstream the fallback RPC provider, for blocks that neither PIR server delivers */
+  /** @param upstream the fallback for blocks that neither party delivers */
   constructor(
     private readonly parties: PartyHistory,
     private readonly chain: HeaderChain,
@@ -84,7 +84,7 @@ export class PartyBlocks {
   /**
    * Prefetches new blocks and retries failed downloads. Call periodically while the wallet is in use, without awaiting
    * the previous call. Waiting could leave a new block for a JSON-RPC request to download, and that download would show
-   * the PIR servers that the user is active.
+   * the parties that the user is active.
    */
   async follow(latest: Block): Promise<void> {
     if (this.clock.now() < this.headersDue || (this.chain.hasCoverTraffic && this.fetchingHeaders !== undefined)) {
@@ -117,7 +117,7 @@ export class PartyBlocks {
   /**
    * Pins the start of the prefetched block range, taking `latest` as the chain head. Call before relying on prefetched
    * blocks. Without the pin, a new head could push a block out of the range. Downloading that block on demand would
-   * show the PIR servers that the user is active.
+   * show the parties that the user is active.
    */
   anchorWindow(latest: Block): void {
     if (!this.chain.hasCoverTraffic) {
@@ -125,19 +125,19 @@ export class PartyBlocks {
     }
   }
 
-  /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
+  /** Returns the first block number of the recent range that the wallet may download from the parties. */
   firstOfSuffix({ number }: Block): number {
     return Math.max(this.chain.hasCoverTraffic ? this.oldestFollowed : 0, number - this.reach + 1);
   }
 
-  /** Returns whether a block is prefetched, or recent enough to download from the PIR servers on demand. */
+  /** Returns whether a block is prefetched, or recent enough to download from the parties on demand. */
   isInReach(latest: Block, number: number): boolean {
     return (!this.chain.hasCoverTraffic && latest.number - number < this.reach) || number >= this.followedFrom(latest);
   }
 
   /**
    * Returns the wanted blocks with their receipts, oldest first. Each block must be prefetched, or recent enough to
-   * download from the PIR servers on demand.
+   * download from the parties on demand.
    */
   async get(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const { chain } = this;
@@ -157,7 +157,7 @@ export class PartyBlocks {
 
   /**
    * Fetches blocks that are too old for the cache of recent blocks. Used to find a transaction that may have been mined
-   * while the wallet was idle. The PIR servers learn the aligned 64-block range that contains `wanted`.
+   * while the wallet was idle. The parties learn the aligned 64-block range that contains `wanted`.
    */
   async getOlder(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const headers = await this.chain.headers(latest, around(wanted.first, latest.number));
@@ -175,7 +175,7 @@ export class PartyBlocks {
       .map((header) => found.get(header.hash) ?? this.notSent(header, 'Ask again.'));
   }
 
-  /** Returns the blocks already downloaded from the PIR servers, canonical or not. Makes no network request. */
+  /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */
   cached(): BlockReceipts[] {
     return [...this.blocks.values()];
   }
@@ -206,7 +206,7 @@ export class PartyBlocks {
 
   /**
    * Extends the range of prefetched blocks back to block `number`. Rounds the range's length up to 64, 128 or 256, so
-   * the PIR servers cannot tell which block the user wants. Returns the range's first block number.
+   * the parties cannot tell which block the user wants. Returns the range's first block number.
    */
   private widenTo(latest: Block, number: number): number {
     if (number < this.advanceTo(latest)) {
@@ -256,7 +256,7 @@ export class PartyBlocks {
       blocks.set(block.header.hash, block);
       attempts.delete(block.header.hash);
       if (this.chain.hasCoverTraffic) {
-        // Sampling on request would stall the connections just before a transaction, which a PIR server could notice.
+        // Sampling on request would stall the connections just before a transaction, which a party could notice.
         cacheLowestTips(block.block);
       }
     });

@@ -10,7 +10,7 @@ export type Json = Record<string, any>;
 
 /**
  * A schema that converts a value between JSON-RPC and RLP. The wallet receives JSON that is rebuilt from hash-verified
- * RLP, so an RPC provider cannot slip in unverified fields.
+ * RLP, so an upstream cannot slip in unverified fields.
  */
 export abstract class RlpShape<T = unknown> {
   abstract toItem(value: unknown): Item;

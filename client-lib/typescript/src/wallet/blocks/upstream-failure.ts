@@ -1,10 +1,10 @@
-// Classifies failures of the upstream RPC provider, with advice for the user. Providers share few error codes, so the
-// message text is matched too.
+// Classifies failures of the upstream, with advice for the user. Providers share few error codes, so the message text
+// is matched too.
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 
 /**
- * Advice to the user, appended to the error message for each kind of RPC provider failure. Errors are later classified
- * by how their message ends, so no advice text may be a suffix of another.
+ * Advice to the user, appended to the error message for each kind of upstream failure. Errors are later classified by
+ * how their message ends, so no advice text may be a suffix of another.
  */
 const ADVICE = {
   rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
@@ -104,19 +104,19 @@ export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
 }
 
 /**
- * Builds the JSON-RPC error for the wallet. The message says `what` went wrong at the RPC provider, and then advises
- * the user what to do.
+ * Builds the JSON-RPC error for the wallet. The message says `what` went wrong at the upstream, and then advises the
+ * user what to do.
  */
 export function upstreamError(failure: UpstreamFailure, what: string): ProviderError {
   return failed(`The upstream ${what}. ${ADVICE[failure]}`);
 }
 
-/** Returns whether an error reports one of the given kinds of RPC provider failure. */
+/** Returns whether an error reports one of the given kinds of upstream failure. */
 export function isCausedBy(error: unknown, ...failures: UpstreamFailure[]): boolean {
   return error instanceof Error && failures.some((one) => error.message.endsWith(`. ${ADVICE[one]}`));
 }
 
-/** Returns the error for a request that has timed out waiting for the upstream RPC provider's rate limit. */
+/** Returns the error for a request that has timed out waiting for the upstream's rate limit. */
 export function rateLimitTimeout(): ProviderError {
   return upstreamError('rateLimit', 'refuses calls as too many');
 }

@@ -6,15 +6,15 @@ import { HeaderJson } from './header-json.js';
 import { isQuantity, type Json } from './rlp-shape.js';
 import type { Upstream } from './upstream.js';
 
-/** The RPC provider's priority fees are capped at 5 gwei or twice the base fee, whichever is larger. */
+/** The upstream's priority fees are capped at 5 gwei or twice the base fee, whichever is larger. */
 const MIN_TIP_CAP = 5_000_000_000n;
 
 const min = (one: bigint, other: bigint): bigint => (one < other ? one : other);
 const max = (one: bigint, other: bigint): bigint => (one > other ? one : other);
 
 /**
- * Fee data from the upstream RPC provider, for blocks that the PIR servers do not serve. The provider's fees cannot be
- * verified, and are therefore clamped to bounds derived from verified headers.
+ * Fee data from the upstream, for blocks that the parties do not serve. Its fees cannot be verified, and are therefore
+ * clamped to bounds derived from verified headers.
  */
 export class UpstreamFees {
   constructor(private readonly upstream: Upstream) {}
@@ -25,7 +25,7 @@ export class UpstreamFees {
   }
 
   /**
-   * Answers eth_gasPrice. An RPC provider that is a block ahead may suggest a price below the base fee of `latest`.
+   * Answers eth_gasPrice. An upstream that is a block ahead may suggest a price below the base fee of `latest`.
    * eth_estimateGas would reject such a price, so the result is at least that base fee.
    */
   async gasPrice(latest: BlockHeader): Promise<bigint> {
@@ -38,7 +38,7 @@ export class UpstreamFees {
     return min(number(await this.upstream.call('eth_blobBaseFee')), this.blobPrices().maxNext(latest));
   }
 
-  /** Calls the RPC provider's eth_feeHistory, and adds the response's `reward` and blob fields to `history`. */
+  /** Calls the upstream's eth_feeHistory, and adds the response's `reward` and blob fields to `history`. */
   async complete(history: Json, headers: readonly BlockHeader[], percentiles: readonly number[]): Promise<void> {
     const sent = ((await this.history(headers, percentiles)) ?? {}) as Json;
     if (percentiles.length > 0) {
@@ -49,9 +49,7 @@ export class UpstreamFees {
     this.addBlobs(history, headers, sent);
   }
 
-  /**
-   * Calls eth_feeHistory. If the RPC provider lacks the newest requested block, waits for that block and retries once.
-   */
+  /** Calls eth_feeHistory. If the upstream lacks the newest requested block, waits for that block and retries once. */
   private async history(headers: readonly BlockHeader[], percentiles: readonly number[]): Promise<unknown> {
     const last = headers[headers.length - 1];
     const call = (): Promise<unknown> =>
@@ -67,8 +65,8 @@ export class UpstreamFees {
   }
 
   /**
-   * Copies the blob fields of the RPC provider's eth_feeHistory response into `history`. Omits baseFeePerBlobGas if any
-   * fee contradicts its block's header.
+   * Copies the blob fields of the upstream's eth_feeHistory response into `history`. Omits baseFeePerBlobGas if any fee
+   * contradicts its block's header.
    */
   private addBlobs(history: Json, headers: readonly BlockHeader[], sent: Json): void {
     const stated = sent.baseFeePerBlobGas;

@@ -27,7 +27,7 @@ import type { WaitingRequests } from './waiting-requests.js';
 const DEADLINE_MILLIS = 30_000;
 const FIRST_PAUSE_MILLIS = 250;
 const MAX_PAUSE_MILLIS = 1000;
-/** Maximum number of blocks by which the upstream RPC provider is expected to lag the PIR servers. */
+/** Maximum number of blocks by which the upstream is expected to lag the parties. */
 const MAX_LAG_BLOCKS = 8;
 const MAX_HEADERS = 8 * ALIGNED;
 /**
@@ -44,7 +44,7 @@ interface Call {
   readonly expectedBytes?: number;
 }
 
-/** A client for the upstream: an untrusted RPC provider whose blocks and receipts are verified before use. */
+/** A client for the upstream, whose blocks and receipts are verified before use. */
 export class Upstream {
   readonly requests: WaitingRequests;
   private readonly pacer: Pacer;
@@ -53,7 +53,7 @@ export class Upstream {
   private readonly fetchingHeaders = new SharedFetches<BlockHeader | undefined>();
   private newest = 0;
 
-  /** @param timeoutMillis how long to wait for the RPC provider to get a block that the PIR servers already have */
+  /** @param timeoutMillis how long to wait for the upstream to get a block that the parties already have */
   constructor(
     private readonly node: Requests,
     readonly chainId: number,
@@ -65,7 +65,7 @@ export class Upstream {
   }
 
   /**
-   * Records the chain head. A fetch of a block near the head gets priority, and is retried if the RPC provider does not
+   * Records the chain head. A fetch of a block near the head gets priority, and is retried if the upstream does not
    * have the block yet.
    */
   setNewest({ number }: Block): void {
@@ -81,14 +81,12 @@ export class Upstream {
     return ranges >= 0 && ranges <= 2;
   }
 
-  /**
-   * Calls the RPC provider, at the rate limiter's highest priority. The result is unverified: the caller must check it.
-   */
+  /** Calls the upstream, at the rate limiter's highest priority. The result is unverified: the caller must check it. */
   call(method: string, ...params: unknown[]): Promise<unknown> {
     return this.read({ rank: RANK.urgent, method, params });
   }
 
-  /** Returns the RPC provider's unverified eth_getLogs result, which the caller must check. */
+  /** Returns the upstream's unverified eth_getLogs result, which the caller must check. */
   logs(filter: Fields): Promise<unknown> {
     return this.read({ rank: RANK.old, method: 'eth_getLogs', params: [filter] });
   }
@@ -110,7 +108,7 @@ export class Upstream {
     });
   }
 
-  /** Fetches and verifies the header with this hash; undefined if the RPC provider does not have it. */
+  /** Fetches and verifies the header with this hash; undefined if the upstream does not have it. */
   header(hash: Hex, retryIfNull = false): Promise<BlockHeader | undefined> {
     return this.fetchingHeaders.once(`${hash} ${retryIfNull}`, async () => {
       const known = [...this.headers].find(([, one]) => one.hash === hash);
@@ -129,14 +127,14 @@ export class Upstream {
     });
   }
 
-  /** Throws unless the RPC provider has this block, or gets it before the timeout. */
+  /** Throws unless the upstream has this block, or gets it before the timeout. */
   async requireBlock({ number, hash }: Block): Promise<void> {
     if ((await this.header(hash, true)) === undefined) {
       throw missingBlockError(number);
     }
   }
 
-  /** Returns the number of the RPC provider's `finalized` block, if it has one. */
+  /** Returns the number of the upstream's `finalized` block, if it has one. */
   async finalized(): Promise<number | undefined> {
     try {
       return HeaderJson.parse(await this.call('eth_getBlockByNumber', 'finalized', false))?.number;
@@ -175,7 +173,7 @@ export class Upstream {
     );
   }
 
-  /** Fails all queued and future calls to the RPC provider. */
+  /** Fails all queued and future calls to the upstream. */
   close(): void {
     this.pacer.close();
   }

@@ -1,17 +1,16 @@
 import type { Clock } from '../clock.js';
 
 /**
- * How long a JSON-RPC request may wait for the RPC provider's rate limit: less than the 30 s after which most wallets
- * give up.
+ * How long a JSON-RPC request may wait for the upstream's rate limit: less than the 30 s after which most wallets give
+ * up.
  */
 export const MAX_WAIT_MILLIS = 24_000;
 const MAX_BACKGROUND_MILLIS = 120_000;
 const MAX_IN_BACKGROUND = 256;
 
 /**
- * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request times out if the provider's
- * rate limit causes a long delay. The request's fetches continue in the background, so the wallet's retry can reuse the
- * results.
+ * Tracks the wallet's JSON-RPC requests that wait for the upstream. A request times out if the upstream's rate limit
+ * causes a long delay. The request's fetches continue in the background, so the wallet's retry can reuse the results.
  */
 export class WaitingRequests {
   private readonly waits = new Set<{ readonly since: number; readonly end: () => void }>();
@@ -20,7 +19,7 @@ export class WaitingRequests {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Resolves with true when `work` settles, or with false if the RPC provider's rate limit delays `work` too long. */
+  /** Resolves with true when `work` settles, or with false if the upstream's rate limit delays `work` too long. */
   awaitInTime(work: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve) => {
       const wait = { since: this.clock.now(), end: (): void => resolve(false) };
@@ -34,8 +33,8 @@ export class WaitingRequests {
   }
 
   /**
-   * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. The rate limiter runs this
-   * check only while delaying calls to the provider.
+   * Times out the wallet's JSON-RPC requests that have waited too long for the upstream. The rate limiter runs this
+   * check only while delaying calls to the upstream.
    */
   expire(): void {
     for (const wait of this.waits) {

@@ -19,10 +19,10 @@ export type ContractSource =
   | { readonly tokens: readonly ListedToken[] }
   | { readonly [addressOrChainId: string]: object };
 
-/** The well-known contracts to read without PIR: `'none'`, one source of addresses, or the union of several. */
+/** The public contracts: `'none'`, one source of addresses, or the union of several. */
 export type PublicContracts = ContractSource | readonly ContractSource[];
 
-/** The well-known mainnet contracts that the wallet reads without PIR by default, as checksummed addresses. */
+/** The default public contracts of mainnet, as checksummed addresses. */
 export const MAINNET_CONTRACTS: readonly string[] = mainnet.groups.flatMap(({ contracts }) => contracts);
 
 const SETTING = 'publicContracts';
@@ -31,8 +31,8 @@ const MAX_CHARS = 8 << 20;
 const FILE_NAME = /^[^\n#]{1,200}\.(?:json|txt|csv)$/i;
 
 /**
- * Parses `publicContracts`, the setting that lists the contracts to read without PIR. The PIR servers see the
- * addresses, so the result is lower-cased, deduplicated and sorted to hide which token lists the user combined.
+ * Parses the setting `publicContracts`. The parties see the addresses, so the result is lower-cased, deduplicated and
+ * sorted to hide which token lists the user combined.
  */
 export function contractListOf(setting: PublicContracts | undefined, chainId: number): readonly Hex[] {
   const isArray = Array.isArray(setting);

@@ -73,8 +73,8 @@ const METHODS = {
 } as const;
 
 /**
- * Gas limit for one precompile call when the EVM's thread also sends constant-rate cover traffic. A slow precompile
- * would block the thread, and the servers would see the traffic pause. The limit allows ecrecover, but no pairing.
+ * Gas limit for one precompile call when the EVM's thread also sends cover traffic. A slow precompile would block the
+ * thread, and the parties would see the traffic pause. The limit allows ecrecover, but no pairing.
  */
 const MAX_PRECOMPILE_GAS_UNDER_COVER = 10_000n;
 
@@ -84,8 +84,8 @@ export interface EvmSettings {
   readonly chainId: number;
   readonly fork?: Fork | undefined;
   /**
-   * Whether the EVM's thread also sends constant-rate cover traffic. If so, precompiles get little gas, so that a
-   * contract cannot delay the traffic.
+   * Whether the EVM's thread also sends cover traffic. If so, precompiles get little gas, so that a contract cannot
+   * delay the traffic.
    */
   readonly sendsCover?: boolean;
   /** The clock, in milliseconds, used to share CPU time among concurrent EVM calls. */
@@ -109,7 +109,7 @@ export interface CallState {
   read(missing: readonly Leaf[], needed: number): Promise<Found>;
   /**
    * Called when execution has finished, with the accounts, slots and code that it read. Omits the accounts and slots
-   * that were prefetched without PIR for well-known contracts.
+   * that were prefetched without PIR for public contracts.
    */
   done(read: readonly Leaf[]): void;
 }
@@ -195,8 +195,8 @@ export class Evm {
   }
 
   /**
-   * Finds the state to prefetch for well-known contracts, by running a token's views on each. Returns, per
-   * contract, the state that those calls read, starting with the contract's account. Caches the fetched code.
+   * Finds the state to prefetch for public contracts, by running a token's views on each. Returns, per contract, the
+   * state that those calls read, starting with the contract's account. Caches the fetched code.
    *
    * @param read must fetch all of `missing`. It needs no PIR, since `missing` never depends on the user's calls.
    * @param traces those of earlier warm-ups, which save time and change no read. They are updated in place.
@@ -209,7 +209,7 @@ export class Evm {
   ): Promise<Record<Hex, Leaf[]>> {
     const fork = forkOf(header, this.settings.chainId, this.settings.fork);
     // Pass no ancestor hashes: the user's activity determines which ones are cached. They could change what this
-    // prefetch reads, and the servers see those reads.
+    // prefetch reads, and the parties see those reads.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
     const warmUps = new WarmUps(this.engineOf(fork), environment, this.newTurns().first());
     const leaves = await warmUps.run(contracts, read, traces);

@@ -28,7 +28,7 @@ export const WARM_UP_OF = 'warm-up ';
 
 export type Value = AccountLeaf | null | bigint;
 
-/** The prefetched state of a well-known token: the accounts and slots that its `balanceOf` and `decimals` read. */
+/** The prefetched state of a public token: the accounts and slots that its `balanceOf` and `decimals` read. */
 export type WarmUp = ReadonlyMap<Leaf, Value>;
 
 export interface CachedValue {
@@ -55,8 +55,8 @@ export class LeafCache {
   readonly values = new Recent<Leaf, CachedValue>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
   /**
-   * Code prefetched without PIR for well-known contracts, by code hash. Only calls into those contracts use this cache.
-   * If other calls did, the servers could notice a skipped PIR lookup and guess which code the user needs.
+   * Code prefetched without PIR for public contracts, by code hash. Only calls into those contracts use this cache. If
+   * other calls did, the parties could notice a skipped lookup and guess which code the user needs.
    */
   readonly publicCodes = new Recent<Hex, Uint8Array>(PUBLIC_CODE_BYTES, (code) => code.length);
 }
@@ -112,7 +112,7 @@ export class Leaves {
   /**
    * Returns the cached code with this hash.
    *
-   * @param isPublic whether to also search the code that was prefetched without PIR. Pass true only for well-known
+   * @param isPublic whether to also search the code that was prefetched without PIR. Pass true only for public
    *     contracts and their dependencies, such as a proxy's implementation.
    */
   code(hash: Hex, isPublic = false): Uint8Array | undefined {

@@ -42,8 +42,8 @@ export class MissingLeaves {
   /**
    * Returns the state to fetch, by priority, and how many entries must arrive before the call runs again. Normally the
    * call waits for every entry that it almost surely needs, to save re-executions. If the missing code fills several
-   * batches of PIR lookups, the call waits for only half of the batches. It can then discover more missing state while
-   * the other batches arrive.
+   * waves, the call waits for only half of the waves. It can then discover more missing state while the other waves
+   * arrive.
    */
   wanted(): Wanted {
     const ranked = (rank: Rank): Leaf[] => [...this.ranks.keys()].filter((leaf) => this.ranks.get(leaf) === rank);

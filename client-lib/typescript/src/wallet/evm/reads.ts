@@ -49,7 +49,7 @@ interface FrameSpeculation {
   isDoubtful: boolean;
   readonly isDelegated: boolean;
   readonly isCreation: boolean;
-  /** The prefetched accounts and slots of the contracts on the call stack. Only well-known contracts have any. */
+  /** The prefetched accounts and slots of the contracts on the call stack. Only public contracts have any. */
   readonly warmUps: readonly WarmUp[];
   provenSlots: number;
   /** Number of storage slots that this call frame speculatively read as zero, because they are not fetched yet. */
@@ -70,7 +70,7 @@ interface FrameSpeculation {
  * code is recorded as missing, and returns a placeholder or a value cached at another block. Must not be logged.
  */
 export class Reads implements ChainState, JumpForcing {
-  /** All state read so far. Omits accounts and slots that were served from a well-known contract's prefetched state. */
+  /** All state read so far. Omits accounts and slots that were served from a public contract's prefetched state. */
   readonly all = new Set<Leaf>();
   readonly missing = new MissingLeaves();
   private path: FrameSpeculation = {
@@ -240,10 +240,10 @@ export class Reads implements ChainState, JumpForcing {
   }
 
   /**
-   * Returns an account or slot that was prefetched without PIR for a well-known contract on the call stack. Returns
-   * undefined if `address` appears in the RPC request and is not itself a well-known contract. That rule stops an
-   * attack: a malicious contract gets Alice's account prefetched, and a server that sees a wallet skip a PIR lookup
-   * concludes that the wallet is Alice's.
+   * Returns an account or slot that was prefetched without PIR for a public contract on the call stack. Returns
+   * undefined if `address` appears in the RPC request and is not itself a public contract. That rule stops an attack: a
+   * malicious contract gets Alice's account prefetched, and a party that sees a wallet skip a lookup concludes that the
+   * wallet is Alice's.
    */
   private fromWarmUp(address: Hex, leaf: Leaf): Value | undefined {
     const value = this.path.warmUps.find((warmUp) => warmUp.has(leaf))?.get(leaf);

@@ -61,7 +61,7 @@ export class RunState implements StateManagerInterface {
     clear: (): void => {},
   };
   private readonly accounts = new Map<Hex, AccountState | null>();
-  /** Pending state overrides. They are applied lazily, so that an account that is never read needs no PIR lookup. */
+  /** Pending state overrides. They are applied lazily, so that an account that is never read needs no lookup. */
   private readonly overrides = new Map<Hex, AccountOverride[]>();
   /** The slots that state overrides and earlier transactions wrote, as of the start of the current transaction. */
   private readonly slotsBefore = new Map<string, bigint>();
@@ -105,7 +105,7 @@ export class RunState implements StateManagerInterface {
       return this.accounts.get(address) ?? null;
     }
     // Repeat the read even if the account is loaded. The earlier read may have used state that was prefetched for one
-    // contract. Outside calls to that contract, the same account needs a PIR lookup.
+    // contract. Outside calls to that contract, the same account needs a lookup.
     const leaf = this.chain.account(address);
     let current = this.accounts.get(address);
     if (current === undefined || this.overrides.has(address)) {

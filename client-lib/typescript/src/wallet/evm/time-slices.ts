@@ -43,8 +43,8 @@ export class Turns {
   ) {}
 
   /**
-   * Gives this task top CPU priority. The prefetch of well-known contracts needs it: if the user's calls could delay
-   * the prefetch, the servers would learn from the delay how busy the wallet is.
+   * Gives this task top CPU priority. The prefetch of public contracts needs it: if the user's calls could delay the
+   * prefetch, the parties would learn from the delay how busy the wallet is.
    */
   first(): this {
     this.spent = -Number.MAX_VALUE;

@@ -1,5 +1,5 @@
-// A warm-up prefetches the state that a well-known contract reads for every user, such as a proxy's implementation. A
-// warm-up does not use PIR, so the servers see what it fetches. The fetches must therefore depend only on the
+// A warm-up prefetches the state that a public contract reads for every user, such as a proxy's implementation. A
+// warm-up does not use PIR, so the parties see what it fetches. The fetches must therefore depend only on the
 // contracts, the block and verified state: never on the user's calls, nor on guessed values.
 import { createAddressFromString, hexToBytes, KECCAK256_NULL_S } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
@@ -54,8 +54,8 @@ interface Call {
 }
 
 /**
- * Finds the state to prefetch for well-known contracts, by calling a token's views on each at one block.
- * Each round fetches the missing state in one batch, then executes the unfinished calls again. Single-use.
+ * Finds the state to prefetch for public contracts, by calling a token's views on each at one block. Each round fetches
+ * the missing state in one batch, then executes the unfinished calls again. Single-use.
  */
 export class WarmUps {
   private readonly values = new Map<Leaf, Value>();

@@ -22,18 +22,17 @@ export interface HeadSettings {
   readonly maxAgeSeconds?: number | undefined;
   /** How long a JSON-RPC request waits for a block that is not available yet. */
   readonly timeoutMillis: number;
-  /** Interval between the batches of PIR lookups sent as constant-rate cover traffic; undefined if that is off. */
+  /** Interval between the waves of cover traffic; undefined if that is off. */
   readonly coverSeconds?: number | undefined;
 }
 
 /**
- * Tracks the wallet's `latest` block: the newest that both PIR servers (parties) have and that the user's light client
- * or own node, if any, confirms.
+ * Tracks the wallet's `latest` block: the newest that both parties have and that the user's light client or execution
+ * client, if any, confirms.
  *
- * The wallet sends PIR lookups in bursts, padded with dummy lookups so that the servers cannot tell when a JSON-RPC
- * request finishes. During a burst, `latest` is pinned ("held"), so no request waits for a server to resolve the tag.
- * Without pinning, a server could announce new blocks one by one. The block or length of the next burst would then tell
- * that server when the previous request finished. If the wallet sends lookups at a constant rate (cover traffic),
+ * Bursts are padded so that the parties cannot tell when a JSON-RPC request finishes. During a burst, `latest` is held,
+ * so no request waits for a party to resolve the tag. Otherwise, a party could announce new blocks one by one. The
+ * block or length of the next burst would then tell that party when the previous request finished. With cover traffic,
  * `latest` moves only with `holdForCover`.
  */
 export class ChainHead {
@@ -47,8 +46,8 @@ export class ChainHead {
   private held: Head | undefined;
   private cover: CoverHead | undefined;
   /**
-   * The head block, if any, that the user's light client or own node has rejected as not canonical, with the error
-   * message.
+   * The head block, if any, that the user's light client or execution client has rejected as not canonical, with the
+   * error message.
    */
   private conflict: { readonly block: Block; readonly why: string } | undefined;
   private polling: Promise<void> | undefined;
@@ -75,7 +74,7 @@ export class ChainHead {
     return this.live.head?.latest;
   }
 
-  /** The chain head found by the last poll of the PIR servers. */
+  /** The chain head found by the last poll of the parties. */
   get found(): Head | undefined {
     return this.live.head;
   }
@@ -91,7 +90,7 @@ export class ChainHead {
     return head !== undefined && this.staleness(head) === undefined;
   }
 
-  /** The block that PIR lookups for `latest` name. With cover traffic, it may be an ancestor of `latest`. */
+  /** The block that waves for `latest` name. With cover traffic, it may be an ancestor of `latest`. */
   get waveBlock(): Block | undefined {
     return this.cover?.waveBlock ?? this.last;
   }
@@ -111,9 +110,9 @@ export class ChainHead {
   }
 
   /**
-   * Asks the user's light client or own node for its latest block number, and whether our head is still canonical. Give
-   * this check its own timer, because the PIR servers can stall `poll`. Also, `latest` may be pinned to an older block,
-   * which polling does not recheck. Never rejects.
+   * Asks the user's light client or execution client for its latest block number, and whether our head is still
+   * canonical. Give this check its own timer, because the parties can stall `poll`. Also, `latest` may be held at an
+   * older block, which polling does not recheck. Never rejects.
    */
   async checkSource(): Promise<void> {
     const block = (this.held ?? this.lastGood)?.latest;
@@ -128,7 +127,7 @@ export class ChainHead {
       await this.trust.check(block, this.chain);
       this.conflict = undefined;
     } catch (error) {
-      // A failure to reach the user's light client or own node is ignored here, because poll() reports it.
+      // A failure to reach the user's light client or execution client is ignored here, because poll() reports it.
       if (block !== undefined && isConflict(error)) {
         this.recordConflict(block, error as Error);
       }
@@ -137,19 +136,19 @@ export class ChainHead {
   }
 
   /**
-   * Returns an error message if the user's light client or own node says that this head's newest block is not
+   * Returns an error message if the user's light client or execution client says that this head's newest block is not
    * canonical.
    */
   conflictReason({ latest }: Head): string | undefined {
     return this.conflict && isSame(this.conflict.block, latest) ? this.conflict.why : undefined;
   }
 
-  /** Returns whether the last poll found this block in the views of both PIR servers. */
+  /** Returns whether the last poll found this block in the views of both parties. */
   isServed(block: Block): boolean {
     return this.live.head !== undefined && isInWindow(this.live.head, block);
   }
 
-  /** Sets the blocks to use with cover traffic. Requests are answered only while both PIR servers serve `latest`. */
+  /** Sets the blocks to use with cover traffic. Requests are answered only while both parties serve `latest`. */
   holdForCover(cover: CoverHead): void {
     const { followed, latest } = (this.cover = cover);
     const window = followed.window.filter(({ number }) => number <= latest.number);
@@ -157,9 +156,9 @@ export class ChainHead {
   }
 
   /**
-   * If headers show that `block` is reorged out or too old, returns the head at which to repeat that block's PIR
-   * lookups. A PIR server's claim of a reorg is not enough. The server could fake a reorg, and learn from the
-   * subsequent traffic whether a JSON-RPC request was still unanswered.
+   * If headers show that `block` is reorged out or too old, returns the head at which to repeat that block's lookups. A
+   * party's claim of a reorg is not enough. The party could fake a reorg, and learn from the subsequent traffic whether
+   * a JSON-RPC request was still unanswered.
    */
   replacementOf(block: Block): Head | undefined {
     const { held, live } = this;
@@ -168,8 +167,8 @@ export class ChainHead {
   }
 
   /**
-   * Pins the `latest` tag to `head` until `release` is called. The default is the head from the last successful poll,
-   * so a PIR server cannot prevent the pinning by making a poll fail.
+   * Holds `latest` at `head` until `release` is called. The default is the head from the last successful poll, so a
+   * party cannot prevent the hold by making a poll fail.
    */
   hold(head: Head | undefined = this.lastGood): void {
     this.held = head;
@@ -194,9 +193,9 @@ export class ChainHead {
   }
 
   /**
-   * Returns the latest block for a state read. If the block is stale and no PIR lookups are in progress, throws. If
-   * lookups are in progress, the result carries the error instead. The caller must make its own lookups before throwing
-   * that error, since the PIR servers would notice missing lookups.
+   * Returns the latest block for a state read. If the block is stale and no burst is in progress, throws. During a
+   * burst, the result carries the error instead. The caller must make its own lookups before throwing that error, since
+   * the parties would notice missing lookups.
    */
   async latestToRead(): Promise<ChosenBlock> {
     const head = await this.await(() => true);
@@ -211,15 +210,15 @@ export class ChainHead {
 
   /**
    * Returns the head once the predicate holds or the timeout expires. The predicate receives the blocks whose state the
-   * PIR servers serve. Throws if no head is known.
+   * parties serve. Throws if no head is known.
    */
   async await(isWanted: (window: readonly Block[]) => boolean): Promise<Head> {
     const hasCoverTraffic = this.settings.coverSeconds !== undefined;
     const held = (): Head | undefined => (this.held && isWanted(this.held.window) ? this.held : undefined);
     for (let left = this.settings.timeoutMillis; ; left -= STEP_MILLIS) {
       if (hasCoverTraffic && this.held === undefined) {
-        // If a poll of the chain head is running, wait for it. Starting a new poll would show the PIR servers that the
-        // user has made a request.
+        // If a poll of the chain head is running, wait for it. Starting a new poll would show the parties that the user
+        // has made a request.
         await this.polling;
       } else if (!hasCoverTraffic && held() === undefined && !this.canSkipRunningPoll()) {
         // Poll the chain head now, in case no poll timer is running. Browsers can suspend timers, and this library
@@ -230,8 +229,8 @@ export class ChainHead {
       if (head !== undefined && (isWanted(head.window) || left <= 0)) {
         return head;
       }
-      // After a reorg, the PIR servers and the user's light client or own node may disagree briefly, so retry until the
-      // timeout.
+      // After a reorg, the parties and the user's light client or execution client may disagree briefly, so retry until
+      // the timeout.
       const { failure } = this.live;
       const mayBeTransient =
         (hasCoverTraffic || (failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE')) && left > 0;

@@ -5,9 +5,9 @@ import { Overdue } from '../rpc/rpc-error.js';
 export interface ChosenBlock {
   readonly block: Block;
   /**
-   * If the block is stale, the error to throw after the request has made its PIR lookups. Skipping the lookups would
-   * leak timing: a PIR server could withhold new blocks, then count lookups to learn whether the request arrived before
-   * the block went stale.
+   * If the block is stale, the error to throw after the request has made its lookups. Skipping the lookups would leak
+   * timing: a party could withhold new blocks, then count lookups to learn whether the request arrived before the block
+   * went stale.
    */
   readonly staleness?: string | undefined;
 }

@@ -5,8 +5,8 @@ import { isSame } from './head.js';
 export type FinalityTag = 'safe' | 'finalized';
 
 /**
- * Keeps the tags `safe` and `finalized` still during a burst (padded series of PIR batches). A PIR server could
- * otherwise advance a tag with each batch, and read from the block of the wallet's next call when the last one ended.
+ * Keeps the tags `safe` and `finalized` still during a burst. A party could otherwise advance a tag with each wave, and
+ * read from the block of the wallet's next call when the last one ended.
  */
 export class FinalityTags {
   private held: ReturnType<PartyHistory['chain']> | undefined;
@@ -22,7 +22,7 @@ export class FinalityTags {
     this.held = undefined;
   }
 
-  /** Returns the block number that both PIR servers state for a tag, or stated when the burst began. */
+  /** Returns the block number that both parties state for a tag, or stated when the burst began. */
   stated(tag: FinalityTag): number | undefined {
     return (this.held ?? this.parties.chain())[tag];
   }

@@ -2,13 +2,13 @@ import { invalid } from '../rpc/rpc-error.js';
 import { type Head, MAX_LAG } from './head.js';
 import type { HeaderTrust } from './header-trust.js';
 
-/** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
+/** Number of blocks behind the head at which the parties usually stop serving a block's state. */
 export const STATE_WINDOW_BLOCKS = 32;
 export const DEFAULT_MAX_AGE_SECONDS = 120;
 
 /**
  * Decides whether a block is fresh enough to serve as `latest`. The block must be neither too old nor too far behind
- * the user's light client or own node.
+ * the user's light client or execution client.
  */
 export class Freshness {
   private readonly maxAgeSeconds: number;
@@ -24,8 +24,8 @@ export class Freshness {
   }
 
   /**
-   * Returns an error message if the PIR servers' latest block is too old, or too far behind the user's light client or
-   * own node.
+   * Returns an error message if the parties' latest block is too old, or too far behind the user's light client or
+   * execution client.
    */
   staleness({ latest: { number }, time }: Head, nowMillis: number): string | undefined {
     const behind = this.trust.newestNumber - number;

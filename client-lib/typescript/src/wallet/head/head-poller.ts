@@ -7,7 +7,7 @@ import { type Head, isSame } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
 import type { Parties } from './parties.js';
 
-/** Interval at which the head is revalidated even if the PIR servers report no new block. */
+/** Interval at which the head is revalidated even if the parties report no new block. */
 const RECHECK_MILLIS = 4000;
 const RETRY_MILLIS = 250;
 /** Pause after a source of headers has failed while the machine is offline, where each request is a new connection. */
@@ -18,7 +18,7 @@ const MAX_GAP = 64;
 /** The result of polling for the chain head. */
 export interface PollResult {
   readonly head?: Head | undefined;
-  /** The newest block number that both PIR servers (parties) serve. */
+  /** The newest block number that both parties serve. */
   readonly partiesNumber: number;
   /** Why the poll failed. The result may still include a previously confirmed head. */
   readonly failure?: Error;
@@ -27,8 +27,8 @@ export interface PollResult {
 type Window = Awaited<ReturnType<Parties['window']>>;
 
 /**
- * Finds the chain head: gets the PIR servers' recent blocks and headers, and has the user's light client or own node
- * confirm them.
+ * Finds the chain head: gets the parties' recent blocks and headers, and has the user's light client or execution
+ * client confirm them.
  */
 export class HeadPoller {
   private checkedWindow: readonly Block[] = [];
@@ -54,7 +54,7 @@ export class HeadPoller {
   }
 
   /**
-   * Polls for the chain head. Returns undefined without a network request if the PIR servers report no new block and no
+   * Polls for the chain head. Returns undefined without a network request if the parties report no new block and no
    * periodic recheck is due. Calls must not overlap.
    */
   async poll(): Promise<PollResult | undefined> {
@@ -81,8 +81,8 @@ export class HeadPoller {
   }
 
   /**
-   * Makes the next poll recheck the chain head with the user's light client or own node, even if the PIR servers have
-   * no new block.
+   * Makes the next poll recheck the chain head with the user's light client or execution client, even if the parties
+   * have no new block.
    */
   makeDue(): void {
     this.due = -Infinity;
@@ -117,7 +117,7 @@ export class HeadPoller {
 
   /**
    * Fetches missing ancestor headers. The wallet needs every block's header and state diff to keep its cached state
-   * current. Without this fetch, a PIR server could omit one block to invalidate the cache and force new PIR lookups.
+   * current. Without this fetch, a party could omit one block to invalidate the cache and force new lookups.
    */
   private async fetchAncestors(newest: Block): Promise<void> {
     let child = this.chain.known(newest.hash);
@@ -140,7 +140,7 @@ export class HeadPoller {
     return stated === undefined ? undefined : Math.min(stated, seen);
   }
 
-  /** Records a failed poll. Keeps the last confirmed head block if the PIR servers still serve that block. */
+  /** Records a failed poll. Keeps the last confirmed head block if the parties still serve that block. */
   private recordFailure(listed: readonly Block[], error: unknown): PollResult {
     const isListed = (block: Block): boolean => listed.some((one) => isSame(one, block));
     const { chosen } = this;

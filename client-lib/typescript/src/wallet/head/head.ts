@@ -1,15 +1,15 @@
 import type { Block } from '../../read/account.js';
 
 /**
- * The `latest` block is stale if it lags the user's light client or own node by more than this many blocks, or if the
- * light client or node lags the PIR servers by at least this many.
+ * The `latest` block is stale if it lags the user's light client or execution client by more than this many blocks, or
+ * if that client lags the parties by at least this many.
  */
 export const MAX_LAG = 8;
 
 /** A snapshot of the chain head as the wallet sees it. */
 export interface Head {
   /**
-   * The blocks whose state the PIR servers serve, oldest first. The user's light client or own node, if any, has
+   * The blocks whose state the parties serve, oldest first. The user's light client or execution client, if any, has
    * confirmed the last one.
    */
   readonly window: readonly Block[];

@@ -11,29 +11,34 @@ import { type Head, isSame, MAX_LAG } from './head.js';
 import { SOURCE_TIMEOUT_MILLIS, type TrustedBlock, type TrustedBlocks, TrustedNode } from './trusted-node.js';
 
 /**
- * Thrown when the user's light client or own node, asked for a block by hash, says that the block is not on its chain.
+ * Thrown when the user's light client or execution client, asked for a block by hash, says that the block is not on its
+ * chain.
  */
 export class NotOnChain extends MorphogenError {}
 
 /**
- * Returns whether an error means that the user's light client or own node contradicts the PIR servers. The servers are
- * then on another fork, or lying.
+ * Returns whether an error means that the user's light client or execution client contradicts the parties. The parties
+ * are then on another fork, or lying.
  */
 export function isConflict(error: unknown): boolean {
   const isContradicted = error instanceof MorphogenError && /^(PARTIES_DISAGREE|PARTY_MISBEHAVES)$/.test(error.reason);
   return isContradicted || error instanceof NotOnChain;
 }
 
-/** Checks the PIR servers' blocks against a source of headers that the user trusts: their light client or own node. */
+/**
+ * Checks the parties' blocks against a source of headers that the user trusts: their light client or execution client.
+ */
 export class HeaderTrust {
-  /** The head block number that the user's light client or own node last reported; 0 if it has reported none. */
+  /**
+   * The head block number that the user's light client or execution client last reported; 0 if it has reported none.
+   */
   newestNumber = 0;
-  /** The user's light client or own node, if it can be queried by block number and tag. */
+  /** The user's light client or execution client, if it can be queried by block number and tag. */
   private readonly node: TrustedBlocks | undefined;
   /**
-   * Whether the user's light client or own node has ever returned a `latest` block. If so, the wallet asks for blocks
-   * by number to confirm that they are canonical. Asking by hash would prove nothing, since an execution client also
-   * returns reorged blocks.
+   * Whether the user's light client or execution client has ever returned a `latest` block. If so, the wallet asks for
+   * blocks by number to confirm that they are canonical. Asking by hash would prove nothing, since an execution client
+   * also returns reorged blocks.
    */
   private supportsLatestTag = false;
 
@@ -60,7 +65,7 @@ export class HeaderTrust {
   }
 
   /**
-   * Fetches the latest block number of the user's light client or own node, and throws unless `block` is still
+   * Fetches the latest block number of the user's light client or execution client, and throws unless `block` is still
    * canonical there.
    */
   async check(block: Block | undefined, chain: HeaderChain): Promise<void> {
@@ -71,7 +76,7 @@ export class HeaderTrust {
   }
 
   /**
-   * Takes the PIR servers' recent blocks (`window`), finds the newest one that the user's light client or own node
+   * Takes the parties' recent blocks (`window`), finds the newest one that the user's light client or execution client
    * confirms, and drops all later blocks.
    */
   async confirmed(window: readonly Block[]): Promise<Head> {
@@ -93,8 +98,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Throws unless `block` is canonical. Asks the user's light client or own node only if cached headers do not link
-   * `block` to `confirmed`, a block known to be canonical.
+   * Throws unless `block` is canonical. Asks the user's light client or execution client only if cached headers do not
+   * link `block` to `confirmed`, a block known to be canonical.
    */
   async requireAncestor(block: Block, confirmed: Block, chain: HeaderChain): Promise<void> {
     if (!isSame(block, confirmed) && !chain.descendsFrom(confirmed, block)) {
@@ -103,8 +108,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Resolves a block tag by asking the user's light client or own node. `safe` falls back to `finalized`, since the
-   * Helios light client does not support `safe`.
+   * Resolves a block tag by asking the user's light client or execution client. `safe` falls back to `finalized`, since
+   * the Helios light client does not support `safe`.
    */
   async tagged(tag: 'safe' | 'finalized'): Promise<Block | undefined> {
     const block = await this.node?.block(tag);
@@ -115,13 +120,14 @@ export class HeaderTrust {
     return (await this.node?.block(quantity(number)))?.hash;
   }
 
-  /** Returns the number of the block with this hash, if the user's light client or own node knows it. */
+  /** Returns the number of the block with this hash, if the user's light client or execution client knows it. */
   async numberOf(hash: Hex): Promise<number | undefined> {
     return this.node?.numberOf(hash);
   }
 
   /**
-   * Throws unless the user's light client or own node confirms the block. Returns the block's timestamp, if reported.
+   * Throws unless the user's light client or execution client confirms the block. Returns the block's timestamp, if
+   * reported.
    */
   async require(block: Block): Promise<number | undefined> {
     const reported = await this.node?.block(quantity(block.number));
@@ -159,8 +165,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Fetches the latest block of the user's light client or own node, and records its number. A failure keeps the
-   * previous number.
+   * Fetches the latest block of the user's light client or execution client, and records its number. A failure keeps
+   * the previous number.
    */
   private async newest(): Promise<TrustedBlock | undefined> {
     const newest = await this.node?.block('latest');
@@ -170,8 +176,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Returns the newest of these blocks that the user's light client or own node confirms by hash. Answers are not
-   * cached, since a reorg may invalidate them.
+   * Returns the newest of these blocks that the user's light client or execution client confirms by hash. Answers are
+   * not cached, since a reorg may invalidate them.
    */
   private async newestByHash(blocks: readonly Block[]): Promise<Block> {
     const { source } = this;

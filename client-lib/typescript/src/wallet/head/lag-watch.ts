@@ -6,8 +6,8 @@ const MAX_DELAY_MILLIS = 8000;
 const QUIET_MILLIS = 600_000;
 
 /**
- * Warns of a PIR server (party) that shows new blocks later than the other. By doing so to one client, a party gives it
- * a `latest` block of its own, and can then recognise the fees of its transactions.
+ * Warns of a party that shows new blocks later than the other. By doing so to one client, a party gives it a `latest`
+ * block of its own, and can then recognise the fees of its transactions.
  */
 export class LagWatch {
   /** A block that only one party has shown. */

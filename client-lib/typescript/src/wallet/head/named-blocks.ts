@@ -29,8 +29,8 @@ export class NamedBlocks {
   ) {}
 
   /**
-   * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly for a block that may be
-   * about to reach the servers.
+   * Resolves a block parameter to a block whose state both parties serve. Waits briefly for a block that may be about
+   * to reach the parties.
    */
   async withState(name: BlockName): Promise<ChosenBlock> {
     if (name === 'latest') {
@@ -60,7 +60,7 @@ export class NamedBlocks {
 
   /**
    * Resolves a block tag to a number. Finality cannot be proved here, so `safe` and `finalized` are taken on trust:
-   * from the user's light client or own node, else from both PIR servers, else from the upstream RPC provider.
+   * from the user's light client or execution client, else from both parties, else from the upstream.
    */
   async number(tag: BlockTag, latest: Block): Promise<number> {
     if (tag === 'latest') {

@@ -5,9 +5,9 @@ import { type CommonView, partiesWithoutNode } from '../../view/common.js';
 import { statedByBoth } from '../../view/stated-chain.js';
 import type { Parties } from './parties.js';
 
-/** Adapts a connected client to `Parties`, the wallet's interface to the two PIR servers. */
+/** Adapts a connected client to `Parties`. */
 export function partiesOf(client: Client): Parties {
-  // The chain metadata from the last poll of the PIR servers, cached so that no JSON-RPC request waits for a server.
+  // The chain metadata from the last poll of the parties, cached so that no JSON-RPC request waits for a party.
   let last: CommonView | undefined;
   const changeListDigests = ({ hash }: Block): (string | undefined)[] =>
     last?.agreement.generations.map(({ changeLists }) => changeLists.get(hash.slice(2))) ?? [];
@@ -31,8 +31,8 @@ export function partiesOf(client: Client): Parties {
     unreachable: () => client.unreachableParties(),
     withoutNode: () => (last === undefined ? [] : partiesWithoutNode(last.agreement)),
     wave(block, wave) {
-      // The user's light client or own node confirmed this block when the chain head was polled. Asking again would
-      // tell the light client or node when the wallet reads state.
+      // The user's light client or execution client confirmed this block when the chain head was polled. Asking again
+      // would tell that client when the wallet reads state.
       client.vouching.accept(block);
       return client.wave(block.hash, wave);
     },

@@ -7,7 +7,7 @@ export const SOURCE_TIMEOUT_MILLIS = 30_000;
 /** After a change of network, a lasting connection is silent. A request that is made beside it opens a new one. */
 const REPEAT_AFTER_MILLIS = 5000;
 
-/** A block as reported by the user's light client or own node, with its timestamp in Unix seconds. */
+/** A block as reported by the user's light client or execution client, with its timestamp in Unix seconds. */
 export interface TrustedBlock extends Block {
   readonly time: number | undefined;
   /** For `latest`: how many newer blocks the source knows only by their hashes. */
@@ -28,7 +28,7 @@ export class TrustedNode implements TrustedBlocks {
   constructor(private readonly node: Requests) {}
 
   /**
-   * Fetches a block by tag or hex number; undefined if the user's light client or own node lacks it or does not
+   * Fetches a block by tag or hex number; undefined if the user's light client or execution client lacks it or does not
    * respond.
    */
   async block(name: string): Promise<TrustedBlock | undefined> {

@@ -8,8 +8,8 @@ const IDLE_TIMEOUT_MILLIS = 600_000;
  * a multiple of 64. The last request is often the one that finds a receipt, so an end after a fixed time would reveal
  * the transaction's block.
  *
- * Any request keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched,
- * the PIR servers would learn whether the user is reading state or awaiting a receipt.
+ * Any request keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched, the
+ * parties would learn whether the user is reading state or awaiting a receipt.
  */
 export class Usage {
   /** A counter of activity periods, which increases whenever the wallet is used after being idle. */
@@ -21,8 +21,8 @@ export class Usage {
   private contactAt: number;
 
   /**
-   * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. Such a wallet never
-   *     counts as idle, since a pause in block prefetching would show the PIR servers that the user is inactive
+   * @param hasCoverTraffic whether the wallet sends cover traffic. Such a wallet never counts as idle, since a pause in
+   *     block prefetching would show the parties that the user is inactive
    */
   constructor(
     private readonly clock: Clock,

@@ -3,9 +3,9 @@ import { ALIGNED, piecesOf } from '../blocks/block-range.js';
 import type { BlockStore } from '../blocks/block-store.js';
 
 /**
- * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
- * filter is open. Afterwards, prefetching continues for at least 64 blocks and stops at a multiple of 64, so the
- * provider cannot tell which block had the user's transaction or log.
+ * Prefetches every new block and its receipts from the upstream while a transaction is pending or a log filter is open.
+ * Afterwards, prefetching continues for at least 64 blocks and stops at a multiple of 64, so the upstream cannot tell
+ * which block had the user's transaction or log.
  */
 export class BlockFollower {
   private until = -1;

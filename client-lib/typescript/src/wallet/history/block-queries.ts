@@ -101,7 +101,7 @@ export class BlockQueries {
     return logs;
   }
 
-  /** Throws unless the PIR servers or the RPC provider can supply this block, and it is not too old to verify. */
+  /** Throws unless the parties or the upstream can supply this block, and it is not too old to verify. */
   async requireReach(latest: Block, number: number): Promise<void> {
     this.store.requireSource(latest, number);
     const { historyBlocks } = this.limits;
@@ -164,7 +164,7 @@ export class BlockQueries {
 
   /**
    * Returns the number of the block with this hash; undefined if the whole chain lacks it. The hash is never sent to
-   * the upstream RPC provider.
+   * the upstream.
    */
   private async search(latest: Block, hash: Hex): Promise<number | undefined> {
     const { store, names } = this;
@@ -173,8 +173,8 @@ export class BlockQueries {
     }
     const known = names.chain.numberOf(hash);
     if (store.areFromParties && (known === undefined || !store.isFollowed(latest, known))) {
-      // Download the whole range of recent blocks. Stopping at the requested hash would show the PIR servers which
-      // block the user wants.
+      // Download the whole range of recent blocks. Stopping at the requested hash would show the parties which block
+      // the user wants.
       await store.suffix(latest);
       if (store.upstream === undefined) {
         if (names.chain.numberOf(hash) === undefined && store.firstOfSuffix(latest) > 0) {

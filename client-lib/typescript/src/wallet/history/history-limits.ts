@@ -9,7 +9,7 @@ export interface HistoryLimits {
   readonly searchBlocks: number;
   /**
    * Maximum number of blocks to verify by following parent hashes back from the head. Older blocks need a trusted hash
-   * from the user's light client or own node.
+   * from the user's light client or execution client.
    */
   readonly historyBlocks: number;
   /**
@@ -18,8 +18,8 @@ export interface HistoryLimits {
    */
   readonly nullReceipts: boolean;
   /**
-   * The contracts for which eth_getLogs may return the upstream RPC provider's unverified logs, if the block range is
-   * too long or too old to verify.
+   * The contracts for which eth_getLogs may return the upstream's unverified logs, if the block range is too long or
+   * too old to verify.
    */
   readonly publicLogs: readonly LogContract[];
 }

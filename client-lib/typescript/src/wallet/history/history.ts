@@ -17,7 +17,7 @@ import { TransactionQueries } from './transaction-queries.js';
 
 /**
  * Answers JSON-RPC requests about blocks, logs, transactions and fees. The underlying blocks and receipts come from the
- * PIR servers or an upstream RPC provider.
+ * parties or an upstream.
  */
 export class History {
   readonly blocks: BlockQueries;
@@ -55,8 +55,8 @@ export class History {
   }
 
   /**
-   * Rejects the JSON-RPC method unless the PIR servers or an RPC provider supply blocks. At startup, waits to learn
-   * whether the PIR servers supply blocks. Returns `this`.
+   * Rejects the JSON-RPC method unless the parties or an upstream supply blocks. At startup, waits to learn whether the
+   * parties supply blocks. Returns `this`.
    */
   async require(method: string): Promise<History> {
     const lacksSource = (): boolean => this.store.upstream === undefined && !this.store.areFromParties;
@@ -74,7 +74,7 @@ export class History {
 
   /**
    * Returns whether the blocks after block `number` are still available to a JSON-RPC filter. Also returns true if no
-   * server supplies block bodies, since a filter for new blocks needs only headers.
+   * source supplies block bodies, since a filter for new blocks needs only headers.
    */
   canResumeAfter(latest: Block, number: number): boolean {
     const { store } = this;
@@ -82,8 +82,8 @@ export class History {
   }
 
   /**
-   * Keeps prefetching blocks from the upstream RPC provider while a transaction is pending or a log filter is open.
-   * Does nothing if the PIR servers supply blocks: a wallet in use already prefetches all of their new blocks.
+   * Keeps prefetching blocks from the upstream while a transaction is pending or a log filter is open. Does nothing if
+   * the parties supply blocks: a wallet in use already prefetches all of their new blocks.
    */
   keepFollowing(latest: Block): void {
     if (!this.store.areFromParties) {
@@ -91,15 +91,15 @@ export class History {
     }
   }
 
-  /** Prefetches new blocks from the PIR servers if the wallet is in use. Call it periodically. */
+  /** Prefetches new blocks from the parties if the wallet is in use. Call it periodically. */
   async followParties(latest: Block): Promise<void> {
     const { parties } = this.store;
     return this.usage.isInUse && parties.areServed ? parties.follow(latest) : parties.stopFollowing();
   }
 
   /**
-   * Handles a new head: prefetches blocks from the upstream RPC provider, and looks for the user's pending
-   * transactions. Calls must not overlap.
+   * Handles a new head: prefetches blocks from the upstream, and looks for the user's pending transactions. Calls must
+   * not overlap.
    */
   async follow(latest: Block): Promise<void> {
     if (this.blocks.names.head.isFresh) {

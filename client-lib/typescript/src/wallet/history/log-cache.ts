@@ -4,8 +4,8 @@ import type { LogContract } from './log-contract.js';
 import { bytesOfLogs, type PublicLog } from './public-log.js';
 
 /**
- * eth_getLogs ranges are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream RPC
- * provider does not learn the exact range that the user requested.
+ * eth_getLogs ranges are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream does
+ * not learn the exact range that the user requested.
  */
 export const SECTION_BLOCKS = 1 << 16;
 export const MAX_CACHE_BYTES = 128 << 20;

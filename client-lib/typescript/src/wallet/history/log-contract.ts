@@ -1,7 +1,7 @@
 import { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
 
-/** A contract for which the user accepts unverified logs from the upstream RPC provider. */
+/** A contract for which the user accepts unverified logs from the upstream. */
 export interface LogContract {
   /** The contract's address, in lower case. */
   readonly address: Hex;

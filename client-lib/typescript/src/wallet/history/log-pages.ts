@@ -9,8 +9,8 @@ import { publicLogsOf } from './public-log.js';
 
 const MAX_BLOCKS = 1 << 20;
 /**
- * Maximum number of eth_getLogs calls to the RPC provider per wallet request. At 2,000 blocks per call, this covers all
- * of mainnet.
+ * Maximum number of eth_getLogs calls to the upstream per wallet request. At 2,000 blocks per call, this covers all of
+ * mainnet.
  */
 export const MAX_PAGES = 1 << 15;
 /** After a timeout or an unclassified error, eth_getLogs is retried with a smaller range, down to this many blocks. */
@@ -30,7 +30,7 @@ const TRUNCATION_MULTIPLE = 1000;
 
 /**
  * Pages through one contract's logs with eth_getLogs. Each page is a block range aligned to a power of two. The page
- * size adapts to the RPC provider's limits and to the number of logs. Calls must not overlap.
+ * size adapts to the upstream's limits and to the number of logs. Calls must not overlap.
  */
 export class LogPages {
   private blocks = MAX_BLOCKS;
@@ -42,7 +42,7 @@ export class LogPages {
   ) {}
 
   /**
-   * Fetches the first page of logs in `range`, shrinking the page until the RPC provider accepts it.
+   * Fetches the first page of logs in `range`, shrinking the page until the upstream accepts it.
    *
    * @param needed how many blocks the wallet's request still has to cover
    */
@@ -80,8 +80,8 @@ export class LogPages {
   }
 
   /**
-   * Forgets the eth_getLogs range limit that was inferred from the RPC provider's errors. The errors may have come from
-   * an outage, or the provider may raise its limit.
+   * Forgets the eth_getLogs range limit that was inferred from the upstream's errors. The errors may have come from an
+   * outage, or the upstream may raise its limit.
    */
   private resetLimits(): void {
     this.allowedBlocks = this.blocks = MAX_BLOCKS;

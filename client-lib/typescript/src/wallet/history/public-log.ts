@@ -6,7 +6,7 @@ import { failed } from '../rpc/rpc-error.js';
 
 const MAX_TOPICS = 4;
 
-/** A log of a contract whose logs may come unverified from the upstream RPC provider. */
+/** A log of a contract whose logs may come unverified from the upstream. */
 export interface PublicLog {
   readonly number: number;
   readonly index: number;

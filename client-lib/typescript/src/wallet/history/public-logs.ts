@@ -14,7 +14,7 @@ import type { LogFilter } from './log-filter.js';
 import { LogPages, MAX_PAGES } from './log-pages.js';
 import { bytesOfLogs, compareLogs, type PublicLog, publicLogOf } from './public-log.js';
 
-/** Logs less than this many blocks deep are never cached, even if the RPC provider calls their blocks finalized. */
+/** Logs less than this many blocks deep are never cached, even if the upstream calls their blocks finalized. */
 const MIN_DEPTH = 2 * ALIGNED;
 /** Maximum size of an eth_getLogs response, about 100,000 logs. */
 const MAX_ANSWER_BYTES = MAX_CACHE_BYTES / 2;
@@ -31,21 +31,21 @@ interface Search {
 }
 
 /**
- * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts where the
- * user has allowed that. The provider sees only the address and coarse block ranges; topics and exact bounds are
- * applied locally.
+ * Answers long-range eth_getLogs requests with unverified logs from the upstream, for contracts where the user has
+ * allowed that. The upstream sees only the address and coarse block ranges; topics and exact bounds are applied
+ * locally.
  */
 export class PublicLogs {
   private readonly cache = new LogCache();
   /**
-   * Serializes eth_getLogs calls to the RPC provider. If two requests need the same logs, the second finds the logs in
-   * the cache.
+   * Serializes eth_getLogs calls to the upstream. If two requests need the same logs, the second finds the logs in the
+   * cache.
    */
   private readonly fetching = new Turns(1);
   private readonly pages: ReadonlyMap<LogContract, LogPages>;
   /**
-   * The error from the last eth_getLogs call that timed out at the RPC provider. Requests queued behind that call fail
-   * with the same error, so that the wallet's retries do not pile up.
+   * The error from the last eth_getLogs call that timed out at the upstream. Requests queued behind that call fail with
+   * the same error, so that the wallet's retries do not pile up.
    */
   private lastTimeout: Error | undefined;
 
@@ -58,8 +58,8 @@ export class PublicLogs {
   }
 
   /**
-   * Returns whether to answer eth_getLogs with the RPC provider's unverified logs: the user has allowed that for all of
-   * the filter's contracts, and the range is too long or too old to search in verified blocks.
+   * Returns whether to answer eth_getLogs with the upstream's unverified logs: the user has allowed that for all of the
+   * filter's contracts, and the range is too long or too old to search in verified blocks.
    */
   shouldAnswer(filter: LogFilter, range: Range, latest: Block): boolean {
     const { size } = filter.addresses;
@@ -68,7 +68,7 @@ export class PublicLogs {
   }
 
   /**
-   * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the RPC provider never
+   * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the upstream never
    * sees the requested topics.
    *
    * @param cached returns those verified blocks of the range that take no fetch
@@ -141,7 +141,7 @@ export class PublicLogs {
       throw upstreamError('other', `needs more than ${MAX_PAGES} pages for these logs`);
     }
     if (search.finalized === undefined) {
-      // A lagging RPC provider would silently omit the logs of the blocks that it lacks.
+      // A lagging upstream would silently omit the logs of the blocks that it lacks.
       await this.upstream.requireBlock(latest);
       search.finalized = (await this.upstream.finalized()) ?? lastCacheable;
     }

@@ -111,8 +111,8 @@ export class SentSearch {
 
   /**
    * Searches only cached blocks for a sent transaction, although some blocks since the submission are missing. The
-   * wallet is hiding user activity behind constant-rate traffic, and fetching the missing blocks would show the servers
-   * that the user is active. Without a match, throws and records no progress.
+   * wallet sends cover traffic, and fetching the missing blocks would show the parties that the user is active. Without
+   * a match, throws and records no progress.
    */
   private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
     for (const found of await this.blocks.store.suffix(latest)) {

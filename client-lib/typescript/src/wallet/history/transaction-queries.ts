@@ -77,7 +77,7 @@ export class TransactionQueries {
     let outcome = own?.outcome;
     if (outcome === undefined && own !== undefined && store.areFromParties) {
       // The transaction may have been broadcast elsewhere and mined before we submitted it. Check only cached blocks:
-      // fetching more would tell the PIR servers that the wallet awaits a receipt.
+      // fetching more would tell the parties that the wallet awaits a receipt.
       outcome = outcomeIn(store.parties.cached(), hash, ({ header }) => names.chain.descendsFrom(latest, header));
     } else if (outcome === undefined && !(own !== undefined && isRecentlyAccepted(own, latest))) {
       outcome = await this.searchRecentBlocks(hash, latest);
@@ -168,7 +168,7 @@ function outcomeIn(
 /**
  * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. During that
  * period, the search covers only blocks since the submission. Afterwards the search also covers older blocks, in case
- * the transaction was mined before the submission. The wider search tells the RPC provider nothing new: the wallet's
+ * the transaction was mined before the submission. The wider search tells the upstream nothing new: the wallet's
  * continued block fetches already show that a transaction is pending.
  */
 function isRecentlyAccepted({ isAccepted, sentAt }: SentTransaction, latest: Block): boolean {

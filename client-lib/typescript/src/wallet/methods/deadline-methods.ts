@@ -15,8 +15,8 @@ interface Poll {
 }
 
 /**
- * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs. These methods can stall on the upstream RPC
- * provider's rate limit. A call that times out keeps downloading in the background.
+ * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs. These methods can stall on the upstream's
+ * rate limit. A call that times out keeps downloading in the background.
  */
 export function deadlineMethods(
   methods: Readonly<Record<string, Method>>,

@@ -13,7 +13,7 @@ import type { WarmUpRunner } from '../state/warm-up-runner.js';
 /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
 const MAX_ANCESTORS = 256;
 
-/** Runs eth_call and related methods in the local EVM, fetching the state that they read from the PIR servers. */
+/** Runs eth_call and related methods in the local EVM, fetching the state that they read from the parties. */
 export class EvmCalls implements WarmUpRunner {
   constructor(
     private readonly evm: Pick<Evm, 'answer' | 'warmUp'>,
@@ -34,8 +34,8 @@ export class EvmCalls implements WarmUpRunner {
   }
 
   /**
-   * Runs views such as `balanceOf` on well-known contracts, to find the state to prefetch without PIR. The PIR servers
-   * see which state these calls read, so the calls must not depend on the user's activity. The EVM therefore gets no
+   * Runs views such as `balanceOf` on public contracts, to find the state to prefetch without PIR. The parties see
+   * which state these calls read, so the calls must not depend on the user's activity. The EVM therefore gets no
    * ancestor headers: the user's activity determines which headers are cached.
    */
   async warmUp(...[contracts, block, read, traces]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
@@ -69,10 +69,7 @@ async function callState(reading: Reading): Promise<CallState> {
   };
 }
 
-/**
- * Returns the prefetched state of each well-known contract whose account is in `leaves`, encoded for the EVM. The
- * wallet prefetches the state of these contracts without PIR.
- */
+/** Returns the prefetched state of each public contract whose account is in `leaves`, encoded for the EVM. */
 function warmUpsOf(leaves: readonly Leaf[], reading: Reading): Found {
   return Object.fromEntries(
     leaves.flatMap((leaf) => {

@@ -29,15 +29,15 @@ function followsOwnTransactions(method: EvmMethod, block: unknown): boolean {
     : method !== 'eth_simulateV1' && isPending(block);
 }
 
-/** Returns the JSON-RPC methods that read state, which comes only from the PIR servers. */
+/** Returns the JSON-RPC methods that read state, which comes only from the parties. */
 export function stateMethods(
   names: NamedBlocks,
   state: Opener,
   calls: EvmCalls,
   mempool: Mempool,
 ): Record<string, Method> {
-  // Runs a state read at the requested block. If the PIR servers stop serving the block, as after a reorg, a read at
-  // "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the servers what
+  // Runs a state read at the requested block. If the parties stop serving the block, as after a reorg, a read at
+  // "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the parties what
   // the wallet reads.
   const at = async <T>(given: unknown, reading: Reading, use: (block: Block) => Promise<T>): Promise<T> => {
     const name = blockNameOf(given);

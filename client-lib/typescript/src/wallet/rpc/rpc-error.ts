@@ -20,8 +20,8 @@ export const CODE = {
   unsupported: 4200,
   disconnected: 4900,
   /**
-   * The generic error code, chosen because client libraries do not retry such errors. If a malicious PIR server
-   * corrupted a lookup and then saw a retry, the server would learn that the lookup was real and not a dummy.
+   * The generic error code, chosen because client libraries do not retry such errors. If a malicious party corrupted a
+   * lookup and then saw a retry, the party would learn that the lookup was real and not a dummy.
    */
   failed: -32000,
 } as const;
@@ -44,8 +44,8 @@ export function invalid(message: string): ProviderError {
 /**
  * Converts any error into an EIP-1193 error. The message of an unexpected exception is dropped.
  *
- * @param codes maps failure reasons to error codes that replace the generic code. Use with care: a malicious PIR server
- *     can refuse a query with a reason of its choice, and so trigger these codes
+ * @param codes maps failure reasons to error codes that replace the generic code. Use with care: a malicious party can
+ *     refuse a query with a reason of its choice, and so trigger these codes
  */
 export function asProviderError(error: unknown, codes: Partial<Record<Reason, number>> = {}): unknown {
   if (typeof (error as { code?: unknown } | undefined)?.code === 'number') {

@@ -3,14 +3,14 @@ const MAX_MILLIS = 3_600_000;
 const RESET_AFTER_MILLIS = 86_400_000;
 
 /**
- * Exponential back-off after a PIR answer fails its checksum. Pausing PIR lookups limits how often a malicious server
- * can corrupt a database row to test whether the wallet reads it. Times are in milliseconds.
+ * Exponential back-off after an answer fails its checksum. Suspending waves limits how often a malicious party can
+ * corrupt a database row to test whether the wallet reads it. Times are in milliseconds.
  */
 export class BackOff {
   static readonly NONE = new BackOff(0, -Infinity);
 
   /**
-   * Creates a back-off that pauses PIR lookups until the time `until`.
+   * Creates a back-off that suspends waves until the time `until`.
    *
    * @param millis duration of the most recent back-off; 0 if there was none
    */
@@ -20,8 +20,8 @@ export class BackOff {
   ) {}
 
   /**
-   * Returns the back-off for a new corrupt PIR answer. The duration starts at 1 s and doubles each time, up to an hour.
-   * A day without corrupt answers resets the duration.
+   * Returns the back-off for a new corrupt answer. The duration starts at 1 s and doubles each time, up to an hour. A
+   * day without corrupt answers resets the duration.
    */
   next(now: number): BackOff {
     const isFirst = this.millis === 0 || now - this.until > RESET_AFTER_MILLIS;

@@ -24,14 +24,14 @@ const NO_ACCOUNT: AccountLeaf = {
 const MAX_KEYS = 1 << 15;
 
 /**
- * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. The wallet applies the diff
- * only to accounts and slots that are already cached. If diffs added cache entries, a server could send dust to an
- * address and learn from a skipped PIR lookup that the wallet reads that address.
+ * A block's state diff, from its access list (EIP-7928) or computed by the parties. The wallet applies the diff only to
+ * accounts and slots that are already cached. If diffs added cache entries, a party could send dust to an address and
+ * learn from a skipped lookup that the wallet reads that address.
  */
 export interface BlockWrites {
   /**
-   * True if the PIR servers computed this state diff; the wallet then relies on both servers agreeing. False if the
-   * diff is a block access list (EIP-7928), to which the block header commits.
+   * True if the parties computed this state diff; the wallet then relies on both parties agreeing. False if the diff is
+   * a block access list (EIP-7928), to which the block header commits.
    */
   readonly isChangeList: boolean;
   /** The approximate memory use of this state diff, in units of one cached account or slot. */
@@ -76,7 +76,7 @@ export function writesOfAccessList(rlp: Uint8Array, codes: CodeStore): BlockWrit
   };
 }
 
-/** Decodes a change list (a state diff computed by the PIR servers). Throws if it is malformed or for another block. */
+/** Decodes a change list. Throws if it is malformed or for another block. */
 export function writesOfChangeList(rlp: Uint8Array, block: Block, keys: ChangeListKeys): BlockWrites {
   const { blockHash, accounts } = readChangeList(rlp);
   if (blockHash !== block.hash) {

@@ -3,8 +3,8 @@ import { type Demand, wavesIn } from './demand.js';
 import { covers, isSmall, type Shape, SMALL_WITH_CODE } from './shape.js';
 
 /**
- * A run of waves (padded batches of PIR lookups) of one shape within a burst. Its length can grow but never shrinks,
- * so the servers cannot tell when the user's RPC calls were answered.
+ * A run of waves of one shape within a burst. Its length can grow but never shrinks, so the parties cannot tell when
+ * the user's RPC calls were answered.
  */
 export class BurstPart {
   readonly shape: Shape;
@@ -44,7 +44,7 @@ export class BurstPart {
   }
 
   /**
-   * Reserves waves for further RPC calls, even if the planned waves have spare room. The servers thus cannot infer from
+   * Reserves waves for further RPC calls, even if the planned waves have spare room. The parties thus cannot infer from
    * the length how soon earlier calls were answered.
    */
   reserve(demand: Demand): void {

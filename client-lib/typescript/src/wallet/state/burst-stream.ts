@@ -30,21 +30,18 @@ import type { FilledWave, Waves } from './waves.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
 
 /**
- * How long an RPC call may wait for the back-off after a corrupt PIR answer, in milliseconds. If more of the back-off
+ * How long an RPC call may wait for the back-off after a corrupt answer, in milliseconds. If more of the back-off
  * remains, the call fails immediately.
  */
 const MAX_AWAITED_BACK_OFF = 8_000;
 
-/** Callbacks for invalid answers from the PIR servers, and for the back-off that follows them. */
+/** Callbacks for invalid answers from the parties, and for the back-off that follows them. */
 export interface StreamListener {
   wrongAnswer(problem: MorphogenError): void;
   backOffChanged(backOff: BackOff): void;
 }
 
-/**
- * Sends PIR lookups when RPC calls need state. The lookups travel in a series of padded batches, called a burst.
- * `Schedule` decides the timing and size of each burst. Holds private data.
- */
+/** Sends bursts when RPC calls need state. `Schedule` decides the timing and size of each burst. Holds private data. */
 export class BurstStream extends WaveStream {
   readonly maxAttempts = 3;
   private readonly schedule: Schedule;
@@ -96,7 +93,7 @@ export class BurstStream extends WaveStream {
 
   protected override onAdded(call: ScheduledCall): void {
     // The limit on open RPC calls does not bound the schedule's size. A call answered from the cache can stay in the
-    // schedule, waiting for the dummy PIR lookups that hide the cache hit from the servers.
+    // schedule, waiting for the dummy waves that hide the cache hit from the parties.
     if (this.schedule.size >= MAX_CALLS) {
       throw tooManyReads();
     }
@@ -132,19 +129,16 @@ export class BurstStream extends WaveStream {
   }
 
   /**
-   * Counts the accounts and slots that an RPC request still needs from well-known contracts, such as popular
-   * tokens. A high count makes the scheduler choose PIR batches with room for many slots but few accounts. Such batches
-   * are a poor fit for account proofs, so a request for Merkle proofs counts only its slots.
+   * Counts the accounts and slots that an RPC request still needs from public contracts. A high count makes the
+   * scheduler choose waves with room for many slots but few accounts. Such waves are a poor fit for account proofs, so
+   * a request for Merkle proofs counts only its slots.
    */
   private listedNeeds({ needs, withProofs }: PendingRead): number {
     const isListed = (leaf: Leaf): boolean => this.contracts.isLoaded && this.contracts.has(accountOf(leaf));
     return needs.filter((leaf) => isListed(leaf) && !isCode(leaf) && (!withProofs || slotOf(leaf))).length;
   }
 
-  /**
-   * PIR lookups pause after a corrupt answer. Returns an error if the remaining pause is too long for an RPC call to
-   * wait.
-   */
+  /** Returns an error if the remaining back-off is too long for an RPC call to wait. */
   private backOffError(): Error | undefined {
     const left = this.schedule.backOff.until - this.clock.now();
     return left > MAX_AWAITED_BACK_OFF ? wrongSeal(left) : undefined;
@@ -153,7 +147,7 @@ export class BurstStream extends WaveStream {
   private hold(): void {
     this.head.hold();
     this.head.tags.hold();
-    // Fetch state diffs now. If the next RPC call triggered the download, the servers would learn that call's arrival
+    // Fetch state diffs now. If the next RPC call triggered the download, the parties would learn that call's arrival
     // time.
     void this.stateDiffs.follow(this.head.last);
     void this.contracts.update();
@@ -162,22 +156,22 @@ export class BurstStream extends WaveStream {
   private onBurstEnded(burst: Burst): void {
     this.mustPollAgain = true;
     if (burst.hasWrongSeal) {
-      // Switch server replicas only now that the whole series of PIR batches is over. Switching right after a checksum
-      // failure would tell a malicious server which batch had read the corrupted database row.
+      // Switch replicas only now that the whole burst is over. Switching right after a checksum failure would tell a
+      // malicious party which wave had read the corrupted database row.
       this.replica++;
       this.listener.backOffChanged(this.schedule.backOff);
       this.serveAll();
     }
   }
 
-  /** Sends the waves (batches of PIR lookups) that are due, and sets a timer for the next. */
+  /** Sends the waves that are due, and sets a timer for the next. */
   private advance(): void {
     this.cancelTimer();
     if (this.isClosed) {
       return;
     }
     let due: number;
-    // Poll again whenever a series of PIR batches ends or grows: another queue of RPC calls may now be free to send.
+    // Poll again whenever a burst ends or grows: the other track may now be free to send.
     do {
       this.mustPollAgain = false;
       due = Math.min(...TRACKS.map((track) => this.advanceOn(track)));
@@ -187,7 +181,7 @@ export class BurstStream extends WaveStream {
     }
   }
 
-  /** Sends a batch of PIR lookups if one is due for `track`, a queue of RPC calls. Returns when to poll again. */
+  /** Sends a wave if one is due for `track`. Returns when to poll again. */
   private advanceOn(track: TrackKind): number {
     const next = this.schedule.poll(track, this.clock.now());
     if (typeof next === 'number') {
@@ -221,8 +215,8 @@ export class BurstStream extends WaveStream {
     return this.waves.fill(
       filler,
       this.readsOf(burst.nextCalls).filter(({ block }) => isSame(block, burst.block)),
-      // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a contract, and
-      // prefetches would fill the room that this call leaves. From the lookups saved later, the servers could infer how
+      // Do not prefetch if the wave has room for bytecode. Such a wave serves the first call to a contract, and
+      // prefetches would fill the room that this call leaves. From the lookups saved later, the parties could infer how
       // much state the call read.
       !hasCode(burst.shape),
       this.replica,
@@ -287,9 +281,8 @@ export class BurstStream extends WaveStream {
   }
 
   /**
-   * Restarts a burst (series of PIR batches) at the latest block, after a server reported the burst's block as reorged
-   * out or too old. Returns false if the block headers do not confirm the server's report, or if the restart limit is
-   * reached.
+   * Restarts a burst at the latest block, after a party reported the burst's block as reorged out or too old. Returns
+   * false if the block headers do not confirm the party's report, or if the restart limit is reached.
    */
   private async tryMoveToLatest(burst: Burst, why: MorphogenError): Promise<boolean> {
     await this.head.poll();
@@ -297,8 +290,8 @@ export class BurstStream extends WaveStream {
     if (target === undefined || !burst.mayMoveTo(target.latest)) {
       return false;
     }
-    // Fetch the new block's state diffs before PIR lookups resume. If lookups resumed first, a server could delay a
-    // diff to cause cache misses. The extra lookups would tell that server that an RPC call was still open.
+    // Fetch the new block's state diffs before waves resume. If they resumed first, a party could delay a diff to cause
+    // cache misses. The extra lookups would tell that party that an RPC call was still open.
     await this.stateDiffs.follow(target.latest);
     this.head.hold(target);
     burst.moveTo(target.latest, this.clock.now());
@@ -314,13 +307,13 @@ export class BurstStream extends WaveStream {
     this.refusal = why.message;
     burst.recordOutcome('refused', this.clock.now());
     if (burst.hasExhaustedRetries) {
-      // Make a "block unavailable" error non-retryable: an automatic retry would show the PIR server that an RPC call
-      // still lacked state.
+      // Make a "block unavailable" error non-retryable: an automatic retry would show the party that an RPC call still
+      // lacked state.
       this.fail(burst, isBlockUnavailable(why) ? new MorphogenError('UNAVAILABLE', why.message) : why);
     }
   }
 
-  /** Records an error on every RPC call in a series of PIR batches. A call throws the error on a cache miss. */
+  /** Records an error on every RPC call in a burst. A call throws the error on a cache miss. */
   private fail(burst: Burst, why: Error): void {
     this.readsOf(burst.calls).forEach((read) => read.fail('wave', why));
   }

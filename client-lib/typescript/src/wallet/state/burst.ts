@@ -18,18 +18,18 @@ const MAX_HEAD_START_GAPS = 80;
 const MIN_CODE_FOLLOW_UP_GAP_MILLIS = 240;
 
 /**
- * The result of one wave (batch of PIR lookups). `unproven`: a Merkle proof failed although the answers passed their
- * checksums. `wrong seal`: a checksum failed.
+ * The result of one wave. `unproven`: a Merkle proof failed although the answers passed their checksums. `wrong seal`:
+ * a checksum failed.
  */
 export type Outcome = 'answered' | 'unproven' | 'wrong seal' | 'refused';
 
-/** The life-cycle stage of a burst (series of PIR batches). */
+/** The life-cycle stage of a burst. */
 type Phase =
-  /** Batches of PIR lookups are being sent, with a fixed pause between them. */
+  /** Waves are being sent, with a fixed pause between them. */
   | 'sending'
   /** What comes next depends on an RPC call that is still executing in the EVM. */
   | 'lingering'
-  /** This series of PIR batches is over; further lookups need a new one. */
+  /** This burst is over; further lookups need a new one. */
   | 'ended';
 
 export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
@@ -39,14 +39,11 @@ export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
   return [...failures.values()].some(({ reason }) => reason === 'PROOF_INVALID') ? 'unproven' : 'answered';
 }
 
-/**
- * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of waves in one shape,
- * and perhaps a second one: the follow-up.
- */
+/** A burst at one block. It has one part of waves in one shape, and perhaps a second one: the follow-up. */
 export class Burst {
-  /** The unfinished RPC calls whose state this series of PIR batches fetches, oldest first. */
+  /** The unfinished RPC calls whose state this burst fetches, oldest first. */
   readonly calls = new Set<ScheduledCall>();
-  /** The time at which the next batch of PIR lookups is due, in milliseconds. */
+  /** The time at which the next wave is due, in milliseconds. */
   due = 0;
   /** How many waves of the running part have returned. */
   sent = 0;
@@ -55,18 +52,18 @@ export class Burst {
   readonly lookedUp = new Set<Leaf>();
   phase: Phase = 'sending';
   /**
-   * Whether the wallet must load the storage roots of well-known contracts, such as popular tokens, before the next PIR
-   * batch. The batch's storage proofs are verified against these roots.
+   * Whether the wallet must load the storage roots of public contracts before the next wave. The wave's storage proofs
+   * are verified against these roots.
    */
   needsStorageRoots = false;
   /**
-   * The time at which this series of PIR batches began, or last grew after sending all that were planned. An RPC call
-   * opened since then may be the wallet's reaction to an answer, whose time the padding is still hiding.
+   * The time at which this burst began, or last grew after sending all its planned waves. An RPC call opened since then
+   * may be the wallet's reaction to an answer, whose time the padding is still hiding.
    */
   paddingSince: number;
   /**
-   * The ways in which PIR batches have failed so far. After any failure, only the batches already planned are sent:
-   * extra ones would tell a malicious server that an RPC call still lacks state.
+   * The ways in which waves have failed so far. After any failure, only the waves already planned are sent: extra ones
+   * would tell a malicious party that an RPC call still lacks state.
    */
   private readonly faults = new Set<Outcome>();
   private readonly first: BurstPart;
@@ -101,7 +98,7 @@ export class Burst {
     return this.part.capacityOf(this.sent);
   }
 
-  /** The RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
+  /** The RPC calls whose state the next wave may fetch, oldest first. */
   get nextCalls(): ScheduledCall[] {
     const calls = this.callsOfPart;
     const later = this.nextPart ? postponed(calls) : [];
@@ -129,8 +126,8 @@ export class Burst {
   }
 
   /**
-   * Whether a batch of PIR lookups has used up its retries, which fails the RPC calls waiting for it. The remaining
-   * planned batches are still sent, once each, as padding.
+   * Whether a wave has used up its retries, which fails the RPC calls waiting for it. The remaining planned waves are
+   * still sent, once each, as padding.
    */
   get hasExhaustedRetries(): boolean {
     return this.faults.has('refused');
@@ -157,7 +154,7 @@ export class Burst {
     return this.callsOfPart.some(({ isExecuting }) => isExecuting);
   }
 
-  /** Whether more PIR batches of the current size would suit the RPC calls that still lack state. */
+  /** Whether more waves of the current shape would suit the RPC calls that still lack state. */
   private get hasMatchingDemand(): boolean {
     const calls = this.callsOfPart;
     const areMany = needPortfolioWave(calls);
@@ -171,8 +168,8 @@ export class Burst {
   }
 
   /**
-   * Returns whether an RPC call can stay in this series of PIR batches. A call must leave if it waits for state at
-   * another block. One that lacks bytecode leaves small waves, but stays in larger ones to fetch its slots first.
+   * Returns whether an RPC call can stay in this burst. A call must leave if it waits for state at another block. One
+   * that lacks bytecode leaves small waves, but stays in larger ones to fetch its slots first.
    */
   canServe({ isWaiting, block, needsCode }: ScheduledCall): boolean {
     return !isWaiting || (isSame(block, this.block) && !(needsCode && this.shape === SMALL));
@@ -237,7 +234,7 @@ export class Burst {
   }
 
   /**
-   * Records that the wallet has the storage roots of the well-known contracts, such as popular tokens.
+   * Records that the wallet has the storage roots of the public contracts.
    *
    * @param wasFetched whether the roots had to be downloaded. After a download, a portfolio's next wave is delayed
    *   while RPC calls re-execute with the downloaded state
@@ -277,8 +274,8 @@ export class Burst {
   }
 
   /**
-   * Records the result of a batch of PIR lookups and schedules the next. A batch that a server refused is retried even
-   * if it held only dummy lookups, so that a retry does not reveal which batches are real.
+   * Records the result of a wave and schedules the next. A wave that a party refused is retried even if it held only
+   * dummy lookups, so that a retry does not reveal which waves are real.
    */
   recordOutcome(outcome: Outcome, now: number): void {
     this.flights.end();
@@ -305,8 +302,8 @@ export class Burst {
   }
 
   /**
-   * Restarts this series of PIR batches at block `other`, because the servers no longer serve the original block. The
-   * planned number of batches stays the same. The wave that was refused must be the only one in flight.
+   * Restarts this burst at block `other`, because the parties no longer serve the original block. The planned number of
+   * waves stays the same. The wave that was refused must be the only one in flight.
    */
   moveTo(other: Block, now: number): void {
     this.flights.end();

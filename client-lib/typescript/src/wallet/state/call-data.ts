@@ -59,7 +59,7 @@ export function innerCalls(data: string): Target[] {
 /**
  * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more zero
  * bytes. Scans every byte offset, since arguments may follow creation code. Skips addresses that start with a zero
- * byte, except those on the configured list of well-known contracts.
+ * byte, except those on the configured list of public contracts.
  */
 export function addressesIn(data: string, isListed: (address: string) => boolean): Set<string> {
   const found = new Set<string>();
@@ -78,7 +78,7 @@ export function addressesIn(data: string, isListed: (address: string) => boolean
 
 /**
  * Returns the likely address that starts at hex digit `at` of the calldata. To allow for leading zeros, also looks up
- * to `maxBefore` digits earlier for an address on the configured list of well-known contracts.
+ * to `maxBefore` digits earlier for an address on the configured list of public contracts.
  */
 function addressAround(
   data: string,

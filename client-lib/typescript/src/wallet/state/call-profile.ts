@@ -7,12 +7,12 @@ import { addressesIn, innerCalls, selectorOf, type Target } from './call-data.js
 import { type CallSize, MAX_ORDINARY, sizeOfCalls } from './call-size.js';
 import { accountOf, isCode, isLeaf } from './leaf.js';
 
-/** The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data. */
+/** The properties of an RPC request that determine how its lookups are scheduled and padded. Holds private data. */
 export interface CallProfile {
   /** A hash that is equal for RPC requests that probably read the same state. */
   readonly key: string;
   /**
-   * Hashes of the (contract, selector) pairs called. The first call to a pair always causes PIR traffic, so the servers
+   * Hashes of the (contract, selector) pairs called. The first call to a pair always causes a burst, so the parties
    * cannot tell whether the call's state was cached.
    */
   readonly targets: readonly string[];
@@ -21,11 +21,11 @@ export interface CallProfile {
   /** The accounts and code that the RPC request's parameters mention, to prefetch before the EVM has run the call. */
   readonly named: readonly Leaf[];
   readonly size: CallSize;
-  /** Whether every called contract is a well-known one, preloaded without PIR, or has its code in the RPC request. */
+  /** Whether every called contract is public or has its code in the RPC request. */
   readonly isListed: boolean;
 }
 
-/** The addresses of the well-known contracts, such as popular tokens, whose code the wallet preloads without PIR. */
+/** The addresses of the public contracts. */
 export interface Listed {
   has(address: Hex): boolean;
 }
@@ -38,8 +38,8 @@ const fieldsOf = (value: unknown): Record<string, unknown> => (value ?? {}) as R
 const itemsOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
 /**
- * Describes an RPC request that needs no EVM, such as eth_getBalance, for the PIR scheduler. The first eth_getCode of
- * each address always causes PIR traffic, so the servers cannot tell whether the code was cached.
+ * Describes an RPC request that needs no EVM, such as eth_getBalance, for the scheduler. The first eth_getCode of each
+ * address always causes a burst, so the parties cannot tell whether the code was cached.
  */
 export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile {
   const ofListed = (leaf: Leaf): boolean => listed.has(accountOf(leaf));
@@ -56,8 +56,8 @@ export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile 
 }
 
 /**
- * Describes an RPC request that runs in the EVM, such as eth_call, for the PIR scheduler. Tolerates malformed
- * parameters, which the EVM rejects later.
+ * Describes an RPC request that runs in the EVM, such as eth_call, for the scheduler. Tolerates malformed parameters,
+ * which the EVM rejects later.
  */
 export function profileOfCalls(method: string, parameters: readonly unknown[], listed: Listed): CallProfile {
   const blocks =

@@ -1,6 +1,6 @@
 import { addressesIn, selectorOf, type Target } from './call-data.js';
 
-/** Requests with up to this many targets in all are served in small waves (batches of PIR lookups). */
+/** Requests with up to this many targets in all are served in small waves. */
 export const MAX_SMALL = 8;
 /** Requests with more targets than this, such as a scan of token balances, are a portfolio and have their own queue. */
 export const MAX_ORDINARY = 64;
@@ -20,7 +20,7 @@ export interface CallSize {
   readonly selector: string;
   /** The contracts, slots and codes that the request is expected to read. 0 for a balance or a nonce. */
   readonly targets: number;
-  /** How many of the targets are public contracts that the request reaches without code that is looked up by PIR. */
+  /** How many of the targets are public contracts that the request reaches without code that needs a lookup. */
   readonly listed: number;
   /** Further calls to public contracts, which need no lookup where the warm-up's leaves are known. */
   readonly warmedUp: number;

@@ -11,9 +11,9 @@ const STANDSTILL_MILLIS = 60_000;
 
 /**
  * Chooses the blocks for cover traffic. A transaction's fees reveal its sender's `latest` block, so that block must not
- * depend on when the wallet started. PIR lookups name the last block with an aligned number, and state diffs carry the
- * values to the newest block, which is `latest`. Without state diffs, `latest` is the aligned block. It is never one in
- * between, which a PIR server could pick to mark a client.
+ * depend on when the wallet started. Waves name the last block with an aligned number, and state diffs carry the values
+ * to the newest block, which is `latest`. Without state diffs, `latest` is the aligned block. It is never one in
+ * between, which a party could pick to mark a client.
  */
 export class CoverBlocks {
   /** The distance between aligned blocks. On mainnet, it gives a call 16 ticks at one block if the maximum allows. */

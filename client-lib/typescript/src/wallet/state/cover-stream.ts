@@ -18,25 +18,24 @@ import { unproven, wrongSeal } from './wrong-answers.js';
 
 const SHAPE: WaveShape = { accounts: 8, slots: 16, codes: 2 };
 /**
- * The time between assembling a batch of PIR lookups and sending the batch. A busy wallet assembles slowly; without
- * this margin, a late batch would tell the servers that the wallet is busy.
+ * The time between assembling a wave and sending it. A busy wallet assembles slowly; without this margin, a late wave
+ * would tell the parties that the wallet is busy.
  */
 const FILL_LEAD_MILLIS = 200;
-/** Maximum number of batches of PIR lookups in flight. More would only congest a slow connection. */
+/** Maximum number of waves in flight. More would only congest a slow connection. */
 const MAX_IN_FLIGHT = 4;
 const MAX_SILENT_TICKS = 16;
 const MAX_TICKS_OF_A_CALL = 128;
 
 /**
- * Sends PIR lookups as constant-rate cover traffic: one fixed-size batch per timer tick, even if the wallet is idle.
- * RPC requests and PIR answers never affect a batch's send time, block or server replica; only the clock and the
- * servers' announcements do. A malicious server thus learns nothing by corrupting an answer, so lookups need not pause
- * after a corrupt answer. Times are in milliseconds. Holds private data.
+ * Sends cover traffic: one wave per tick, even if the wallet is idle. RPC requests and the parties' answers never
+ * affect a wave's send time, block or replica; only the clock and the parties' announcements do. A malicious party thus
+ * learns nothing by corrupting an answer, so no back-off is needed. Times are in milliseconds. Holds private data.
  */
 export class CoverStream extends WaveStream {
   /**
-   * With constant-rate cover traffic, an RPC call restarts whenever lookups move past its block. Only the call's
-   * timeout limits the number of attempts.
+   * With cover traffic, an RPC call restarts whenever waves move past its block. Only the call's timeout limits the
+   * number of attempts.
    */
   readonly maxAttempts = Infinity;
   private current: CoverHead | undefined;
@@ -49,7 +48,7 @@ export class CoverStream extends WaveStream {
   private fault = '';
   private replica = Math.floor(Math.random() * 2 ** 30);
 
-  /** @param report receives failures of PIR lookups that the user should see */
+  /** @param report receives failures of lookups that the user should see */
   constructor(
     private readonly waves: Waves,
     private readonly head: ChainHead,
@@ -68,8 +67,8 @@ export class CoverStream extends WaveStream {
   }
 
   /**
-   * Applies state diffs to the cache up to a new chain head, and only then lets PIR lookups use that head. A slow
-   * download thus cannot delay the lookups, which must leave at a constant rate.
+   * Applies state diffs to the cache up to a new chain head, and only then lets waves use that head. A slow download
+   * thus cannot delay the waves, which must leave at a constant rate.
    */
   async follow(newest: Head | undefined): Promise<void> {
     if (newest === undefined || this.isFollowing) {
@@ -85,8 +84,8 @@ export class CoverStream extends WaveStream {
   }
 
   /**
-   * Updates the preloaded state of well-known contracts, such as popular tokens, without using PIR. Also loads the
-   * contracts' storage roots whenever PIR lookups move to a new block.
+   * Updates the preloaded state of public contracts by plain reads. Also loads the contracts' storage roots whenever
+   * waves move to a new block.
    */
   async readPublicContracts(): Promise<void> {
     if (this.isReadingContracts) {
@@ -109,7 +108,7 @@ export class CoverStream extends WaveStream {
 
   /**
    * Does nothing. Cover traffic must keep a constant rate: a download triggered by an RPC request would tell the
-   * servers that the user is active.
+   * parties that the user is active.
    */
   async prepare(): Promise<void> {}
 
@@ -135,7 +134,7 @@ export class CoverStream extends WaveStream {
     return this.failureAtBlock(read);
   }
 
-  /** Returns an error if no batch of PIR lookups can supply what an RPC request lacks at its block. */
+  /** Returns an error if no wave can supply what an RPC request lacks at its block. */
   private failureAtBlock(read: PendingRead): Error | undefined {
     const { waveBlock, latest } = this.current!;
     const { block, call, needs } = read;
@@ -176,7 +175,7 @@ export class CoverStream extends WaveStream {
     read.call.setWaiting(read.isWaiting, false, 0, now);
   }
 
-  /** Assembles the next batch of PIR lookups, and sets a timer to send it at time `due`. */
+  /** Assembles the next wave, and sets a timer to send it at time `due`. */
   private fillFor(due: number): void {
     const filled = this.fill();
     this.at(due, () => {
@@ -204,8 +203,8 @@ export class CoverStream extends WaveStream {
       // restart, and will mostly need the same accounts and slots.
       [...this.reads.values()].filter((read) => read.call.followsLatest || this.supplies(block, read)),
       true,
-      // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a malicious
-      // server that the wallet had read the corrupted row.
+      // Rotate replicas with every wave. Switching only after a corrupt answer would tell a malicious party that the
+      // wallet had read the corrupted row.
       this.replica++,
     );
     this.unanswered.add(filled);
@@ -229,7 +228,7 @@ export class CoverStream extends WaveStream {
         ),
       );
     }
-    // This batch of PIR lookups is finished, so later batches can retry any failed lookups.
+    // This wave is finished, so later waves can retry any failed lookups.
     this.unanswered.delete(filled);
     this.serveAll();
   }
@@ -244,8 +243,8 @@ export class CoverStream extends WaveStream {
       }
       if (proven.isIntact) {
         this.answeredAt = this.clock.now();
-        // Do not cache a PIR answer for an evicted block. Restoring the block would change which state diffs the wallet
-        // fetches later, and a server could infer that the answer passed its checksums.
+        // Do not cache an answer for an evicted block. Restoring the block would change which state diffs the wallet
+        // fetches later, and a party could infer that the answer passed its checksums.
         if (this.cache.has(filled.block.hash)) {
           this.waves.cacheResults(filled, proven);
         }

@@ -2,7 +2,7 @@ import { MAX_ORDINARY, MAX_SMALL } from './call-size.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode, PORTFOLIO, type Shape, shapeOf, slotsOf, SMALL, SMALL_WITH_CODE } from './shape.js';
 
-/** The waves (batches of PIR lookups) that a group of RPC calls needs. */
+/** The waves that a group of RPC calls needs. */
 export interface Demand {
   readonly shape: Shape;
   /** The minimum number of waves. */
@@ -50,8 +50,8 @@ export function demandOf(calls: readonly ScheduledCall[]): Demand {
 }
 
 /**
- * Returns whether to use the largest PIR batches, which hold 256 slots. These batches pay off when bulk reads, such as
- * token balance scans, still lack many accounts or slots of well-known contracts.
+ * Returns whether to use the largest waves, which hold 256 slots. These waves pay off when portfolios still lack many
+ * accounts or slots of public contracts.
  */
 export function needPortfolioWave(calls: readonly ScheduledCall[]): boolean {
   return sum(calls, (call) => (call.isInPortfolio ? call.listedNeeds : 0)) > MAX_ORDINARY;
@@ -67,9 +67,9 @@ export function needWideWaves(calls: readonly ScheduledCall[]): boolean {
 }
 
 /**
- * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. `running` is the size
- * of each batch in that series. Where waves alternate, a step takes as many pairs as its accounts need: with fewer,
- * the burst would grow only if the call before was deep.
+ * Returns how many waves to reserve for RPC calls that join an ongoing burst. `running` is the shape of its waves.
+ * Where waves alternate, a step takes as many pairs as its accounts need: with fewer, the burst would grow only if the
+ * call before was deep.
  */
 export function wavesIn(running: Shape, { shape, waves, targets = 1 }: Demand): number {
   const step = running === SMALL_WITH_CODE ? 2 * Math.ceil(targets / running.capacities[0].accounts) : 1;

@@ -1,7 +1,7 @@
 /** Bounds the memory, and the work that a party which withholds answers is sent. */
 const MAX_IN_FLIGHT = 4;
 
-/** Counts the waves (batches of PIR lookups) of one burst that are on their way. The servers see all that it counts. */
+/** Counts the waves of one burst that are on their way. The parties see all that it counts. */
 export class Flights {
   count = 0;
   /** The keys for branches are most of a wave's upload. Two waves that sent them at once would both end late. */

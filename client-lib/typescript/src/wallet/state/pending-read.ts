@@ -14,13 +14,13 @@ import type { Value } from './value.js';
 export const MAX_COUNTED_MISSES = WAVE.slot;
 
 /**
- * The scope of a failure. The scope is not inferred from the error code, because an untrusted server can choose that
+ * The scope of a failure. The scope is not inferred from the error code, because an untrusted party can choose that
  * code.
  *
- * `leaf`: the proof of one account, slot or bytecode failed although the PIR answers passed their checksums. Any change
- * in traffic, such as a retry, would tell a malicious server that the wallet reads that item.
+ * `leaf`: the proof of one account, slot or bytecode failed although the answers passed their checksums. Any change in
+ * traffic, such as a retry, would tell a malicious party that the wallet reads that item.
  *
- * `wave`: a whole batch of PIR lookups was refused, corrupt or late, regardless of what the batch asked for.
+ * `wave`: a whole wave was refused, corrupt or late, regardless of what the wave asked for.
  */
 export type Origin = 'leaf' | 'wave';
 
@@ -97,8 +97,8 @@ export class PendingRead {
   }
 
   /**
-   * Returns whether the RPC request is waiting for bytecode whose code hash is already known. Such a request needs the
-   * kind of PIR batch that includes bytecode lookups.
+   * Returns whether the RPC request is waiting for bytecode whose code hash is already known. Such a request needs a
+   * wave with code.
    */
   needsCode(cache: StateCache): boolean {
     const counted = this.needs.filter(isCode).slice(0, MAX_COUNTED_MISSES);

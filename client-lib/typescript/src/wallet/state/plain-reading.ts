@@ -11,14 +11,14 @@ import type { Value } from './value.js';
 const MAX_ACCOUNTS_PER_READ = 4096;
 
 /**
- * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. This
- * reader never uses cached PIR results: a skipped download would tell the servers what the user had read privately.
+ * Reads the state of public contracts at one block without PIR, so the parties see the addresses and slots. This reader
+ * never uses the cached results of lookups: a skipped download would tell the parties what the user had read privately.
  */
 export class PlainReading {
   /**
    * Creates a reader that fetches state at one block without PIR.
    *
-   * @param values accounts and slots from earlier non-PIR reads, valid at this block, which need no download
+   * @param values accounts and slots from earlier plain reads, valid at this block, which need no download
    */
   constructor(
     private readonly reader: PlainReader,
@@ -26,7 +26,7 @@ export class PlainReading {
     private readonly values = new Map<Leaf, Value>(),
   ) {}
 
-  /** Returns the values of the given accounts, slots and code. Throws if any value is unavailable from both servers. */
+  /** Returns the values of the given accounts, slots and code. Throws if any value is unavailable from both parties. */
   async read(leaves: readonly Leaf[]): Promise<Map<Leaf, Value>> {
     await this.fetchAccounts(leaves);
     const hashOf = (leaf: Leaf): Hex => (this.values.get(accountOf(leaf)) as AccountLeaf).codeHash;

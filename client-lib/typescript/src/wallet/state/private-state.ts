@@ -26,10 +26,7 @@ import type { SuspectContracts } from './suspect-contracts.js';
 import { WarmUpTraces } from './warm-up-traces.js';
 import { Waves } from './waves.js';
 
-/**
- * Settings for storing cached bytecode, the user's read history, and the back-off timer that suspends lookups after a
- * corrupt PIR answer.
- */
+/** Settings for storing cached bytecode, the user's read history, and the back-off. */
 export interface StateNotes {
   readonly notes: Notes;
   /** The configured one. A party that had a say in it could hide the history. */
@@ -45,10 +42,7 @@ export interface StateNotes {
   readonly strictness: number;
 }
 
-/**
- * Timing of PIR lookups: the pause after each round trip in milliseconds, and the interval of constant-rate cover
- * traffic, if enabled.
- */
+/** Timing of waves: the pause after each round trip in milliseconds, and the interval of cover traffic, if enabled. */
 export interface Pacing {
   readonly roundPause: number;
   readonly coverSeconds: number | undefined;
@@ -57,8 +51,8 @@ export interface Pacing {
 export type Opener = Pick<PrivateState, 'open' | 'openCalls'>;
 
 /**
- * Entry point for reading Ethereum state privately. The PIR servers see padded batches of lookups and downloads of
- * public data, but not which accounts or slots the user reads.
+ * Entry point for reading Ethereum state privately. The parties see waves and downloads of public data, but not which
+ * accounts or slots the user reads.
  */
 export class PrivateState {
   private readonly stream: BurstStream | CoverStream;
@@ -68,7 +62,7 @@ export class PrivateState {
   private readonly lag: LagWatch;
   private readonly backOffStore: PersistedJson<Pick<BackOff, 'millis' | 'until'>>;
 
-  /** @param wrongAnswer receives warnings for the user about invalid or missing answers from a PIR server */
+  /** @param wrongAnswer receives warnings for the user about invalid or missing answers from a party */
   constructor(
     parties: PartiesWithPlainReads,
     private readonly head: ChainHead,
@@ -86,7 +80,7 @@ export class PrivateState {
       remembers ? new PersistedJson(notes, key) : PersistedJson.erase(notes, key);
     this.remembered = new ReadHistory(secret(`morphogen-reads-${chainId}`));
     // Bytecode that is downloaded without PIR is kept apart from code fetched by PIR: in a shared cache, a skipped
-    // download would tell the servers that the user had read that code.
+    // download would tell the parties that the user had read that code.
     const cache = new StateCache(
       new CodeStore(secret('morphogen-code')),
       new CodeStore(secret('morphogen-public-code')),
@@ -130,8 +124,8 @@ export class PrivateState {
           );
     this.lag = new LagWatch(parties, wrongAnswer);
     this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
-    // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
-    // probe what the wallet reads, and so must survive a page reload.
+    // Persist the back-off that follows a corrupt answer. The back-off limits how often a malicious party can probe
+    // what the wallet reads, and so must survive a page reload.
     this.backOffStore = new PersistedJson(notes, 'morphogen-pause');
     this.backOffStore.load(({ millis, until }) => {
       const stored = new BackOff(Number(millis) || 0, Number(until) || 0);
@@ -139,7 +133,7 @@ export class PrivateState {
     });
   }
 
-  /** Whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered. */
+  /** Whether waves are under way. Stays true between the waves of a burst. */
   get isAsking(): boolean {
     return this.stream.isRunning;
   }
@@ -201,7 +195,7 @@ export class PrivateState {
     }
   }
 
-  /** Resumes PIR lookups at the user's request, resetting the back-off that a corrupt answer caused. */
+  /** Resumes waves at the user's request, resetting the back-off that a corrupt answer caused. */
   resume(): void {
     this.saveBackOff(BackOff.NONE);
     this.setBackOff(BackOff.NONE);
@@ -214,9 +208,7 @@ export class PrivateState {
     this.storedValues?.save();
   }
 
-  /**
-   * Sets the back-off caused by corrupt PIR answers. Ignored with constant-rate cover traffic, which never backs off.
-   */
+  /** Sets the back-off caused by corrupt answers. Ignored with cover traffic, which never backs off. */
   private setBackOff(backOff: BackOff): void {
     if (this.stream instanceof BurstStream) {
       this.stream.setBackOff(backOff);

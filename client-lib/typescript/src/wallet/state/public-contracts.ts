@@ -26,21 +26,17 @@ const MAX_RETRY_BLOCKS = 64;
 const MIN_JUMP_BLOCKS = 16;
 
 /**
- * Progress of preloading the well-known contracts without PIR. RPC calls wait until all are loaded, or loading has
- * failed.
+ * Progress of preloading the public contracts without PIR. RPC calls wait until all are loaded, or loading has failed.
  */
 export interface ListProgress {
   readonly read: number;
   readonly total: number;
-  /**
-   * Why the well-known contracts could not be preloaded. Until a retry succeeds, they are read by PIR, which is slow.
-   */
+  /** Why the public contracts could not be preloaded. Until a retry succeeds, they are read by PIR, which is slow. */
   readonly failure?: string;
 }
 
 /**
- * Settings for preloading well-known contracts without PIR. The runner calls each contract to find the state to
- * preload.
+ * Settings for preloading public contracts without PIR. The runner calls each contract to find the state to preload.
  */
 export interface ListSetup {
   readonly contracts: readonly Hex[];
@@ -56,10 +52,9 @@ interface Attempt {
 }
 
 /**
- * Preloads the "public contracts" without PIR, and keeps their code and user-independent state current. Public
- * contracts are a configured list of well-known contracts, such as popular tokens.
+ * Preloads the public contracts without PIR, and keeps their code and user-independent state current.
  *
- * The servers see these downloads, so the downloads never depend on an RPC call's arguments or results. They depend
+ * The parties see these downloads, so the downloads never depend on an RPC call's arguments or results. They depend
  * only on the list, the chain, whether the user is active, and the blocks at which the wallet looks up slots in bulk.
  */
 export class PublicContracts {
@@ -82,7 +77,7 @@ export class PublicContracts {
   }
 
   /**
-   * Whether the last attempt to preload the well-known contracts succeeded. If not, they are read by PIR like any other
+   * Whether the last attempt to preload the public contracts succeeded. If not, they are read by PIR like any other
    * contract.
    */
   get isLoaded(): boolean {
@@ -94,9 +89,9 @@ export class PublicContracts {
   }
 
   /**
-   * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls wait
-   * for this method before reading state. If a call ran during a preload, its PIR traffic would tell the servers
-   * whether the called contract is among those loaded so far.
+   * Preloads the public contracts at the latest block if needed, or waits for a preload in progress. RPC calls wait for
+   * this method before reading state. If a call ran during a preload, its waves would tell the parties whether the
+   * called contract is among those loaded so far.
    */
   async update(): Promise<void> {
     if ((await this.catchUpAndFindDueBlock()) !== undefined) {
@@ -110,8 +105,8 @@ export class PublicContracts {
   }
 
   /**
-   * Downloads the uncached storage roots of the configured well-known contracts at a block, without PIR. Their storage
-   * proofs can then be verified with no PIR lookup of the account. Returns whether a download was needed.
+   * Downloads the uncached storage roots of the public contracts at a block, without PIR. Their storage proofs can then
+   * be verified with no lookup of the account. Returns whether a download was needed.
    */
   async loadStorageRoots(block: Block): Promise<boolean> {
     return this.updating.run(async () => {
@@ -140,8 +135,8 @@ export class PublicContracts {
   }
 
   /**
-   * Applies state diffs up to the latest block, and returns that block if it is time to preload the well-known
-   * contracts again.
+   * Applies state diffs up to the latest block, and returns that block if it is time to preload the public contracts
+   * again.
    */
   private async catchUpAndFindDueBlock(): Promise<Block | undefined> {
     const latest = this.listed.size > 0 && this.usage.isInUse ? this.head.waveBlock : undefined;
@@ -191,8 +186,8 @@ export class PublicContracts {
   }
 
   /**
-   * Returns the well-known contracts' preloaded state at a block. If a contract's state is missing or outdated, runs
-   * sample calls such as `decimals()` and downloads the state that the calls read.
+   * Returns the public contracts' preloaded state at a block. If a contract's state is missing or outdated, runs sample
+   * calls such as `decimals()` and downloads the state that the calls read.
    */
   private async refresh(block: Block): Promise<PublicLeaves> {
     const known = this.cache.publicLeaves(block);

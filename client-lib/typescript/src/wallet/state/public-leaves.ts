@@ -4,7 +4,7 @@ import { UNKNOWN_ROOT } from './block-writes.js';
 import type { Value } from './value.js';
 
 /**
- * The state preloaded for one well-known contract. Holds the contract's account and every account and slot that sample
+ * The state preloaded for one public contract. Holds the contract's account and every account and slot that sample
  * calls (the warm-up) read, such as a proxy's implementation slot.
  */
 export interface WarmUp {
@@ -39,8 +39,8 @@ function changed(warmUp: WarmUp, change: Change): WarmUp {
 }
 
 /**
- * The accounts and slots (trie leaves) preloaded without PIR for well-known contracts, at one block. Immutable;
- * unchanged entries are shared between blocks.
+ * The leaves preloaded without PIR for public contracts, at one block. Immutable; unchanged entries are shared between
+ * blocks.
  */
 export class PublicLeaves {
   constructor(

@@ -43,7 +43,7 @@ export class ReadHistory {
 
   /**
    * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode: a
-   * bytecode lookup also needs the account, and so could add a PIR lookup for an account that the wallet has only read
+   * bytecode lookup also needs the account, and so could add a lookup for an account that the wallet has only read
    * without PIR.
    */
   newest(maxCount: number): Leaf[] {

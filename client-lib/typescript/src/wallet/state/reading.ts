@@ -13,7 +13,7 @@ import type { Value } from './value.js';
 import type { SuspectContracts } from './suspect-contracts.js';
 import type { WaveStream } from './wave-stream.js';
 
-/** The components that all RPC requests share to read state: the sender of PIR lookups, caches and read history. */
+/** The components that all RPC requests share to read state: the sender of waves, caches and read history. */
 export interface Sources {
   readonly stream: WaveStream;
   readonly contracts: PublicContracts;
@@ -36,8 +36,8 @@ export class Reading {
   private readonly abandon = (): void => {
     const read = this.pending!;
     this.sources.stream.abandon(read);
-    // Client libraries cancel and retry a slow RPC request, such as a scan of many well-known tokens. Record the
-    // request as finished, so that retries skip the dummy PIR lookups that pad every first-time request.
+    // Client libraries cancel and retry a slow RPC request, such as a scan of many public tokens. Record the request as
+    // finished, so that retries skip the dummy waves that pad every first-time request.
     if (this.profile.isListed && read.call.isInPortfolio && read.call.size.listed > 0) {
       this.done(this.remembered);
     }
@@ -51,9 +51,7 @@ export class Reading {
     return this.profile.named.filter((leaf) => !isCode(leaf) || !this.warmUpOf(accountOf(leaf)));
   }
 
-  /**
-   * How many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer block.
-   */
+  /** How many times an RPC request for "latest" may run. The request restarts when waves move to a newer block. */
   get maxAttempts(): number {
     return this.sources.stream.maxAttempts;
   }
@@ -90,9 +88,9 @@ export class Reading {
   }
 
   /**
-   * Returns the accounts and slots preloaded without PIR for a well-known contract. Only calls into that contract may
-   * use these values. A malicious contract can get any address preloaded. If unrelated calls then skipped a PIR lookup,
-   * the servers would learn that the user reads that address.
+   * Returns the accounts and slots preloaded without PIR for a public contract. Only calls into that contract may use
+   * these values. A malicious contract can get any address preloaded. If unrelated calls then skipped a lookup, the
+   * parties would learn that the user reads that address.
    */
   warmUpOf(contract: Hex): ReadonlyMap<Leaf, Value> | undefined {
     return this.sources.cache.publicLeaves(this.pending!.block)?.warmUpOf(contract)?.values;
@@ -101,7 +99,7 @@ export class Reading {
   /**
    * Waits for the accounts, slots and code in `needs`, and returns their values.
    *
-   * @param guesses state to prefetch if PIR batches have spare room; some of it may be returned too
+   * @param guesses state to prefetch if waves have spare room; some of it may be returned too
    */
   read(needs: readonly Leaf[], guesses: readonly Leaf[] = []): Promise<Map<Leaf, Value>> {
     return this.await(needs, guesses, false) as Promise<Map<Leaf, Value>>;
@@ -114,7 +112,7 @@ export class Reading {
 
   /**
    * Adds a finished or failed RPC request, and the state that it read, to the read history. A first-time request
-   * triggers PIR traffic even on a cache hit; a request in the history does not.
+   * triggers a burst even on a cache hit; a request in the history does not.
    */
   done(read: readonly Leaf[]): void {
     this.sources.suspects.note(this.profile, this.remembered, read);
@@ -141,8 +139,8 @@ export class Reading {
     if (failure === undefined) {
       return read.found;
     }
-    // A malicious server can corrupt the proof of a chosen account or slot. PIR traffic from a retry would tell that
-    // server that the wallet reads the item. Record the RPC request as finished, so that a retry sends nothing.
+    // A malicious party can corrupt the proof of a chosen account or slot. A retry's waves would tell it that the
+    // wallet reads the item. Record the RPC request as finished, so that a retry sends nothing.
     if (failure.origin === 'leaf') {
       this.done(this.remembered);
     }

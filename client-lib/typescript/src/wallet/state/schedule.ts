@@ -8,27 +8,27 @@ import { isSmall } from './shape.js';
 import { type Step, Track, type TrackKind } from './track.js';
 
 /**
- * Maximum number of small waves (batches of PIR lookups) that may go ahead of the next wave of a large RPC request,
- * such as a scan of token balances.
+ * Maximum number of small waves that may go ahead of the next wave of a large RPC request, such as a scan of token
+ * balances.
  */
 const MAX_WAVES_AHEAD = 8;
 /** A call that comes this soon after a queued portfolio with its selector is taken for a piece of it. */
 const PIECE_WINDOW_MILLIS = 100;
 
-/** Notified when bursts (series of PIR batches) start and end. Called synchronously from `Schedule.poll`. */
+/** Notified when bursts start and end. Called synchronously from `Schedule.poll`. */
 export interface ScheduleListener {
-  /** Called when a series of PIR batches starts while no other is in progress. */
+  /** Called when a burst starts while no other is in progress. */
   onBusy?(): void;
-  /** Called when a series of PIR batches ends and no other is in progress. */
+  /** Called when a burst ends and no other is in progress. */
   onIdle?(): void;
-  /** Called when a series of PIR batches grows, which frees the RPC calls that waited for its padding. */
+  /** Called when a burst grows, which frees the RPC calls that waited for its padding. */
   onBurstGrown?(): void;
   onBurstEnded?(burst: Burst): void;
 }
 
 /**
- * Decides the timing and size of waves (padded batches of PIR lookups). The servers see both, so the scheduler is told
- * little about an RPC call: only facts about the parameters, and the kind of state that the call lacks.
+ * Decides the timing and shape of waves. The parties see both, so the scheduler is told little about an RPC call: only
+ * facts about the parameters, and the kind of state that the call lacks.
  *
  * The Java gateway has the same scheduler; the two share the test vectors in burst-traces.json. Times are in
  * milliseconds.
@@ -38,19 +38,18 @@ export class Schedule {
   private readonly ordinary: Track;
   private readonly portfolios: Track;
   /**
-   * Whether the queue for portfolios (bulk reads, such as scans of token balances) finished a series of PIR batches
-   * while the queue for ordinary RPC calls was still sending. The next portfolio must then wait, because "latest"
-   * advances only when both queues are idle.
+   * Whether the track for portfolios finished a burst while the track for ordinary RPC calls was still sending. The
+   * next portfolio must then wait, because "latest" advances only when both tracks are idle.
    */
   private hasPortfolioEnded = false;
-  /** The burst (series of PIR batches) for small RPC requests that has priority now. Large requests wait meanwhile. */
+  /** The burst for small RPC requests that has priority now. Large requests wait meanwhile. */
   private yieldingTo: Burst | undefined;
 
   /**
-   * Creates an empty schedule of PIR lookups.
+   * Creates an empty schedule.
    *
-   * @param roundPause the PIR client's pause after each round trip, in milliseconds; also the unit of the delays
-   *   between PIR batches
+   * @param roundPause the client's pause after each round trip, in milliseconds; also the unit of the delays between
+   *   waves
    */
   constructor(
     roundPause: number,
@@ -69,8 +68,8 @@ export class Schedule {
   }
 
   /**
-   * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup.
-   * Queued calls of one function become a portfolio once they are large enough together.
+   * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a lookup. Queued
+   * calls of one function become a portfolio once they are large enough together.
    */
   update(call: ScheduledCall): void {
     this.trackOf(call).update(call);
@@ -90,16 +89,16 @@ export class Schedule {
   }
 
   /**
-   * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
-   * the servers cannot tell that the cache answered the call.
+   * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy waves, so the
+   * parties cannot tell that the cache answered the call.
    */
   close(call: ScheduledCall): void {
     this.trackOf(call).close(call);
   }
 
   /**
-   * Moves queued RPC calls for "latest" to the new latest block. PIR lookups at the old block would tell the servers
-   * when the calls arrived.
+   * Moves queued RPC calls for "latest" to the new latest block. Waves at the old block would tell the parties when the
+   * calls arrived.
    */
   moveLatest(latest: Block): void {
     this.ordinary.moveLatest(latest);
@@ -107,8 +106,8 @@ export class Schedule {
   }
 
   /**
-   * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. A wave that is to be sent
-   * counts as in flight until the burst is told its outcome.
+   * Advances a track, and returns whether to send a wave or wait. A wave that is to be sent counts as in flight until
+   * the burst is told its outcome.
    */
   poll(kind: TrackKind, now: number): Step {
     const step = this.advance(kind, now);
@@ -139,8 +138,8 @@ export class Schedule {
   }
 
   /**
-   * Delays a large RPC request's next PIR batch while a burst (series of batches) for small requests is using the
-   * bandwidth. The delayed batch waits for at most one burst, so large requests do not starve.
+   * Delays a large RPC request's next wave while a burst for small requests is using the bandwidth. The delayed wave
+   * waits for at most one burst, so large requests do not starve.
    */
   private yieldToSmallBurst(step: Step): Step {
     if (typeof step === 'number') {
@@ -155,9 +154,9 @@ export class Schedule {
 
   private tryStart(kind: TrackKind, now: number): Step {
     const other = this.ordinary.burst ?? this.portfolios.burst;
-    // Wait for the other queue of RPC calls to finish its series of PIR batches. "latest" advances only when both
-    // queues are idle. And if that series got a corrupt answer, starting now would bypass the back-off, which limits
-    // how often a malicious server can probe what the wallet reads.
+    // Wait for the other track to finish its burst. "latest" advances only when both tracks are idle. And if that burst
+    // got a corrupt answer, starting now would bypass the back-off, which limits how often a malicious party can probe
+    // what the wallet reads.
     if ((kind === 'portfolios' && this.hasPortfolioEnded) || other?.hasWrongSeal) {
       return Infinity;
     }

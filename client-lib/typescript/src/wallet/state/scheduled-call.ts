@@ -2,8 +2,8 @@ import type { Block } from '../../read/account.js';
 import { type CallSize, MAX_ORDINARY } from './call-size.js';
 
 /**
- * The burst (series of PIR batches) that an RPC call must trigger even if the cache can answer the call. The burst
- * hides cache hits from the servers.
+ * The burst that an RPC call must trigger even if the cache can answer the call. The burst hides cache hits from the
+ * parties.
  *
  * `without code`: no bytecode lookups. For the user's first call to each function of a preloaded contract.
  *
@@ -12,7 +12,7 @@ import { type CallSize, MAX_ORDINARY } from './call-size.js';
  */
 export type RequiredBurst = 'none' | 'without code' | 'with code';
 
-/** What the scheduler of PIR lookups knows about one RPC call. */
+/** What the scheduler knows about one RPC call. */
 export class ScheduledCall {
   /**
    * Whether this RPC call reads many contracts or slots, alone or together with other queued calls, as in a scan of
@@ -22,10 +22,7 @@ export class ScheduledCall {
   isOpen = true;
   isWaiting = false;
   needsCode = false;
-  /**
-   * How many accounts and slots the RPC call still needs from listed contracts (well-known ones, preloaded without
-   * PIR).
-   */
+  /** How many accounts and slots the RPC call still needs from public contracts. */
   listedNeeds = 0;
   /** How many slots the cache lacks among the call's last needs and guesses, also while the call runs. */
   lack = 0;
@@ -35,14 +32,14 @@ export class ScheduledCall {
   rounds = 0;
   /** How many accounts, slots and bytecodes the RPC call lacked when it last began to wait. */
   roundSize = 0;
-  /** How many bursts (series of PIR batches) the RPC call has asked for new state. */
+  /** How many bursts the RPC call has asked for new state. */
   bursts = 0;
   /** Whether the RPC call was the user's first to one of its functions. */
   readonly isNew: boolean;
   readonly openedAt: number;
   private countedRound = -1;
 
-  /** @param since the time at which the RPC call began to need PIR lookups, in milliseconds */
+  /** @param since the time at which the RPC call began to need lookups, in milliseconds */
   constructor(
     public block: Block,
     readonly followsLatest: boolean,
@@ -77,8 +74,8 @@ export class ScheduledCall {
   }
 
   /**
-   * Records whether the RPC call is waiting for a PIR lookup, whether it needs bytecode, and how many items of state it
-   * needs from listed contracts (well-known ones, preloaded without PIR).
+   * Records whether the RPC call is waiting for a lookup, whether it needs bytecode, and how many items of state it
+   * needs from public contracts.
    */
   setWaiting(forLookup: boolean, forCode: boolean, forListed: number, now: number): void {
     if (!this.wantsBurst) {

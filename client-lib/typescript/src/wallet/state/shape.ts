@@ -1,22 +1,22 @@
 import type { WaveShape } from '../../read/wave.js';
 
-/** The padded size and the timing of waves (batches of PIR lookups). The servers can see a wave's shape. */
+/** The padded size and the timing of waves. The parties can see a wave's shape. */
 export interface Shape {
   /** The capacities that the waves of a part take in turn. Any codes are in the first, and the slots in the last. */
   readonly capacities: readonly WaveShape[];
   /** The same for wide waves, which only small shapes have. */
   readonly wide?: readonly WaveShape[];
   /**
-   * Minimum number of PIR batches for the user's first call to a contract function. The minimum hides from the servers
-   * how many batches the call really needs.
+   * Minimum number of waves for the user's first call to a contract function. The minimum hides from the parties how
+   * many waves the call really needs.
    */
   readonly minLength: number;
   /**
-   * Pause between two PIR batches, in which the EVM finds the state to fetch next. In multiples of `roundPause`, the
-   * PIR client's pause after each round trip.
+   * Pause between two waves, in which the EVM finds the state to fetch next. In multiples of `roundPause`, the client's
+   * pause after each round trip.
    */
   readonly gap: number;
-  /** The allowed lengths of a series of PIR batches. Dummy batches pad each series up to one of them. */
+  /** The allowed lengths of a burst. Dummy waves pad each burst up to one of them. */
   readonly lengths: readonly number[];
 }
 
@@ -39,9 +39,8 @@ export const SMALL_WITH_CODE: Shape = {
 const LARGE: Shape = { capacities: [places(16, 32, 0)], minLength: 1, gap: 6, lengths };
 const LARGE_WITH_CODE: Shape = { capacities: [places(16, 32, 8)], minLength: 4, gap: 12, lengths };
 /**
- * The allowed numbers of PIR batches for a portfolio (a bulk read, such as a scan of token balances). The steps are
- * finer than for other reads: a batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8 would
- * cost too much.
+ * The allowed numbers of waves for a portfolio. The steps are finer than for other reads: a wave of 256 slots takes
+ * seconds on a home connection, so padding 5 waves to 8 would cost too much.
  */
 export const PORTFOLIO: Shape = {
   capacities: [places(16, 256, 0)],
@@ -61,7 +60,7 @@ export const hasCode = (shape: Shape): boolean => shape.capacities[0].codes > 0;
 export const slotsOf = (shape: Shape): number => shape.capacities.at(-1)!.slots;
 export const isSmall = (shape: Shape): boolean => shape === SMALL || shape === SMALL_WITH_CODE;
 
-/** Returns whether PIR batches of size `shape` can also serve RPC calls that need batches of size `other`. */
+/** Returns whether waves of `shape` can also serve RPC calls that need `other`. */
 export function covers(shape: Shape, other: Shape): boolean {
   if (shape === PORTFOLIO || other === PORTFOLIO) {
     return shape === other;

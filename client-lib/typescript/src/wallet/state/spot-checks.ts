@@ -8,9 +8,9 @@ import type { Value } from './value.js';
 import type { WaveFiller } from './wave-filler.js';
 
 /**
- * Audits the PIR servers' unproven state diffs. Lookups that would only pad a PIR batch fetch Merkle proofs of cached
- * accounts and slots instead. The proofs are compared with the cache and then discarded: reusing them would skip later
- * lookups, and so tell the servers how much of the batch was padding. Holds private data.
+ * Audits the parties' change lists, which are unproven. Lookups that would only pad a wave fetch Merkle proofs of
+ * cached accounts and slots instead. The proofs are compared with the cache and then discarded: reusing them would skip
+ * later lookups, and so tell the parties how much of the wave was padding. Holds private data.
  */
 export class SpotChecks {
   /** The cached accounts and slots already picked for an audit by Merkle proof. Cleared once all have had a turn. */
@@ -19,7 +19,7 @@ export class SpotChecks {
   constructor(private readonly cache: StateCache) {}
 
   /**
-   * Fills the spare capacity of a PIR batch with cached accounts and slots, to audit them against fresh Merkle proofs.
+   * Fills the spare capacity of a wave with cached accounts and slots, to audit them against fresh Merkle proofs.
    * Returns those added.
    */
   fill(filler: WaveFiller, block: Block, leaves: readonly Leaf[]): Set<Leaf> {
@@ -41,8 +41,8 @@ export class SpotChecks {
   }
 
   /**
-   * Returns whether a fetched Merkle proof contradicts a cached account or slot that was kept current with change lists
-   * (unproven state diffs from the PIR servers).
+   * Returns whether a fetched Merkle proof contradicts a cached account or slot that was kept current with change
+   * lists.
    */
   contradictsCache(asked: Wave, wave: ProvenWave): boolean {
     const { cache } = this;

@@ -15,7 +15,7 @@ import type { Value } from './value.js';
 
 export type Proof = Account | Slot;
 
-/** Maximum number of cached blocks: the 128 that PIR servers usually serve, plus a few that were reorged out. */
+/** Maximum number of cached blocks: the 128 that parties usually serve, plus a few that were reorged out. */
 const MAX_BLOCKS = 136;
 const MAX_VALUES_OF_A_BLOCK = 16_384;
 const MAX_ENTRIES = 1 << 18;
@@ -26,11 +26,11 @@ interface CachedBlock {
   readonly values: Recent<Leaf, Value>;
   /** A block's parent, and the state diff from the parent to the block. */
   link?: { readonly parent: CachedBlock; readonly writes: BlockWrites } | undefined;
-  /** Whether cached state at this block may derive from a change list (an unproven state diff from the PIR servers). */
+  /** Whether cached state at this block may derive from a change list. */
   dependsOnChangeList?: boolean;
   /**
-   * The accounts and slots preloaded without PIR for well-known contracts. Stored apart from PIR results: if a PIR
-   * result let the preload skip a download, the servers would learn what the user had read.
+   * The accounts and slots preloaded without PIR for public contracts. Stored apart from the results of lookups: if
+   * such a result let the preload skip a download, the parties would learn what the user had read.
    */
   publicLeaves?: PublicLeaves | undefined;
 }
@@ -62,8 +62,8 @@ export function leavesOf(address: Hex, account: Account): Proven[] {
 }
 
 /**
- * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. If an account came from
- * the cache, returns only its fetched slots.
+ * Returns the accounts and slots that a wave fetched with Merkle proofs. If an account came from the cache, returns
+ * only its fetched slots.
  */
 export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven[] {
   const given = new Set<Leaf>(known.map(({ address }) => address));
@@ -84,7 +84,7 @@ export class StateCache {
   private readonly blocks = new Map<Hex, CachedBlock>();
   private readonly proofs = new Recent<string, Proof>(MAX_PROOFS);
   /**
-   * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious server that the wallet
+   * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious party that the wallet
    * reads the account or slot whose proof it corrupted.
    */
   private readonly failures = new Recent<string, MorphogenError>(MAX_PROOFS);
@@ -92,9 +92,9 @@ export class StateCache {
   /**
    * Creates an empty state cache.
    *
-   * @param countsValues whether accounts and slots count towards the cache's size limit. Pass false with constant-rate
-   *   cover traffic: the rate already bounds the cache's growth, and evictions must not reveal user activity. A server
-   *   can detect evicted blocks by announcing an old head and watching which state diffs the wallet fetches again.
+   * @param countsValues whether accounts and slots count towards the cache's size limit. Pass false with cover traffic:
+   *   the rate already bounds the cache's growth, and evictions must not reveal user activity. A party can detect
+   *   evicted blocks by announcing an old head and watching which state diffs the wallet fetches again.
    */
   constructor(
     readonly codes: CodeStore,
@@ -157,16 +157,14 @@ export class StateCache {
     return at !== undefined && isSame(at, from);
   }
 
-  /**
-   * Returns the accounts and slots preloaded without PIR for well-known contracts, if they are cached at this block.
-   */
+  /** Returns the accounts and slots preloaded without PIR for public contracts, if they are cached at this block. */
   publicLeaves(block: Block): PublicLeaves | undefined {
     return this.known(block)?.publicLeaves;
   }
 
   /**
-   * Caches the well-known contracts' preloaded state at a block. If descendant blocks arrived during the preload,
-   * applies their state diffs to cache the contracts' state at those blocks too.
+   * Caches the public contracts' preloaded state at a block. If descendant blocks arrived during the preload, applies
+   * their state diffs to cache the contracts' state at those blocks too.
    */
   setPublicLeaves(block: Block, leaves: PublicLeaves): void {
     const known = this.addBlock(block);
@@ -178,10 +176,7 @@ export class StateCache {
     }
   }
 
-  /**
-   * Returns whether cached state at a block may derive from a change list (an unproven state diff from the PIR
-   * servers).
-   */
+  /** Returns whether cached state at a block may derive from a change list. */
   dependsOnChangeList({ hash }: Block): boolean {
     return this.blocks.get(hash)?.dependsOnChangeList === true;
   }
@@ -193,8 +188,8 @@ export class StateCache {
   }
 
   /**
-   * Caches the state, proofs and proof failures from a wave (batch of PIR lookups). Skips `spotChecked`, the accounts
-   * and slots that were fetched only to audit the cache.
+   * Caches the state, proofs and proof failures from a wave. Skips `spotChecked`, the accounts and slots that were
+   * fetched only to audit the cache.
    */
   add(asked: Wave, proven: ProvenWave, spotChecked: ReadonlySet<Leaf>): void {
     const { block, codes, failures } = proven;
@@ -239,9 +234,9 @@ export class StateCache {
   find(block: Block, leaf: Leaf): Value | undefined {
     if (isCode(leaf)) {
       const account = this.find(block, accountOf(leaf)) as AccountLeaf | undefined;
-      // Returns cached bytecode. Uses code preloaded without PIR only if `account` is on the list of well-known
-      // contracts. A malicious contract on that list can get any address's code preloaded by calling the address. A
-      // skipped PIR lookup would then tell the servers that the user reads that address.
+      // Returns cached bytecode. Uses code preloaded without PIR only if `account` is a public contract. A malicious
+      // public contract can get any address's code preloaded by calling the address. A skipped lookup would then tell
+      // the parties that the user reads that address.
       const listed = account && this.listed.has(accountOf(leaf)) ? this.publicCodes.find(account.codeHash) : undefined;
       return listed ?? (account && this.codes.find(account.codeHash));
     }
@@ -250,9 +245,8 @@ export class StateCache {
   }
 
   /**
-   * Returns the account of a listed contract (a well-known contract, preloaded without PIR). Never returns other
-   * preloaded state: a malicious contract can get any address preloaded, and a skipped PIR lookup would then tell the
-   * servers that the user reads that address.
+   * Returns the account of a public contract. Never returns other preloaded state: a malicious contract can get any
+   * address preloaded, and a skipped lookup would then tell the parties that the user reads that address.
    */
   listedAccount(block: Block, leaf: Leaf): AccountLeaf | undefined {
     return this.publicLeaves(block)

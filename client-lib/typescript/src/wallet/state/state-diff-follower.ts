@@ -10,7 +10,7 @@ import { type StateDiffOutcome, missedList, outcomeOfDigests } from './state-dif
 import type { BlockValues, StateCache } from './state-cache.js';
 import { roundedNumberOf, type StoredValues } from './stored-values.js';
 
-/** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
+/** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh lookups are cheaper. */
 const MAX_BLOCKS = 64;
 /** Stored values are carried through as many blocks as the parties usually serve. */
 const MAX_RESTORING_BLOCKS = 128;
@@ -21,8 +21,8 @@ const QUIET_BLOCKS = 64;
 
 /**
  * Keeps cached state current by downloading every block's whole state diff while the user is active: the block access
- * list (EIP-7928), or else a diff computed by the PIR servers. The downloads never depend on a diff's contents, so they
- * reveal only when the user was active.
+ * list (EIP-7928), or else the change list. The downloads never depend on a diff's contents, so they reveal only when
+ * the user was active.
  */
 export class StateDiffFollower {
   private readonly fetching = new Turns(1);
@@ -52,10 +52,7 @@ export class StateDiffFollower {
     }
   }
 
-  /**
-   * Clears the cache and stops using state diffs computed by the PIR servers. Called when a Merkle proof contradicts
-   * such a diff.
-   */
+  /** Clears the cache and stops using change lists. Called when a Merkle proof contradicts one. */
   distrust(): void {
     this.takesChangeLists = false;
     this.cache.clear();
@@ -133,8 +130,8 @@ export class StateDiffFollower {
   }
 
   /**
-   * Warns the user of a missed state diff, with a rate limit. Stays silent if neither PIR server offers one, as is
-   * normal for servers on older releases.
+   * Warns the user of a missed state diff, with a rate limit. Stays silent if neither party offers one, as is normal
+   * for parties on older releases.
    */
   private reportMiss(outcome: StateDiffOutcome, number: number): void {
     const isUsual = outcome === 'unstated';

@@ -16,8 +16,8 @@ const CAUSES = {
 export type StateDiffOutcome = keyof typeof CAUSES;
 
 /**
- * Compares the digests that the two PIR servers announce for a block's state diff. Returns the problem if one is
- * missing or they differ.
+ * Compares the digests that the two parties announce for a block's state diff. Returns the problem if one is missing or
+ * they differ.
  */
 export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): StateDiffOutcome | undefined {
   if (zero === undefined) {

@@ -6,8 +6,7 @@ import { MAX_ORDINARY } from './call-size.js';
 import { accountOf } from './leaf.js';
 
 /**
- * A warning about a contract that may be signalling to a PIR server by causing cache misses, whose timing the server
- * sees.
+ * A warning about a contract that may be signalling to a party by causing cache misses, whose timing the party sees.
  */
 export interface SuspectContract {
   readonly contract: Hex;
@@ -15,16 +14,16 @@ export interface SuspectContract {
 }
 
 /**
- * The score at which the wallet warns that a contract may be signalling to a PIR server through cache misses.
+ * The score at which the wallet warns that a contract may be signalling to a party through cache misses.
  *
  * A contract gets two points whenever a repeated eth_call reads a new part of that contract's state, so a single proxy
  * upgrade triggers no warning. Each time, the call's `to` contract gets at least one point, because a malicious token
  * in a multicall could spread the blame by reading the other tokens' state.
  */
 const MAX_POINTS = 6;
-/** An honest call needs one burst (series of PIR batches), and a second one if it turns out to lack bytecode. */
+/** An honest call needs one burst, and a second one if it turns out to lack bytecode. */
 const MAX_BURSTS = 2;
-/** A bulk read also changes between sizes of batches, and fills a further burst with each `TARGETS_PER_BURST`. */
+/** A portfolio also changes between shapes of waves, and fills a further burst with each `TARGETS_PER_BURST`. */
 const MAX_PORTFOLIO_BURSTS = 4;
 const TARGETS_PER_BURST = 128;
 const MAX_CONTRACTS = 256;
@@ -32,23 +31,23 @@ const MAX_LEAVES = 4096;
 
 /**
  * Detects contracts that keep reading new state, within one eth_call or when it is repeated. Each cache miss causes
- * visible PIR traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never
- * affects traffic. Holds private data.
+ * visible waves, which give the contract a covert channel to a party. Detection only warns the user, and never affects
+ * traffic. Holds private data.
  */
 export class SuspectContracts {
   private readonly points = new Recent<Hex, number>(MAX_CONTRACTS);
   /**
    * State that earlier runs of a repeated eth_call read, but a later run did not. This state is still cached, so a
-   * contract that reads it again causes no PIR traffic and cannot signal to a server.
+   * contract that reads it again causes no wave and cannot signal to a party.
    */
   private dropped = new Recent<Leaf, true>(MAX_LEAVES);
 
-  /** @param report called once for each contract suspected of signalling to a PIR server through cache misses */
+  /** @param report called once for each contract suspected of signalling to a party through cache misses */
   constructor(private readonly report: (suspect: SuspectContract) => void) {}
 
   /**
-   * Raises the suspicion score of contracts that read new state when an RPC request is repeated. Such reads cause PIR
-   * traffic, which a contract can use to signal to a server.
+   * Raises the suspicion score of contracts that read new state when an RPC request is repeated. Such reads cause
+   * waves, which a contract can use to signal to a party.
    *
    * @param before the state that the same request read last time; empty on the first run
    */
@@ -73,7 +72,7 @@ export class SuspectContracts {
   }
 
   /**
-   * Warns of a contract whose single call has caused too many bursts (series of PIR batches), whose lengths it chooses.
+   * Warns of a contract whose single call has caused too many bursts, whose lengths it chooses.
    *
    * @param needs the state that the call last waited for. If it belongs to one contract of a multicall, that contract
    *   is named too

@@ -5,18 +5,17 @@ import { demandOf } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode, isSmall } from './shape.js';
 
-/** Delay before the first PIR lookups, in milliseconds, so that RPC calls which arrive close together are batched. */
+/** Delay before the first wave, in milliseconds, so that RPC calls which arrive close together share it. */
 const BATCH_WINDOW_MILLIS = 20;
 
 /**
- * Limits of the two queues of RPC calls. Portfolios (bulk reads, such as scans of token balances) have a separate
- * queue, so they never block ordinary calls.
+ * Limits of the two tracks. Portfolios have their own, so they never block ordinary calls.
  *
- * `maxLength` caps the number of PIR batches in a series. The cap is lower for portfolios than for ordinary calls,
- * because portfolio batches are slow and "latest" cannot advance during a series.
+ * `maxLength` caps the number of waves in a burst. The cap is lower for portfolios than for ordinary calls, because
+ * portfolio waves are slow and "latest" cannot advance during a burst.
  *
- * While the EVM is still finding the slots to fetch, the queue postpones the first batch up to `maxHeadStartGaps`
- * times. `headStartGap` is the length of each delay, as a multiple of the PIR client's pause between round trips.
+ * While the EVM is still finding the slots to fetch, the track postpones the first wave up to `maxHeadStartGaps` times.
+ * `headStartGap` is the length of each delay, as a multiple of the client's pause between round trips.
  */
 const KINDS = {
   ordinary: { maxLength: 64, headStartGap: 2, maxHeadStartGaps: 16 },
@@ -28,14 +27,14 @@ export type TrackKind = keyof typeof KINDS;
 export const TRACKS: readonly TrackKind[] = ['ordinary', 'portfolios'];
 
 /**
- * The scheduler's instruction to the sender of PIR lookups. A `Burst` (series of batches) means: send its next batch
- * now. A number means: wait until that time, or until the schedule changes.
+ * The scheduler's instruction to the sender of waves. A `Burst` means: send its next wave now. A number means: wait
+ * until that time, or until the schedule changes.
  */
 export type Step = Burst | number;
 
 /**
- * Returns whether to delay a first PIR batch without bytecode until this RPC call has run once in the EVM. That run
- * finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
+ * Returns whether to delay a first wave without bytecode until this RPC call has run once in the EVM. That run finds
+ * the slots to fetch. A wave sent before the run would hold only dummy lookups.
  */
 const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio, size }: ScheduledCall): boolean =>
   isExecuting && (requiredBurst === 'with code' ? size.listed > 0 : requiredBurst !== 'none' || isInPortfolio);
@@ -45,13 +44,10 @@ const pendingOf = (calls: readonly ScheduledCall[]): ScheduledCall[] => calls.fi
 const callsAt = (calls: readonly ScheduledCall[], block: Block): ScheduledCall[] =>
   calls.filter((call) => isSame(call.block, block));
 
-/**
- * A queue of RPC calls, served by one burst (series of padded batches of PIR lookups) at a time. Times are in
- * milliseconds.
- */
+/** A queue of RPC calls, served by one burst at a time. Times are in milliseconds. */
 export class Track {
   burst: Burst | undefined;
-  /** RPC calls not assigned to the current burst (series of PIR batches), oldest first. */
+  /** RPC calls not assigned to the current burst, oldest first. */
   private queue = new Set<ScheduledCall>();
   private headStartGaps = 0;
   private headStartUntil = -Infinity;
@@ -65,7 +61,7 @@ export class Track {
     return this.queue.size + (this.burst?.calls.size ?? 0);
   }
 
-  /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
+  /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a lookup. */
   update(call: ScheduledCall): void {
     if (this.burst?.calls.has(call)) {
       if (this.burst.canServe(call)) {
@@ -73,8 +69,8 @@ export class Track {
       }
       this.burst.calls.delete(call);
     }
-    // After a miss in the code cache, send a full padded series of PIR batches, as for a first-time RPC call. An
-    // unpadded batch count would tell the servers how far the call ran before it needed the bytecode.
+    // After a miss in the code cache, send a fully padded burst, as for a first-time RPC call. An unpadded wave count
+    // would tell the parties how far the call ran before it needed the bytecode.
     if (call.needsCode) {
       call.requiredBurst = 'with code';
     }
@@ -82,8 +78,8 @@ export class Track {
   }
 
   /**
-   * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
-   * the servers cannot tell that the cache answered the call.
+   * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy waves, so the
+   * parties cannot tell that the cache answered the call.
    */
   close(call: ScheduledCall): void {
     call.setWaiting(false, false, 0, call.since);
@@ -107,10 +103,7 @@ export class Track {
     this.queue.delete(call);
   }
 
-  /**
-   * Advances the current burst (series of PIR batches), and returns whether to send or wait; undefined if the burst has
-   * ended.
-   */
+  /** Advances the current burst, and returns whether to send or wait; undefined if the burst has ended. */
   advance(now: number, beside: Burst | undefined): Step | undefined {
     const burst = this.burst!;
     if (burst.flights.count > 0 && !burst.canOverlap) {
@@ -134,9 +127,7 @@ export class Track {
     }
   }
 
-  /**
-   * Starts a burst of PIR lookups for the queued RPC calls. If it is too early for that, returns when to try again.
-   */
+  /** Starts a burst for the queued RPC calls. If it is too early for that, returns when to try again. */
   tryStart(now: number, notBefore: number, beside: Burst | undefined): Step {
     const eligible = this.eligible(beside);
     const [first] = pendingOf(eligible).sort((one, other) => one.since - other.since);
@@ -162,10 +153,7 @@ export class Track {
     return this.burst;
   }
 
-  /**
-   * Ends the current burst (series of PIR batches) and returns it. Its unfinished RPC calls go back to the front of the
-   * queue.
-   */
+  /** Ends the current burst and returns it. Its unfinished RPC calls go back to the front of the queue. */
   finish(): Burst {
     const ended = this.burst!;
     this.burst = undefined;
@@ -175,8 +163,8 @@ export class Track {
   }
 
   /**
-   * Moves the queued RPC calls into the current burst (series of PIR batches). If any call needs another block or does
-   * not fit the burst, moves none, so that no call overtakes another.
+   * Moves the queued RPC calls into the current burst. If any call needs another block or does not fit the burst, moves
+   * none, so that no call overtakes another.
    */
   private admitQueued(burst: Burst, eligible: readonly ScheduledCall[]): void {
     const [calls, pending] = [callsAt(eligible, burst.block), pendingOf(eligible)];

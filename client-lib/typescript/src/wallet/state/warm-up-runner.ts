@@ -5,8 +5,7 @@ import type { EncodedTraces } from '../evm/warm-up-trace.js';
 import type { Value } from './value.js';
 
 /**
- * Runs warm-ups: sample calls to a well-known contract that find the state to preload for it, such as a proxy's
- * implementation. These reads bypass PIR, so they must depend only on the contracts and the block, never on the user.
+ * Runs warm-ups. Their reads bypass PIR, so they must depend only on the contracts and the block, never on the user.
  */
 export interface WarmUpRunner {
   /**

@@ -7,10 +7,7 @@ import { accountOf, isCode, slotOf } from './leaf.js';
 import { MAX_COUNTED_MISSES } from './pending-read.js';
 import type { StateCache } from './state-cache.js';
 
-/**
- * Builds one wave (fixed-size batch of PIR lookups) from accounts, slots and code, in the order offered, until it is
- * full. Holds private data.
- */
+/** Builds one wave from accounts, slots and code, in the order offered, until it is full. Holds private data. */
 export class WaveFiller {
   private readonly slots = new Map<Hex, Set<Hex>>();
   private readonly known = new Map<Hex, Account>();
@@ -47,16 +44,16 @@ export class WaveFiller {
   }
 
   /**
-   * Adds a PIR lookup for each uncached account, slot or bytecode in `leaves`, while the batch has room. A slot or code
-   * that finds a place although the accounts' places are taken shows that its account is cached. So after some
-   * refusals, only public contracts are tried.
+   * Adds a lookup for each uncached account, slot or bytecode in `leaves`, while the wave has room. A slot or code that
+   * finds a place although the accounts' places are taken shows that its account is cached. So after some refusals,
+   * only public contracts are tried.
    */
   offer(leaves: readonly Leaf[], withProofs = false): void {
     const { shape, block, cache } = this;
     const maxAwaiting = this.awaitingRoot.size + MAX_COUNTED_MISSES;
     let refusals = 0;
     for (const wanted of leaves) {
-      // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the code is
+      // If this wave has no room for bytecode, fetch the account instead: its code hash shows whether the code is
       // cached.
       const leaf = isCode(wanted) && shape.codes === 0 ? accountOf(wanted) : wanted;
       const [account, slot] = [accountOf(leaf), slotOf(leaf)];
@@ -83,7 +80,7 @@ export class WaveFiller {
     }
   }
 
-  /** Returns the accounts and slots added to this batch of PIR lookups so far. */
+  /** Returns the accounts and slots added to this wave so far. */
   leaves(): Leaf[] {
     return [...this.slots].flatMap(([account, slots]) => [
       ...(this.known.has(account) ? [] : [account]),
@@ -120,7 +117,7 @@ export class WaveFiller {
   }
 
   /**
-   * Reserves a lookup of the leaf's account in the PIR batch; returns false if there is no room. A slot or bytecode is
+   * Reserves a lookup of the leaf's account in the wave; returns false if there is no room. A slot or bytecode is
    * verified against its account, so it needs the account lookup unless the account and storage root are cached at this
    * block.
    */

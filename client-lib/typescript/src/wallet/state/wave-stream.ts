@@ -16,7 +16,7 @@ export const MAX_WAIT = 600_000;
 export const TIMEOUT_MESSAGE = 'The parties have not answered in time.';
 
 /**
- * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. RPC requests for
+ * Returns whether an error means that the parties no longer serve the block, as after a reorg. RPC requests for
  * "latest" are then retried.
  */
 export function isBlockUnavailable(error: unknown): boolean {
@@ -33,12 +33,10 @@ function closed(): Error {
 
 /**
  * Holds the RPC requests that are waiting for state, and wakes each request when its state arrives. A subclass decides
- * when to send waves (batches of PIR lookups). Holds private data.
+ * when to send waves. Holds private data.
  */
 export abstract class WaveStream {
-  /**
-   * How many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer block.
-   */
+  /** How many times an RPC request for "latest" may run. The request restarts when waves move to a newer block. */
   abstract readonly maxAttempts: number;
   /** The open RPC requests, oldest first. */
   protected readonly reads = new Map<ScheduledCall, PendingRead>();
@@ -50,7 +48,7 @@ export abstract class WaveStream {
     protected readonly clock: Clock,
   ) {}
 
-  /** Whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered. */
+  /** Whether waves are under way. Stays true between the waves of a burst. */
   abstract get isRunning(): boolean;
 
   /** Fetches the public data, such as state diffs, that must be cached before an RPC request starts at a block. */
@@ -59,10 +57,10 @@ export abstract class WaveStream {
   /** Returns the error, such as a timeout, with which an RPC request must now stop waiting for state, if any. */
   protected abstract failureOf(read: PendingRead, now: number): Error | undefined;
 
-  /** Tells the scheduler whether an RPC request is still waiting for a PIR lookup. */
+  /** Tells the scheduler whether an RPC request is still waiting for a lookup. */
   protected abstract update(read: PendingRead, now: number): void;
 
-  /** Called before an RPC call is registered for PIR lookups. May throw to reject the call. */
+  /** Called before an RPC call is registered for lookups. May throw to reject the call. */
   protected onAdded(_call: ScheduledCall): void {}
 
   protected onRemoved(_call: ScheduledCall): void {}
@@ -105,8 +103,8 @@ export abstract class WaveStream {
   }
 
   /**
-   * Cancels an RPC request whose client has disconnected. PIR batches already scheduled are still sent, with dummy
-   * lookups, so the servers do not see the cancellation.
+   * Cancels an RPC request whose client has disconnected. Waves already scheduled are still sent, with dummy lookups,
+   * so the parties do not see the cancellation.
    */
   abandon(read: PendingRead): void {
     read.isAbandoned = true;

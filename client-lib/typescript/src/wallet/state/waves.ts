@@ -18,14 +18,14 @@ const MAX_PREFETCHED = 512;
 export interface FilledWave {
   readonly block: Block;
   readonly wave: Wave;
-  /** All accounts and slots that this PIR batch looks up, including those fetched only to audit the cache. */
+  /** All accounts and slots that this wave looks up, including those fetched only to audit the cache. */
   readonly leaves: readonly Leaf[];
   readonly spotChecked: ReadonlySet<Leaf>;
   /** The slots that fail with their account's proof. A call that waited on would cause another burst. */
   readonly awaitingRoot: readonly Leaf[];
 }
 
-/** Assembles and sends waves (fixed-size batches of PIR lookups), and caches the proven results. Holds private data. */
+/** Assembles and sends waves, and caches the proven results. Holds private data. */
 export class Waves {
   readonly outages: OutageWatch;
   private readonly spotChecks: SpotChecks;
@@ -41,14 +41,14 @@ export class Waves {
     this.spotChecks = new SpotChecks(cache);
   }
 
-  /** Returns a builder for a new wave (batch of PIR lookups), which skips the state in `excluded`. */
+  /** Returns a builder for a new wave, which skips the state in `excluded`. */
   filler(shape: WaveShape, block: Block, excluded: Pick<ReadonlySet<Leaf>, 'has'>): WaveFiller {
     return new WaveFiller(shape, block, this.cache, excluded);
   }
 
   /**
-   * Fills a wave (batch of PIR lookups) in this order: state that RPC requests are waiting for, state that the requests
-   * may need later, recently read state, and cached state to audit. The request that lacks the fewest items goes first.
+   * Fills a wave in this order: state that RPC requests are waiting for, state that the requests may need later,
+   * recently read state, and cached state to audit. The request that lacks the fewest items goes first.
    *
    * @param prefetches whether to include the recently read state
    */
@@ -66,10 +66,10 @@ export class Waves {
     return { block: filler.block, wave: filler.wave(replica), leaves: filler.leaves(), spotChecked, awaitingRoot };
   }
 
-  /** Sends a wave (batch of PIR lookups) to both servers. Throws if an answer is missing. */
+  /** Sends a wave to both parties. Throws if an answer is missing. */
   async send(block: Block, wave: Wave): Promise<ProvenWave> {
     const proven = await this.outages.watch(() => this.parties.wave(block, wave));
-    // The proofs were checked against a state root that the servers supplied. That root must match the root that the
+    // The proofs were checked against a state root that the parties supplied. That root must match the root that the
     // wallet already knows for this block.
     if (!isSame(proven.block, block)) {
       throw contradicted(block.number);
@@ -78,8 +78,8 @@ export class Waves {
   }
 
   /**
-   * Checks the cache against the Merkle proofs that a wave (batch of PIR lookups) fetched, then caches the fetched
-   * state. The caller must have verified the checksums of the PIR answers.
+   * Checks the cache against the Merkle proofs that a wave fetched, then caches the fetched state. The caller must have
+   * verified the checksums of the answers.
    */
   cacheResults({ wave, spotChecked, awaitingRoot }: FilledWave, proven: ProvenWave): void {
     if (this.spotChecks.contradictsCache(wave, proven)) {

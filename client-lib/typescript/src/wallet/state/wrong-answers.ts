@@ -1,12 +1,12 @@
-// Errors that tell the user about invalid answers from a PIR server.
+// Errors that tell the user about invalid answers from a party.
 import { MorphogenError } from '../../failure.js';
 
 const ADVICE = 'If it lasts, inform both operators, without saying what you read.';
 
 /**
- * Returns the error message for a PIR answer that failed its checksum (seal).
+ * Returns the error message for an answer with a wrong seal.
  *
- * @param leftMillis the time until PIR lookups resume; 0 to leave it out of the message
+ * @param leftMillis the time until waves resume; 0 to leave it out of the message
  */
 export function wrongSeal(leftMillis = 0): MorphogenError {
   const backOff = `Lookups go on in ${Math.ceil(leftMillis / 1000)} s, at other replicas, or when the user says so. `;

@@ -5,7 +5,7 @@ import { EvmClient, type EvmWorker } from './evm-client.js';
 
 /**
  * Runs the provider's calls in a Worker if one can be made, and otherwise on this thread. This thread also serves the
- * connections, so a PIR server can notice when a call keeps it busy.
+ * connections, so a party can notice when a call keeps it busy.
  */
 export class ProviderEvm {
   private readonly local: Evm;
