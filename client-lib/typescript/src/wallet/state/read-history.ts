@@ -47,11 +47,18 @@ export class ReadHistory {
    * without PIR.
    */
   newest(maxCount: number): Leaf[] {
-    return [...this.reads]
-      .reverse()
-      .flatMap(([, leaves]) => leaves)
-      .filter((leaf) => !isCode(leaf))
-      .slice(0, maxCount);
+    const newest: Leaf[] = [];
+    for (const [, leaves] of [...this.reads].reverse()) {
+      for (const leaf of leaves) {
+        if (newest.length >= maxCount) {
+          return newest;
+        }
+        if (!isCode(leaf)) {
+          newest.push(leaf);
+        }
+      }
+    }
+    return newest;
   }
 
   /** Records a finished RPC request and the state that it read. */
