@@ -449,9 +449,10 @@ public final class MorphogenClient implements AutoCloseable {
     }
 
     /**
-     * Lets the client go on after three corrupted answers within a day. Until this call, all lookups fail. Call it only
-     * because the user decides so, never by itself: what a client does after a corrupted answer can tell the party that lies
-     * whether it has guessed what was looked up.
+     * Lifts the block on lookups that follows three corrupted answers within a day. The block also ends once the first
+     * of the three is a day old, and never applies to waves or plain reads. Call this only when the user decides so,
+     * never automatically: what a client does after a corrupted answer can tell a lying party whether it has guessed
+     * what was looked up.
      */
     public void resume() {
         lookups.corruption().reset();

@@ -48,8 +48,8 @@ import org.morphogen.server.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
 /**
- * An Ethereum JSON-RPC endpoint for wallets and light clients. It reads state by private information retrieval (PIR).
- * It keeps at most {@value #MAX_CONNECTIONS} connections open, and closes idle or slow ones.
+ * An Ethereum JSON-RPC endpoint for wallets and light clients. It reads state privately from the two parties. It keeps
+ * at most {@value #MAX_CONNECTIONS} connections open, and closes idle or slow ones.
  */
 public final class Gateway implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 256;
@@ -102,10 +102,10 @@ public final class Gateway implements AutoCloseable {
 
     /**
      * Starts a gateway. If a dependency is unavailable, the gateway logs the problem and keeps retrying in the
-     * background. The dependencies are the PIR servers, the EVM, and the user's light client or node.
+     * background. The dependencies are the parties, the EVM, and the sources of headers.
      *
      * @param named the settings that name the parties, which the dashboard shows before they have answered
-     * @param connect opens a client to both PIR servers. The gateway retries a failed attempt, and closes the client at
+     * @param connect opens a client to both parties. The gateway retries a failed attempt, and closes the client at
      *     shutdown
      */
     public static Gateway start(

@@ -25,14 +25,13 @@ import org.morphogen.transport.Endpoint;
  * @param listen the host and port to listen on
  * @param secret a secret URL path that callers must know, if any
  * @param origins the web origins that may call (CORS)
- * @param chainId the chain id that the user has given; empty to take it from the two PIR servers
- * @param peers the Ethereum nodes to use besides the PIR servers
+ * @param chainId the chain id that the user has given; empty to take it from the two parties
+ * @param peers the execution clients to use besides the parties
  * @param evm how to start the local EVM; empty disables eth_call and related methods
  * @param folder the data directory, for relayed transactions, the EVM and checkpoints
  * @param remembered what else to persist there
- * @param roundPause the PIR client's pause after each round trip; the gap between batches of lookups is a multiple of
- *     this pause
- * @param publicContracts the well-known contracts that are read without PIR, by chain id
+ * @param roundPause the pause after each round trip; the gap between waves is a multiple of this pause
+ * @param publicContracts the public contracts, by chain id
  */
 public record GatewaySettings(
         Endpoint listen,
@@ -50,13 +49,13 @@ public record GatewaySettings(
     private static final Duration DEFAULT_ROUND_PAUSE = Duration.ofMillis(20);
 
     /**
-     * The Ethereum nodes that the gateway uses besides the PIR servers.
+     * The execution clients that the gateway uses besides the parties.
      *
      * @param upstream an execution client that serves old blocks, and so sees which blocks the wallet requests
      * @param relay an execution client that broadcasts the user's transactions
      * @param headers an execution client that is trusted to identify the canonical chain
      * @param consensus a consensus client, by which the light client identifies the canonical chain
-     * @param proxy which of these nodes are called through a SOCKS proxy
+     * @param proxy which of these execution clients are called through a SOCKS proxy
      */
     public record Peers(
             Optional<URI> upstream,
@@ -83,7 +82,7 @@ public record GatewaySettings(
      */
     public record Evm(Path launcher, Optional<String> fork) {}
 
-    /** Returns settings for a test chain: no limit on the latest block's age, and all contracts read through PIR. */
+    /** Returns settings for a test chain: no limit on the latest block's age, and all contracts read privately. */
     public static GatewaySettings forTestChain(Endpoint listen, long chainId, Peers peers, Path launcher, Path folder) {
         return new GatewaySettings(
                 listen,
@@ -106,8 +105,8 @@ public record GatewaySettings(
     }
 
     /**
-     * Returns a status message that says whether cover traffic is on. Without cover traffic, the PIR servers see when
-     * the wallet reads state.
+     * Returns a status message that says whether cover traffic is on. Without cover traffic, the parties see when the
+     * wallet reads state.
      */
     String coverDescription() {
         return head.cover()

@@ -78,8 +78,8 @@ final class WalletNode implements AutoCloseable {
     private final boolean trustsChangeLists;
 
     /**
-     * The wallet's external dependencies: the two PIR servers ({@code parties}), the user's own node
-     * ({@code sources}), the light client, the RPC providers for old blocks and for sending transactions, and the EVM.
+     * The wallet's external dependencies: the two parties, the user's own execution client ({@code sources}), the light
+     * client, the upstream, the relay, and the EVM.
      */
     record Peers(
             Parties parties,
@@ -227,20 +227,17 @@ final class WalletNode implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts fetching new blocks from the PIR servers (parties); the future completes when the fetches end. Call
-     * periodically.
-     */
+    /** Starts fetching new blocks from the parties; the future completes when the fetches end. Call periodically. */
     CompletableFuture<Void> followParties() throws InterruptedException {
-        // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
-        // would pause block fetches. The PIR servers would learn from the pause when the lookups end.
+        // Follow the real chain head. The wallet holds "latest" during a burst, so following "latest" would pause block
+        // fetches. The parties would learn from the pause when the burst ends.
         Optional<BlockInfo> latest = head.unheld();
         return latest.isPresent() ? followParties(latest.get()) : CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Fetches new blocks and their state diffs from the PIR servers when constant-rate cover traffic is on. The wallet
-     * reports a block as "latest" only after fetching the block's state diff.
+     * Fetches new blocks and their state diffs from the parties when cover traffic is on. The wallet reports a block as
+     * "latest" only after fetching the block's state diff.
      */
     CompletableFuture<Void> followWithCoverTraffic(CoverStream cover) throws InterruptedException {
         Optional<Head> newest = head.found();
@@ -291,8 +288,8 @@ final class WalletNode implements AutoCloseable {
     }
 
     /**
-     * Handles a new chain head: prefetches blocks from the upstream RPC provider, and looks for the user's pending
-     * transactions. Call from one thread only.
+     * Handles a new chain head: prefetches blocks from the upstream, and looks for the user's pending transactions.
+     * Call from one thread only.
      */
     void followBlocks(BlockInfo latest) throws InterruptedException {
         if (chainId.problem().isPresent()) {

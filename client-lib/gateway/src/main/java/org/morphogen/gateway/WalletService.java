@@ -106,8 +106,8 @@ final class WalletService implements AutoCloseable {
         node.lightClient().ifPresent(source -> repeat("finality", FINALITY_POLL, source::followFinality));
         repeat("lag-watch", LAG_POLL, node.state()::watchLag);
         repeat("private-state", HEALTH_POLL, node.state()::tick);
-        // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
-        // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.
+        // Follow the real chain head. The wallet holds "latest" during a burst, so following "latest" would pause block
+        // fetches. The upstream would learn from the pause when the wallet reads state.
         followHead("block-follower", ChainHead::unheld, node::followBlocks);
         node.state().bursts().ifPresent(this::start);
         node.state().cover().ifPresent(this::start);
@@ -133,8 +133,8 @@ final class WalletService implements AutoCloseable {
             var _ = threads.awaitTermination(WAVES_STOP_SECONDS, TimeUnit.SECONDS);
         });
         repeat("waves", Duration.ZERO, () -> bursts.sendNextWave(threads));
-        // Fetch the state of well-known contracts, without PIR, on a timer and at each new block. A fetch on demand
-        // would tell the PIR servers when the user makes a call.
+        // Fetch the state of public contracts in the clear, on a timer and at each new block. A fetch on demand would
+        // tell the parties when the user makes a call.
         HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);
         repeat("public-contracts", Duration.ZERO, () -> {
             var _ = latest.await(HEAD_POLL);
@@ -142,7 +142,7 @@ final class WalletService implements AutoCloseable {
         });
         followHead("list-follower", ChainHead::last, node.state().stateDiffs()::follow);
         // Fetch each new block as soon as it appears, as log searches and subscriptions do. If this task lagged behind,
-        // a prompt fetch would tell the PIR servers that the user has a search or subscription open.
+        // a prompt fetch would tell the parties that the user has a search or subscription open.
         HeadChanges newBlocks = new HeadChanges(node.head(), ChainHead::unheld);
         repeat("party-blocks", Duration.ZERO, () -> {
             var _ = newBlocks.await(HEAD_POLL);

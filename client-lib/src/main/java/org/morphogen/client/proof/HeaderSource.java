@@ -6,8 +6,8 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Tells the state root of a block. Proofs are checked against it, so the application must trust the source: its own
- * Ethereum node, a light client, or a block that it has checked itself. The source sees only which blocks are looked up,
- * which is no secret.
+ * execution client, a light client, or a block that it has checked itself. The source sees only which blocks are looked
+ * up, which is no secret.
  */
 @FunctionalInterface
 public interface HeaderSource {

@@ -19,9 +19,9 @@ import org.morphogen.server.ethereum.HeaderFields;
  * contain the schedule. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every
  * schedule that Ethereum has used is a candidate.
  *
- * @param stated supplies the current blob schedule, if both PIR servers report the same schedule
- * @param trustsParties whether to accept a reported schedule that matches no known fork. True if the user runs neither
- *     a light client nor a node, and so already trusts the PIR servers for chain data
+ * @param stated supplies the current blob schedule, if both parties report the same schedule
+ * @param trustsParties whether to accept a reported schedule that matches no known fork. True if the user has no source
+ *     of headers, and so already trusts the parties for chain data
  */
 public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> stated, boolean trustsParties) {
     static final long GAS_PER_BLOB = 1 << 17;
@@ -46,7 +46,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     /** Activation times, in Unix seconds, of the forks that changed blob pricing without adding a header field. */
     private record ForkTimes(long osaka, long bpo1, long bpo2) {}
 
-    /** Uses only the blob schedules of known forks, and ignores the schedule that the PIR servers report. */
+    /** Uses only the blob schedules of known forks, and ignores the schedule that the parties report. */
     BlobPrices(long chainId) {
         this(chainId, Optional::empty, false);
     }
@@ -107,8 +107,8 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
 
     /**
      * Returns the block's blob base fee. Computes a candidate fee for each possible blob schedule, and keeps the
-     * candidates that match every fee reported by the RPC provider. Returns no fee unless exactly one candidate
-     * remains. An unknown fork can leave no candidate.
+     * candidates that match every fee reported by the upstream. Returns no fee unless exactly one candidate remains. An
+     * unknown fork can leave no candidate.
      */
     Optional<BigInteger> of(BlockHeader header, List<JsonNode> sent) {
         List<BigInteger> matching = candidatePrices(header).stream()
@@ -118,7 +118,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Parses the blob base fee that an RPC provider reported for the next block; empty if the fee is malformed, or more
+     * Parses the blob base fee that an upstream reported for the next block; empty if the fee is malformed, or more
      * than twice the blob base fee of {@code header}.
      */
     Optional<BigInteger> next(BlockHeader header, JsonNode sent) {
@@ -147,7 +147,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
 
     /**
      * Returns the blob schedules that may apply to a block. Considers the schedules of known forks and the schedule
-     * that the PIR servers report.
+     * that the parties report.
      */
     private List<BlobSchedule> schedules(BlockHeader header) {
         List<BlobSchedule> known = knownSchedules(header);

@@ -11,9 +11,9 @@ import org.morphogen.gateway.cache.Recent;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Caches blocks from the upstream RPC provider, in aligned ranges of 64. The cache evicts only whole ranges, because a
- * partial refetch would show the provider which blocks the user wants. The cache never evicts recent ranges, because a
- * refetch for the user's receipt would show the provider when the user's transaction was mined. Thread-safe.
+ * Caches blocks from the upstream, in aligned ranges of 64. The cache evicts only whole ranges, because a partial
+ * refetch would show the provider which blocks the user wants. The cache never evicts recent ranges, because a refetch
+ * for the user's receipt would show the provider when the user's transaction was mined. Thread-safe.
  */
 final class BlockCache {
     /** Estimates memory use: a mainnet block with its receipts takes about gasUsed / GAS_PER_BYTE bytes. */

@@ -9,9 +9,9 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. A timer retries
- * failed fetches of recent receipts. Retries driven by the wallet's polling would stop once the wallet had its receipt,
- * and so show the provider which block holds the user's transaction. Thread-safe.
+ * Fetches either block bodies or receipts from the upstream, with backoff after failures. A timer retries failed
+ * fetches of recent receipts. Retries driven by the wallet's polling would stop once the wallet had its receipt, and so
+ * show the provider which block holds the user's transaction. Thread-safe.
  */
 final class BlockFetcher<T> {
     /**

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * An inclusive range of block numbers. Except near the chain head, blocks are fetched from the RPC provider in aligned
+ * An inclusive range of block numbers. Except near the chain head, blocks are fetched from the upstream in aligned
  * ranges of {@value #ALIGNED}. The provider then cannot tell which block of a range the user wants.
  */
 public record BlockRange(long first, long last) {

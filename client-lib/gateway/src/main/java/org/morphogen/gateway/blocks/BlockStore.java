@@ -12,13 +12,13 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. Except near the chain head, blocks
- * are fetched in aligned ranges of 64, so the provider cannot tell which block of a range the user wants. Thread-safe.
+ * Fetches, verifies and caches blocks and receipts from the upstream. Except near the chain head, blocks are fetched in
+ * aligned ranges of 64, so the provider cannot tell which block of a range the user wants. Thread-safe.
  */
 public final class BlockStore {
     /**
      * Number of blocks at the chain head that may be fetched individually, since every wallet wants those blocks. All
-     * earlier blocks are fetched in ranges of 64, so the RPC provider cannot tell which block the user wants.
+     * earlier blocks are fetched in ranges of 64, so the upstream cannot tell which block the user wants.
      */
     private static final int SINGLY_FETCHED_BLOCKS = 4;
 
@@ -74,7 +74,7 @@ public final class BlockStore {
     }
 
     /**
-     * Fetches one block without decoy blocks, so the RPC provider sees which block is wanted. Use only for blocks that
+     * Fetches one block without decoy blocks, so the upstream sees which block is wanted. Use only for blocks that
      * reveal nothing about the user, such as {@code latest}.
      */
     public VerifiedBlock single(BlockHeader header) throws InterruptedException {
@@ -82,8 +82,8 @@ public final class BlockStore {
     }
 
     /**
-     * Fetches one block and its receipts without decoy blocks, so the RPC provider sees which block is wanted. Use only
-     * for blocks that reveal nothing about the user, such as {@code latest}.
+     * Fetches one block and its receipts without decoy blocks, so the upstream sees which block is wanted. Use only for
+     * blocks that reveal nothing about the user, such as {@code latest}.
      */
     public BlockReceipts singleWithReceipts(BlockHeader header) throws InterruptedException {
         return receipts.get(header);
@@ -127,7 +127,7 @@ public final class BlockStore {
 
     /**
      * Returns the blocks in which to search for a transaction. For recent blocks, also prefetches any unpruned
-     * receipts. Fetching receipts only after a match would show the RPC provider when the user's transaction was found.
+     * receipts. Fetching receipts only after a match would show the upstream when the user's transaction was found.
      */
     public List<VerifiedBlock> blocksToSearch(BlockInfo newest, BlockRange wanted) throws InterruptedException {
         upstream.setNewest(newest);
@@ -144,9 +144,9 @@ public final class BlockStore {
 
     /**
      * Fetches the wanted blocks. Except near the chain head, also fetches the rest of the aligned 64-block range as
-     * decoys. A transient failure of any block fails the whole range. If failed decoys were ignored, the RPC provider
-     * could identify a wanted block by withholding blocks and watching for a retry. A permanent failure causes no
-     * retry, and so fails only the affected block.
+     * decoys. A transient failure of any block fails the whole range. If failed decoys were ignored, the upstream could
+     * identify a wanted block by withholding blocks and watching for a retry. A permanent failure causes no retry, and
+     * so fails only the affected block.
      */
     private <T> List<Outcome<T>> outcomes(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher)
             throws InterruptedException {
@@ -165,7 +165,7 @@ public final class BlockStore {
     }
 
     /**
-     * Fails early if the RPC provider has pruned this range. Execution clients prune contiguous history, so the range
+     * Fails early if the upstream has pruned this range. Execution clients prune contiguous history, so the range
      * counts as pruned if its first and last non-empty blocks are pruned.
      */
     private <T> void requireUnpruned(List<BlockHeader> range, BlockFetcher<T> fetcher) throws InterruptedException {
@@ -194,7 +194,7 @@ public final class BlockStore {
     }
 
     /**
-     * Searches the RPC provider's blocks in {@code range}, and returns the block that contains the transaction.
+     * Searches the upstream's blocks in {@code range}, and returns the block that contains the transaction.
      * {@code range} must lie within one aligned 64-block range, the unit in which blocks are fetched.
      */
     public Optional<BlockInfo> find(BlockInfo newest, BlockRange range, Bytes32 transaction)
@@ -210,7 +210,7 @@ public final class BlockStore {
     }
 
     /**
-     * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+     * Searches the blocks already fetched from the upstream, canonical or not. Returns the blocks that contain the
      * transaction. Makes no network request.
      */
     public List<BlockInfo> findCached(Bytes32 transaction) {

@@ -11,43 +11,41 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
- * provider. If neither PIR server offers blocks, the provider supplies every block. Routing depends only on block
- * numbers, not on what the user looks for in the blocks. Thread-safe.
+ * Routes block fetches: recent blocks come from the two parties, older ones from the upstream. If neither party offers
+ * blocks, the upstream supplies every block. Routing depends only on block numbers, not on what the user looks for in
+ * the blocks. Thread-safe.
  */
 public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<BlockStore> upstream) {
     public boolean areFromParties() {
         return parties.areServed();
     }
 
-    /** Returns whether the PIR servers, not the RPC provider, supply the blocks from {@code number} onwards. */
+    /** Returns whether the parties, not the upstream, supply the blocks from {@code number} onwards. */
     public boolean isFromParties(BlockInfo latest, long number) {
         return areFromParties() && parties.isInReach(latest, number);
     }
 
     /**
-     * Returns whether the blocks from {@code number} onwards are prefetched from the PIR servers. Reading a prefetched
+     * Returns whether the blocks from {@code number} onwards are prefetched from the parties. Reading a prefetched
      * block causes no extra traffic.
      */
     public boolean isFollowed(BlockInfo latest, long number) {
         return areFromParties() && Math.max(0, number) >= parties.followedFrom(latest);
     }
 
-    /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
+    /** Returns the first block number of the recent range that the wallet may download from the parties. */
     public long firstOfSuffix(BlockInfo latest) {
         return parties.firstOfSuffix(latest);
     }
 
-    /** Throws if the PIR servers cannot supply this block and no upstream RPC provider is configured. */
+    /** Throws if the parties cannot supply this block and no upstream is configured. */
     public void requireSource(BlockInfo latest, long number) {
         if (upstream.isEmpty() && !isFromParties(latest, number)) {
             throw noUpstreamError();
         }
     }
 
-    /**
-     * Returns the error for a block that is too old for the PIR servers, when there is no RPC provider to fall back on.
-     */
+    /** Returns the error for a block that is too old for the parties, when there is no upstream to fall back on. */
     public RpcError noUpstreamError() {
         if (chain.hasCoverTraffic()) {
             return HeaderChain.notCachedError("This needs blocks that are not cached.");
@@ -102,17 +100,17 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns all recent blocks that the wallet may download from the PIR servers, oldest first. A search by block or
-     * transaction hash fetches this whole range, so the servers cannot tell which block matched.
+     * Returns all recent blocks that the wallet may download from the parties, oldest first. A search by block or
+     * transaction hash fetches this whole range, so the parties cannot tell which block matched.
      */
     public List<BlockReceipts> suffix(BlockInfo latest) throws InterruptedException {
         return parties.get(latest, new BlockRange(firstOfSuffix(latest), latest.number()));
     }
 
     /**
-     * Returns the blocks in which to search for a transaction that the user sent. The RPC provider supplies the blocks
-     * only if the PIR servers cannot. {@code wanted} must lie within one aligned 64-block range, the unit in which
-     * blocks are fetched.
+     * Returns the blocks in which to search for a transaction that the user sent. The upstream supplies the blocks only
+     * if the parties cannot. {@code wanted} must lie within one aligned 64-block range, the unit in which blocks are
+     * fetched.
      */
     public List<VerifiedBlock> blocksSinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         if (tryFetchOlderHeaders(latest, wanted.first())) {
@@ -125,7 +123,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /**
      * Returns the receipts of block {@code number}, after a search of the range {@code searched} found the user's
-     * transaction in that block. Uses the same source as the search: the PIR servers or the RPC provider.
+     * transaction in that block. Uses the same source as the search: the parties or the upstream.
      */
     public BlockReceipts receiptsSinceSent(BlockInfo latest, BlockRange searched, long number)
             throws InterruptedException {
@@ -140,7 +138,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /**
      * Returns the canonical header of block {@code number}. Use only to search for a transaction that the user sent: no
-     * other operation may ask the PIR servers for headers more than 256 blocks old.
+     * other operation may ask the parties for headers more than 256 blocks old.
      */
     public BlockHeader headerSinceSent(BlockInfo latest, long number) throws InterruptedException {
         var _ = tryFetchOlderHeaders(latest, number);
@@ -149,8 +147,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /**
      * Returns whether block {@code number} is too old for the wallet's cache of recent blocks, but may still be
-     * downloaded from the PIR servers. If so, also fetches the headers back to the start of that block's aligned
-     * 64-block range.
+     * downloaded from the parties. If so, also fetches the headers back to the start of that block's aligned 64-block
+     * range.
      */
     private boolean tryFetchOlderHeaders(BlockInfo latest, long number) {
         long first = BlockRange.around(number, number).first();
@@ -165,7 +163,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Searches the RPC provider's blocks in {@code range}, and returns the block that contains the transaction.
+     * Searches the upstream's blocks in {@code range}, and returns the block that contains the transaction.
      * {@code range} must lie within one aligned 64-block range, the unit in which blocks are fetched.
      */
     public Optional<BlockInfo> find(BlockInfo latest, BlockRange range, Bytes32 transaction)
@@ -174,7 +172,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+     * Searches the blocks already fetched from the upstream, canonical or not. Returns the blocks that contain the
      * transaction. Makes no network request.
      */
     public List<BlockInfo> findCached(Bytes32 transaction) {
@@ -195,7 +193,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
                 .toList();
     }
 
-    /** Returns the blocks already downloaded from the PIR servers, canonical or not. Makes no network request. */
+    /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */
     public List<BlockReceipts> cached() {
         return parties.cached();
     }

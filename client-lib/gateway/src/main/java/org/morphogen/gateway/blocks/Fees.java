@@ -16,9 +16,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Answers the JSON-RPC fee methods. If the PIR servers supply the needed blocks, fees are computed from those blocks
- * after verification. If not, the upstream RPC provider supplies the fees. Base fees and gas usage always come from
- * verified headers. Thread-safe.
+ * Answers the JSON-RPC fee methods. If the parties supply the needed blocks, fees are computed from those blocks after
+ * verification. If not, the upstream supplies the fees. Base fees and gas usage always come from verified headers.
+ * Thread-safe.
  */
 public final class Fees {
     private static final BigInteger BASE_FEE_CHANGE = BigInteger.valueOf(8);

@@ -13,10 +13,10 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Fetches and caches block headers, verifying each by the parentHash links from a given head block. Recent headers come
- * from the PIR servers, older ones from the upstream RPC provider. Thread-safe.
+ * from the parties, older ones from the upstream. Thread-safe.
  */
 public final class HeaderChain {
-    /** Header cache size: all blocks that the PIR servers store, plus room for new ones that arrive during a search. */
+    /** Header cache size: all blocks that the parties store, plus room for new ones that arrive during a search. */
     private static final int MAX_HEADERS = PartyHistory.MAX_BLOCKS + 2048;
 
     private static final int MAX_NUMBERS = 1 << 16;
@@ -27,7 +27,7 @@ public final class HeaderChain {
     private static final int MAX_SKIPS = 1 << 16;
     /**
      * Blocks up to this far behind the head are verified by following parent hashes from the head. For an older block,
-     * the walk starts at a nearby block hash (an anchor) from the user's light client or node.
+     * the walk starts at a nearby block hash (an anchor) from a source of headers.
      */
     private static final int MAX_UNANCHORED_DEPTH = 4 * BlockRange.ALIGNED;
 
@@ -58,9 +58,8 @@ public final class HeaderChain {
     }
 
     /**
-     * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC
-     *     requests get only prefetched headers and blocks, since a fetch on demand would show the PIR servers that the
-     *     user is active
+     * @param hasCoverTraffic whether the wallet hides user activity behind cover traffic. If so, JSON-RPC requests get
+     *     only prefetched headers and blocks, since a fetch on demand would show the parties that the user is active
      */
     public HeaderChain(
             Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors, boolean hasCoverTraffic) {
@@ -71,8 +70,8 @@ public final class HeaderChain {
     }
 
     /**
-     * Returns whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC requests get only
-     * prefetched headers and blocks, since a fetch on demand would show the PIR servers that the user is active.
+     * Returns whether the wallet hides user activity behind cover traffic. If so, JSON-RPC requests get only prefetched
+     * headers and blocks, since a fetch on demand would show the parties that the user is active.
      */
     public boolean hasCoverTraffic() {
         return hasCoverTraffic;
@@ -102,9 +101,9 @@ public final class HeaderChain {
     }
 
     /**
-     * Returns the number of the block with this hash, canonical or not. A request by hash would show the RPC provider
-     * which block the user wants. The search therefore fetches headers backwards, 64 at a time, and stops at a match or
-     * at block {@code oldest}.
+     * Returns the number of the block with this hash, canonical or not. A request by hash would show the upstream which
+     * block the user wants. The search therefore fetches headers backwards, 64 at a time, and stops at a match or at
+     * block {@code oldest}.
      */
     public Optional<Long> search(BlockInfo newest, Bytes32 hash, long oldest) throws InterruptedException {
         Link at = new Link(newest.number(), newest.hash());
@@ -130,9 +129,7 @@ public final class HeaderChain {
         return at;
     }
 
-    /**
-     * Returns a recent block's header from the cache, or else from the upstream RPC provider; empty if neither has it.
-     */
+    /** Returns a recent block's header from the cache, or else from the upstream; empty if neither has it. */
     public Optional<BlockHeader> header(BlockInfo block) throws InterruptedException {
         Optional<BlockHeader> header = known(block.hash());
         if (header.isEmpty() && upstream.isPresent()) {
@@ -148,8 +145,7 @@ public final class HeaderChain {
 
     /**
      * Returns whether block {@code number} can be verified through parent hashes. The block must be at most
-     * {@code maxBlocks} behind the head, unless the user's light client or node supplies the hash of a nearby
-     * descendant.
+     * {@code maxBlocks} behind the head, unless a source of headers supplies the hash of a nearby descendant.
      */
     public boolean reaches(BlockInfo newest, long number, long maxBlocks) throws InterruptedException {
         return newest.number() - number <= maxBlocks || anchor(newest, number).isPresent();
@@ -194,8 +190,8 @@ public final class HeaderChain {
     }
 
     /**
-     * Fetches the uncached headers back to block {@code first} from the PIR servers. Stops at the first header that the
-     * servers lack.
+     * Fetches the uncached headers back to block {@code first} from the parties. Stops at the first header that the
+     * parties lack.
      */
     synchronized void fetchFromParties(BlockInfo newest, long first) {
         Optional<BlockHeader> oldest = cachedAncestry(newest.hash())
@@ -220,8 +216,8 @@ public final class HeaderChain {
     }
 
     /**
-     * Returns the error for an uncached block when the wallet sends constant-rate cover traffic. Fetching the block on
-     * demand would show the PIR servers that the user is active.
+     * Returns the error for an uncached block when the wallet sends cover traffic. Fetching the block on demand would
+     * show the parties that the user is active.
      */
     public static RpcError notCachedError(String what) {
         return RpcError.failed(
@@ -242,7 +238,7 @@ public final class HeaderChain {
             List<Long> numbers =
                     LongStream.rangeClosed(range.first(), range.last()).boxed().toList();
             Upstream.forAll(numbers, node::header).forEach(one -> one.ifPresent(this::add));
-            // An RPC provider on another fork returns a different block for this number, so fall back to the hash.
+            // An upstream on another fork returns a different block for this number, so fall back to the hash.
             header = known(link.hash()).isPresent() ? known(link.hash()) : node.header(link.hash());
             header.ifPresent(this::add);
         }

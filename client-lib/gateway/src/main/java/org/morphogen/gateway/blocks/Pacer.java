@@ -13,10 +13,9 @@ import java.util.function.Predicate;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * An adaptive rate limiter and priority queue for calls to the upstream RPC provider. After a rate-limit error all
- * calls pause, then resume somewhat below the rate that the provider last accepted. Delays depend only on the
- * provider's responses and the age of the requested blocks, so the provider learns no user secret from the delays.
- * Thread-safe.
+ * An adaptive rate limiter and priority queue for calls to the upstream. After a rate-limit error all calls pause, then
+ * resume somewhat below the rate that the provider last accepted. Delays depend only on the provider's responses and
+ * the age of the requested blocks, so the provider learns no user secret from the delays. Thread-safe.
  */
 final class Pacer {
     private static final int MAX_CONCURRENT = 8;
@@ -26,7 +25,7 @@ final class Pacer {
     private static final long SECOND_MILLIS = 1000;
     private static final long MAX_OWN_PAUSE_MILLIS = 30_000;
     private static final long MAX_PAUSE_MILLIS = 120_000;
-    /** Interval between checks for timed-out JSON-RPC requests during a backoff from the RPC provider's rate limit. */
+    /** Interval between checks for timed-out JSON-RPC requests during a backoff from the upstream's rate limit. */
     private static final long MAX_SLEEP_MILLIS = 500;
 
     /** Maximum gap between RPC calls after the first rate-limit error. Limits the slowdown from a one-off error. */
@@ -37,7 +36,7 @@ final class Pacer {
     private static final double MAX_SLOWING = 4;
     private static final double GAP_HALF_LIFE_MILLIS = 60_000;
 
-    /** The priority of a call to the upstream RPC provider, highest first. */
+    /** The priority of a call to the upstream, highest first. */
     enum Rank {
         /** RPC calls for fee data and for blocks near the chain head. */
         URGENT,
@@ -174,7 +173,7 @@ final class Pacer {
     }
 
     /**
-     * Returns the minimum gap between RPC calls, in milliseconds. The gap shrinks over time, because the RPC provider's
+     * Returns the minimum gap between RPC calls, in milliseconds. The gap shrinks over time, because the upstream's
      * rate limiting may be temporary, for example if another client caused the overload.
      */
     private double gap() {
@@ -241,7 +240,7 @@ final class Pacer {
         }
     }
 
-    /** Fails all queued and future calls to the RPC provider. */
+    /** Fails all queued and future calls to the upstream. */
     void close() {
         lock.lock();
         try {

@@ -23,18 +23,18 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is in
- * use, every new block is prefetched ("followed"). A request for a block before the prefetched range downloads a whole
- * range that ends at the chain head, so the servers cannot tell which block the user wants. Only a timer retries failed
- * fetches. If JSON-RPC requests caused retries, a server could corrupt a block to learn who needs that block. If the
- * wallet hides user activity behind constant-rate traffic, requests get only prefetched blocks. Thread-safe.
+ * Fetches, verifies and caches recent blocks and receipts from the two parties. While the wallet is in use, every new
+ * block is prefetched ("followed"). A request for a block before the prefetched range downloads a whole range that ends
+ * at the chain head, so the parties cannot tell which block the user wants. Only a timer retries failed fetches. If
+ * JSON-RPC requests caused retries, a party could corrupt a block to learn who needs that block. If the wallet hides
+ * user activity behind cover traffic, requests get only prefetched blocks. Thread-safe.
  */
 public final class PartyBlocks {
-    /** With cover traffic, PIR lookups name blocks whose numbers are multiples of this, or of a divisor. */
+    /** With cover traffic, waves name blocks whose numbers are multiples of this, or of a divisor. */
     public static final int MAX_WAVE_BLOCK_INTERVAL = 32;
     /** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
     private static final int MIN_FOLLOWED_BLOCKS = GasPriceOracle.BLOCKS + 1;
-    /** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
+    /** Maximum number of recent blocks to fetch from the parties and cache: about 100 MB of memory on mainnet. */
     static final int MAX_SUFFIX = 256;
     /**
      * Initial number of recent blocks to cache: enough for one eth_getFilterChanges response. The cache grows if the
@@ -42,8 +42,8 @@ public final class PartyBlocks {
      */
     private static final int MIN_CACHED_BLOCKS = 128;
     /**
-     * Number of blocks by which cache eviction is delayed. The wallet's {@code latest} block stays fixed during a PIR
-     * lookup, so requests may lag the chain head.
+     * Number of blocks by which cache eviction is delayed. The wallet's {@code latest} block is held during a burst, so
+     * requests may lag the chain head.
      */
     private static final int EVICTION_SLACK_BLOCKS = 8;
 
@@ -76,7 +76,7 @@ public final class PartyBlocks {
     /** The retry state of a block whose fetch is in flight or has failed. */
     private record Attempt(long number, int count, long retryNanos, CompletableFuture<Void> end) {}
 
-    /** @param upstream the fallback RPC provider, for blocks that neither PIR server delivers */
+    /** @param upstream the fallback for blocks that neither party delivers */
     public PartyBlocks(
             PartyHistory parties,
             HeaderChain chain,
@@ -93,8 +93,7 @@ public final class PartyBlocks {
     }
 
     /**
-     * Returns the maximum number of recent blocks that may be downloaded from the PIR servers to answer a JSON-RPC
-     * request.
+     * Returns the maximum number of recent blocks that may be downloaded from the parties to answer a JSON-RPC request.
      */
     public static int reach(int searchBlocks) {
         return Math.clamp(searchBlocks, MIN_FOLLOWED_BLOCKS, MAX_SUFFIX);
@@ -111,7 +110,7 @@ public final class PartyBlocks {
     /**
      * Starts prefetching new blocks and retrying failed downloads. One thread must call this method periodically while
      * the wallet is in use, without waiting for the returned future. Waiting could leave a new block for a JSON-RPC
-     * request to download, and that download would show the PIR servers that the user is active.
+     * request to download, and that download would show the parties that the user is active.
      */
     public CompletableFuture<Void> follow(BlockInfo latest) throws InterruptedException {
         if (headersDue.stream().anyMatch(due -> clock.nanos() - due < 0)) {
@@ -144,7 +143,7 @@ public final class PartyBlocks {
     /**
      * Pins the start of the prefetched block range, taking {@code latest} as the chain head. Call before relying on
      * prefetched blocks. Without the pin, a new head could push a block out of the range. Downloading that block on
-     * demand would show the PIR servers that the user is active.
+     * demand would show the parties that the user is active.
      */
     public synchronized void anchorWindow(BlockInfo latest) {
         if (!chain.hasCoverTraffic()) {
@@ -170,7 +169,7 @@ public final class PartyBlocks {
         return oldestFollowed;
     }
 
-    /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
+    /** Returns the first block number of the recent range that the wallet may download from the parties. */
     synchronized long firstOfSuffix(BlockInfo latest) {
         return Math.max(chain.hasCoverTraffic() ? oldestFollowed : 0, latest.number() - reach + 1);
     }
@@ -188,14 +187,14 @@ public final class PartyBlocks {
         }
     }
 
-    /** Returns whether a block is prefetched, or recent enough to download from the PIR servers on demand. */
+    /** Returns whether a block is prefetched, or recent enough to download from the parties on demand. */
     boolean isInReach(BlockInfo latest, long number) {
         return (!chain.hasCoverTraffic() && latest.number() - number < reach) || number >= followedFrom(latest);
     }
 
     /**
      * Returns the wanted blocks with their receipts, oldest first. Each block must be prefetched, or recent enough to
-     * download from the PIR servers on demand.
+     * download from the parties on demand.
      */
     List<BlockReceipts> get(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, wanted);
@@ -213,7 +212,7 @@ public final class PartyBlocks {
 
     /**
      * Extends the range of prefetched blocks back to block {@code number}. Rounds the range's length up to 64, 128 or
-     * 256, so the PIR servers cannot tell which block the user wants. Returns the range's first block number.
+     * 256, so the parties cannot tell which block the user wants. Returns the range's first block number.
      */
     private synchronized long widenTo(BlockInfo latest, long number) {
         if (number < advanceTo(latest)) {
@@ -234,7 +233,7 @@ public final class PartyBlocks {
         return Optional.ofNullable(blocks.get(header.block().hash()));
     }
 
-    /** Returns the blocks already downloaded from the PIR servers, canonical or not. Makes no network request. */
+    /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */
     synchronized List<BlockReceipts> cached() {
         return List.copyOf(blocks.values());
     }
@@ -303,7 +302,7 @@ public final class PartyBlocks {
 
     /**
      * Fetches blocks that are too old for the cache of recent blocks. Used to find a transaction that may have been
-     * mined while the wallet was idle. The PIR servers learn the aligned 64-block range that contains {@code wanted}.
+     * mined while the wallet was idle. The parties learn the aligned 64-block range that contains {@code wanted}.
      */
     List<BlockReceipts> getOlder(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, BlockRange.around(wanted.first(), latest.number()));

@@ -16,8 +16,8 @@ import org.morphogen.rlp.RlpReader;
 
 /**
  * A schema that converts a value between JSON-RPC and RLP. The wallet receives JSON that is rebuilt from hash-verified
- * RLP, so an RPC provider cannot slip in unverified fields. Throws IllegalArgumentException or RlpException for
- * malformed input.
+ * RLP, so an upstream cannot slip in unverified fields. Throws IllegalArgumentException or RlpException for malformed
+ * input.
  */
 sealed interface RlpShape {
     byte[] encode(JsonNode value);

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 public final class SharedFetches<K, V> {
     private final Map<K, CompletableFuture<V>> running = new HashMap<>();
 
-    /** A task that may block on the upstream RPC provider. */
+    /** A task that may block on the upstream. */
     public interface Work<V> {
         V run() throws InterruptedException;
     }

@@ -27,13 +27,11 @@ import org.morphogen.rlp.RlpException;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
-/**
- * A client for the upstream: an untrusted RPC provider whose blocks and receipts are verified before use. Thread-safe.
- */
+/** A client for the upstream, which is not trusted: its blocks and receipts are verified before use. Thread-safe. */
 public final class Upstream {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
-    /** Maximum number of blocks by which the upstream RPC provider is expected to lag the PIR servers. */
+    /** Maximum number of blocks by which the upstream is expected to lag the parties. */
     private static final int MAX_LAG_BLOCKS = 8;
 
     private static final int MAX_HEADERS = 8 * BlockRange.ALIGNED;
@@ -87,7 +85,7 @@ public final class Upstream {
         this(node, timeout, chainId, MonotonicClock.SYSTEM);
     }
 
-    /** @param timeout how long to wait for the RPC provider to get a block that the PIR servers already have */
+    /** @param timeout how long to wait for the upstream to get a block that the parties already have */
     public Upstream(Node node, Duration timeout, long chainId, MonotonicClock clock) {
         this.node = node;
         this.timeout = timeout;
@@ -106,8 +104,8 @@ public final class Upstream {
     }
 
     /**
-     * Records the chain head. A fetch of a block near the head gets priority, and is retried if the RPC provider does
-     * not have the block yet.
+     * Records the chain head. A fetch of a block near the head gets priority, and is retried if the upstream does not
+     * have the block yet.
      */
     public void setNewest(BlockInfo block) {
         newest.set(block.number());
@@ -143,8 +141,7 @@ public final class Upstream {
     }
 
     /**
-     * Calls the RPC provider, at the rate limiter's highest priority. The result is unverified: the caller must check
-     * it.
+     * Calls the upstream, at the rate limiter's highest priority. The result is unverified: the caller must check it.
      */
     public JsonNode call(String method, Object... parameters) throws InterruptedException {
         return read(Function.identity(), Call.of(Pacer.Rank.URGENT, method, parameters));
@@ -185,7 +182,7 @@ public final class Upstream {
         throw rateLimitTimeout();
     }
 
-    /** Returns the error for a request that has timed out waiting for the upstream RPC provider's rate limit. */
+    /** Returns the error for a request that has timed out waiting for the upstream's rate limit. */
     static RpcError rateLimitTimeout() {
         return UpstreamFailure.RATE_LIMIT.error("It refuses calls as too many.");
     }
@@ -208,12 +205,12 @@ public final class Upstream {
         });
     }
 
-    /** Fetches and verifies the header with this hash; empty if the RPC provider does not have it. */
+    /** Fetches and verifies the header with this hash; empty if the upstream does not have it. */
     Optional<BlockHeader> header(Bytes32 hash) throws InterruptedException {
         return header(hash, false);
     }
 
-    /** Fetches a header by hash, polling until the timeout if the RPC provider does not have the block yet. */
+    /** Fetches a header by hash, polling until the timeout if the upstream does not have the block yet. */
     Optional<BlockHeader> awaitHeader(Bytes32 hash) throws InterruptedException {
         return header(hash, true);
     }
@@ -231,14 +228,14 @@ public final class Upstream {
         });
     }
 
-    /** Throws unless the RPC provider has this block, or gets it before the timeout. */
+    /** Throws unless the upstream has this block, or gets it before the timeout. */
     public void requireBlock(BlockInfo latest) throws InterruptedException {
         if (awaitHeader(latest.hash()).isEmpty()) {
             throw missingBlockError(latest.number());
         }
     }
 
-    /** Returns the number of the RPC provider's {@code finalized} block, if it has one. */
+    /** Returns the number of the upstream's {@code finalized} block, if it has one. */
     public Optional<Long> finalized() throws InterruptedException {
         try {
             return HeaderJson.parse(call("eth_getBlockByNumber", "finalized", false))
@@ -317,7 +314,7 @@ public final class Upstream {
         }
     }
 
-    /** Fails all queued and future calls to the RPC provider. */
+    /** Fails all queued and future calls to the upstream. */
     public void close() {
         pacer.close();
     }

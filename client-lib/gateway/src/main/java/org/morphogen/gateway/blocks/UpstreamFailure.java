@@ -6,8 +6,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.RpcError;
 
 /**
- * Classifies failures of the upstream RPC provider, with advice for the user. Providers share few error codes, so the
- * message text is matched too.
+ * Classifies failures of the upstream, with advice for the user. Providers share few error codes, so the message text
+ * is matched too.
  */
 public enum UpstreamFailure {
     RATE_LIMIT("Its rate limit holds the request up. Ask again: what has been fetched is kept."),
@@ -108,7 +108,7 @@ public enum UpstreamFailure {
     }
 
     /**
-     * Builds the JSON-RPC error for the wallet. The message says {@code what} went wrong at the RPC provider, and then
+     * Builds the JSON-RPC error for the wallet. The message says {@code what} went wrong at the upstream, and then
      * advises the user what to do.
      */
     public RpcError error(String what) {

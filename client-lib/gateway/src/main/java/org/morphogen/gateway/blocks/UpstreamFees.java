@@ -13,11 +13,11 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Fee data from the upstream RPC provider, for blocks that the PIR servers do not serve. The provider's fees cannot be
- * verified, and are therefore clamped to bounds derived from verified headers.
+ * Fee data from the upstream, for blocks that the parties do not serve. The provider's fees cannot be verified, and are
+ * therefore clamped to bounds derived from verified headers.
  */
 record UpstreamFees(Upstream upstream) {
-    /** The RPC provider's priority fees are capped at 5 gwei or twice the base fee, whichever is larger. */
+    /** The upstream's priority fees are capped at 5 gwei or twice the base fee, whichever is larger. */
     private static final BigInteger MIN_TIP_CAP = BigInteger.valueOf(5_000_000_000L);
 
     /** Answers eth_maxPriorityFeePerGas. */
@@ -26,8 +26,8 @@ record UpstreamFees(Upstream upstream) {
     }
 
     /**
-     * Answers eth_gasPrice. An RPC provider that is a block ahead may suggest a price below the base fee of
-     * {@code latest}. eth_estimateGas would reject such a price, so the result is at least that base fee.
+     * Answers eth_gasPrice. An upstream that is a block ahead may suggest a price below the base fee of {@code latest}.
+     * eth_estimateGas would reject such a price, so the result is at least that base fee.
      */
     BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
         return number(upstream.call("eth_gasPrice"))
@@ -41,8 +41,7 @@ record UpstreamFees(Upstream upstream) {
     }
 
     /**
-     * Calls the RPC provider's eth_feeHistory, and adds the response's {@code reward} and blob fields to
-     * {@code history}.
+     * Calls the upstream's eth_feeHistory, and adds the response's {@code reward} and blob fields to {@code history}.
      */
     void complete(ObjectNode history, List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
         JsonNode sent = history(headers, percentiles);
@@ -56,8 +55,7 @@ record UpstreamFees(Upstream upstream) {
     }
 
     /**
-     * Calls eth_feeHistory. If the RPC provider lacks the newest requested block, waits for that block and retries
-     * once.
+     * Calls eth_feeHistory. If the upstream lacks the newest requested block, waits for that block and retries once.
      */
     private JsonNode history(List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
         BlockInfo last = headers.getLast().block();
@@ -74,8 +72,8 @@ record UpstreamFees(Upstream upstream) {
     }
 
     /**
-     * Copies the blob fields of the RPC provider's eth_feeHistory response into {@code history}. Omits
-     * baseFeePerBlobGas if any fee contradicts its block's header.
+     * Copies the blob fields of the upstream's eth_feeHistory response into {@code history}. Omits baseFeePerBlobGas if
+     * any fee contradicts its block's header.
      */
     private void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
         if (!sent.hasNonNull("baseFeePerBlobGas")) {

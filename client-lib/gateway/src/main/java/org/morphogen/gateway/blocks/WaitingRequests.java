@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request times out if the provider's
- * rate limit causes a long delay. The request's fetches continue in the background, so the wallet's retry can reuse the
- * results. Thread-safe.
+ * Tracks the wallet's JSON-RPC requests that wait for the upstream. A request times out if the provider's rate limit
+ * causes a long delay. The request's fetches continue in the background, so the wallet's retry can reuse the results.
+ * Thread-safe.
  */
 public final class WaitingRequests {
     /**
-     * How long a JSON-RPC request may wait for the RPC provider's rate limit: less than the 30 s after which most
-     * wallets give up.
+     * How long a JSON-RPC request may wait for the upstream's rate limit: less than the 30 s after which most wallets
+     * give up.
      */
     static final long MAX_WAIT_MILLIS = 24_000;
 
@@ -52,7 +52,7 @@ public final class WaitingRequests {
 
     /**
      * Waits for the task that answers a JSON-RPC request. {@code begin} starts that task, or returns a task that is
-     * already running. The wait times out if the RPC provider's rate limit delays the task too long.
+     * already running. The wait times out if the upstream's rate limit delays the task too long.
      */
     public <T> Outcome<T> await(Supplier<CompletableFuture<T>> begin) throws InterruptedException {
         CompletableFuture<T> work;
@@ -82,8 +82,8 @@ public final class WaitingRequests {
     }
 
     /**
-     * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. The rate limiter runs
-     * this check only while delaying calls to the provider.
+     * Times out the wallet's JSON-RPC requests that have waited too long for the upstream. The rate limiter runs this
+     * check only while delaying calls to the provider.
      */
     synchronized void expire() {
         inBackground.removeIf(CompletableFuture::isDone);

@@ -11,9 +11,9 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * The well-known ("public") contracts whose code the wallet reads without PIR, for speed.
+ * The public contracts, whose code the wallet reads in the clear, for speed.
  *
- * @param addresses distinct and sorted, so that the PIR servers cannot tell which token lists the user combined
+ * @param addresses distinct and sorted, so that the parties cannot tell which token lists the user combined
  */
 public record ContractList(List<Address> addresses) {
     /** The limit of the Token List schema. The default contracts come on top. */

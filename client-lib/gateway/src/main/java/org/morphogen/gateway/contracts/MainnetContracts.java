@@ -9,8 +9,8 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
 
 /**
- * The default list of well-known mainnet contracts that the wallet reads without PIR. The build copies the list's JSON
- * file from the TypeScript sources into the jar.
+ * The default list of public contracts on mainnet. The build copies the list's JSON file from the TypeScript sources
+ * into the jar.
  */
 final class MainnetContracts {
     private static final String RESOURCE = "mainnet-contracts.json";

@@ -1,4 +1,4 @@
-/** The list of well-known contracts that the wallet reads without PIR, and its JSON, CSV and plain text parsers. */
+/** The list of public contracts, and its JSON, CSV and plain text parsers. */
 @NullMarked
 package org.morphogen.gateway.contracts;
 

@@ -21,8 +21,8 @@ public interface GatewayStatus {
     Overview overview();
 
     /**
-     * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
-     * what a malicious PIR server can learn by tampering.
+     * Resumes waves that were paused after a corrupt response. Call only at the user's request: the pause limits what a
+     * malicious party can learn by tampering.
      */
     void resume();
 

@@ -36,11 +36,11 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
     private static final long MAX_EXPECTED_BYTES = 512 << 20;
-    /** Maximum size of a node's reply as a relay. The reply holds only a hash, a chain id or an error. */
+    /** Maximum size of an execution client's reply as a relay. The reply holds only a hash, a chain id or an error. */
     private static final long MAX_RELAY_BYTES = 32 << 10;
     /**
-     * Maximum length of a node's error message when quoted in an exception. It is generous because the node may be a
-     * Morphogen gateway, whose messages are long.
+     * Maximum length of an execution client's error message when quoted in an exception. It is generous because the
+     * execution client may be a Morphogen gateway, whose messages are long.
      */
     private static final int MAX_REASON_CHARS = 1000;
 
@@ -70,8 +70,8 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     }
 
     /**
-     * Creates a client that connects through the SOCKS proxy, on a Tor circuit of its own. The client connects directly
-     * if no proxy is set, or if the user has exempted this node from the proxy.
+     * Creates a client that connects through the SOCKS proxy, on a Tor circuit of its own. It connects directly if no
+     * proxy is set, or if the user has exempted this execution client from the proxy.
      */
     public EthereumNodeClient(URI url, NodeProxy proxy) {
         this(url, proxy, DEADLINE);
@@ -90,7 +90,9 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
                 this.url, deadline, EthereumNodeHttp.Encoding.GZIP, proxy.transportTo(url, deadline));
     }
 
-    /** Calls a JSON-RPC method of the node and returns the result; fails with UNAVAILABLE if there is none. */
+    /**
+     * Calls a JSON-RPC method of the execution client and returns the result; fails with UNAVAILABLE if there is none.
+     */
     @Override
     public JsonNode call(String method, Object... params) {
         return read(Function.identity(), 0, method, params);
@@ -110,7 +112,10 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         }
     }
 
-    /** Returns the node's whole reply, with a result or an error. Fails with UNAVAILABLE if the node does not reply. */
+    /**
+     * Returns the execution client's whole reply, with a result or an error. Fails with UNAVAILABLE if the execution
+     * client does not reply.
+     */
     public JsonNode reply(String method, Object... params) {
         long maxBytes = method.equals(SEND) || method.equals("eth_chainId") ? MAX_RELAY_BYTES : MAX_BYTES;
         try (ReplyMemory memory = new ReplyMemory()) {

@@ -14,10 +14,10 @@ import org.morphogen.transport.http.DirectHttp;
 import org.morphogen.transport.http.HttpTransport;
 
 /**
- * Decides which Ethereum nodes are called through the SOCKS proxy. The exceptions never apply to PIR servers: a PIR
- * server advertises its own hosts, and could name a host in {@code except} to make the wallet bypass the proxy.
+ * Decides which execution clients are called through the SOCKS proxy. The exceptions never apply to parties: a party
+ * advertises its own hosts, and could name a host in {@code except} to make the wallet bypass the proxy.
  *
- * @param except the user's own nodes, which are called directly
+ * @param except the user's own execution clients, which are called directly
  */
 public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
     public static final NodeProxy NONE = new NodeProxy(Optional.empty(), Set.of());
@@ -30,10 +30,10 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
     }
 
     /**
-     * Parses --proxy-except, the Ethereum nodes that bypass the proxy. Fails with SETTINGS_INVALID if a name matches
+     * Parses --proxy-except, the execution clients that bypass the proxy. Fails with SETTINGS_INVALID if a name matches
      * none of {@code nodes}.
      *
-     * @param names each HOST, HOST:PORT, or a node's URL
+     * @param names each HOST, HOST:PORT, or an execution client's URL
      */
     public static NodeProxy of(Optional<SocksProxy> proxy, List<String> names, List<URI> nodes) {
         if (proxy.isEmpty() && !names.isEmpty()) {
@@ -67,7 +67,7 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
     }
 
     /**
-     * Returns how to connect to an Ethereum node: directly, or through the proxy on a Tor circuit of its own. Fails
+     * Returns how to connect to an execution client: directly, or through the proxy on a Tor circuit of its own. Fails
      * with SETTINGS_INVALID for an onion address without a proxy.
      */
     public Route isolatedRoute(URI node) {
@@ -90,12 +90,12 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
                 .orElseGet(() -> new DirectHttp(timeout));
     }
 
-    /** Returns a time limit for calls to a node, which is longer through the proxy. */
+    /** Returns a time limit for calls to an execution client, which is longer through the proxy. */
     public Duration stretched(URI node, Duration timeout) {
         return Route.stretched(timeout, proxy.filter(_ -> covers(node)));
     }
 
-    /** Returns whether a node is called through the proxy. */
+    /** Returns whether an execution client is called through the proxy. */
     public boolean covers(URI node) {
         return proxy.isPresent() && (node.getHost() == null || !except.contains(endpointOf(node)));
     }

@@ -47,7 +47,7 @@ public interface Evm {
 
     /**
      * Executes a JSON-RPC method such as eth_call. Also accepts the internal method {@code warmUp}, which finds the
-     * state to prefetch for well-known contracts.
+     * state to prefetch for public contracts.
      *
      * @param headers the header of the call's block, then the headers of that block's known ancestors, newest first
      */

@@ -21,14 +21,13 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Tracks the wallet's {@code latest} block: the newest that both PIR servers (parties) have and that the user's light
- * client or own node, if any, confirms.
+ * Tracks the wallet's {@code latest} block: the newest that both parties have and that every source of headers
+ * confirms.
  *
- * <p>The wallet sends PIR lookups in bursts, padded with dummy lookups so that the servers cannot tell when a JSON-RPC
- * request finishes. During a burst, {@code latest} is pinned ("held"), so no request waits for a server to resolve the
- * tag. Without pinning, a server could announce new blocks one by one. The block or length of the next burst would then
- * tell that server when the previous request finished. If the wallet sends lookups at a constant rate (cover traffic),
- * {@code latest} moves only with {@link #holdForCover}. Thread-safe.
+ * <p>A burst's dummy waves hide from the parties when a JSON-RPC request finishes. During a burst, {@code latest} is
+ * held, so no request waits for a party to resolve the tag. Otherwise, a party could announce new blocks one by one.
+ * The block or length of the next burst would then tell that party when the previous request finished. Under cover
+ * traffic, {@code latest} moves only with {@link #holdForCover}. Thread-safe.
  */
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
@@ -38,8 +37,7 @@ public final class ChainHead {
      */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(50);
     /**
-     * Number of blocks by which the user's light client or own node may lag the PIR servers without a warning. Light
-     * clients lag by 1 or 2.
+     * Number of blocks by which a source of headers may lag the parties without a warning. Light clients lag by 1 or 2.
      */
     private static final int USUAL_LAG = 5;
 
@@ -60,10 +58,7 @@ public final class ChainHead {
     private Optional<Head> lastGood = Optional.empty();
     private Optional<Head> held = Optional.empty();
     private Optional<CoverHead> cover = Optional.empty();
-    /**
-     * The head block, if any, that the user's light client or own node has rejected as not canonical, with the error
-     * message.
-     */
+    /** The head block, if any, that a source of headers has rejected as not canonical, with the error message. */
     private Map<BlockInfo, String> conflict = Map.of();
     /** While no head block is known, JSON-RPC requests wait for one until this deadline, and then fail. */
     private Instant waitUntil;
@@ -103,9 +98,9 @@ public final class ChainHead {
     }
 
     /**
-     * Asks the user's light client or own node for its latest block number, and whether our head is still canonical.
-     * This check has its own timer thread, because the PIR servers can stall {@link #poll}. Also, {@code latest} may be
-     * pinned to an older block, which polling does not recheck.
+     * Asks each source of headers for its latest block number, and whether our head is still canonical. This check has
+     * its own timer thread, because the parties can stall {@link #poll}. Also, {@code latest} may be held at an older
+     * block, which polling does not recheck.
      */
     public void checkSources() throws InterruptedException {
         Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
@@ -122,7 +117,7 @@ public final class ChainHead {
         } catch (HeaderTrust.Conflict e) {
             newest.ifPresent(block -> recordConflict(block, String.valueOf(e.getMessage())));
         } catch (RpcError e) {
-            // A failure to reach the user's light client or own node is ignored here, because poll() reports it.
+            // A failure to reach a source of headers is ignored here, because poll() reports it.
         }
     }
 
@@ -141,10 +136,7 @@ public final class ChainHead {
         }
     }
 
-    /**
-     * Returns an error message if the user's light client or own node says that this head's newest block is not
-     * canonical.
-     */
+    /** Returns an error message if a source of headers says that this head's newest block is not canonical. */
     synchronized Optional<String> conflictReason(Head head) {
         return Optional.ofNullable(conflict.get(head.newest()));
     }
@@ -161,8 +153,8 @@ public final class ChainHead {
     }
 
     /**
-     * Pins the {@code latest} tag to the head from the last successful poll, until {@link #release}. A PIR server
-     * therefore cannot prevent the pinning by making a poll fail.
+     * Holds the {@code latest} tag at the head from the last successful poll, until {@link #release}. A party therefore
+     * cannot prevent the hold by making a poll fail.
      */
     public synchronized void hold() {
         held = lastGood;
@@ -180,33 +172,32 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the latest block from the last poll of the chain head, even while JSON-RPC requests are pinned ("held")
-     * to an older block. Never blocks.
+     * Returns the latest block from the last poll of the chain head, even while JSON-RPC requests are held at an older
+     * block. Never blocks.
      */
     public synchronized Optional<BlockInfo> unheld() {
         return live.head().map(Head::latest);
     }
 
-    /** Returns the chain head found by the last poll of the PIR servers. Never waits. */
+    /** Returns the chain head found by the last poll of the parties. Never waits. */
     public synchronized Optional<Head> found() {
         return live.head();
     }
 
     /**
-     * Returns the chain head for JSON-RPC requests: the head pinned ("held") for PIR lookups, else the last polled
-     * head. A wallet that sends lookups at a constant rate (cover traffic) uses only pinned heads, so the result is
-     * empty until those lookups start.
+     * Returns the chain head for JSON-RPC requests: the head held during a burst, else the last polled head. Under
+     * cover traffic, the wallet uses only held heads, so the result is empty until the waves start.
      */
     private Optional<Head> current() {
         return hasCoverTraffic ? held : held.or(live::head);
     }
 
-    /** Returns whether the last poll found this block in the views of both PIR servers. */
+    /** Returns whether the last poll found this block in the views of both parties. */
     public synchronized boolean isServed(BlockInfo block) {
         return live.head().filter(head -> head.window().contains(block)).isPresent();
     }
 
-    /** Sets the blocks to use with cover traffic. Requests are answered only while both servers serve the latest. */
+    /** Sets the blocks to use with cover traffic. Requests are answered only while both parties serve the latest. */
     public synchronized void holdForCover(CoverHead blocks) {
         cover = Optional.of(blocks);
         BlockInfo latest = blocks.latest();
@@ -216,7 +207,7 @@ public final class ChainHead {
         hold(new Head(window, latest, chain.known(latest.hash()).map(BlockHeader::time)));
     }
 
-    /** Returns the block that PIR lookups for {@code latest} name. With cover traffic, it may be an ancestor. */
+    /** Returns the block that waves for {@code latest} name. With cover traffic, it may be an ancestor. */
     public synchronized Optional<BlockInfo> waveBlock() {
         return cover.map(CoverHead::waveBlock).or(this::last);
     }
@@ -227,8 +218,8 @@ public final class ChainHead {
 
     /**
      * If headers show that {@code block} is reorged out or too old, returns the head at which to repeat that block's
-     * PIR lookups. A PIR server's claim of a reorg is not enough. The server could fake a reorg, and learn from the
-     * subsequent traffic whether a JSON-RPC request was still unanswered.
+     * waves. A party's claim of a reorg is not enough. The party could fake a reorg, and learn from the subsequent
+     * traffic whether a JSON-RPC request was still unanswered.
      */
     public synchronized Optional<Head> replacementOf(BlockInfo block) {
         return live.head()
@@ -272,9 +263,9 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the latest block for a state read. If the block is stale and no PIR lookups are in progress, throws. If
-     * lookups are in progress, the result carries the error instead. The caller must make its own lookups before
-     * throwing that error, since the PIR servers would notice missing lookups.
+     * Returns the latest block for a state read. If the block is stale and no waves are in progress, throws. If waves
+     * are in progress, the result carries the error instead. The caller must make its own lookups before throwing that
+     * error, since the parties would notice missing lookups.
      */
     synchronized ChosenBlock latestToRead() throws InterruptedException {
         Head head = await(_ -> true);
@@ -289,7 +280,7 @@ public final class ChainHead {
 
     /**
      * Returns the head once the predicate holds or the timeout expires. The predicate receives the blocks whose state
-     * the PIR servers serve. Throws if no head is known.
+     * the parties serve. Throws if no head is known.
      */
     synchronized Head await(Predicate<List<BlockInfo>> wanted) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -331,9 +322,7 @@ public final class ChainHead {
                 .or(() -> freshness.staleness(cover.map(CoverHead::followed).orElse(head), clock.instant()));
     }
 
-    /**
-     * Returns a warning if the user's light client or own node lags the PIR servers by at least {@code blocks} blocks.
-     */
+    /** Returns a warning if a source of headers lags the parties by at least {@code blocks} blocks. */
     private Optional<String> sourceLag(int blocks) {
         return live.head()
                 .map(head -> head.newest().number())

@@ -10,9 +10,8 @@ import org.morphogen.gateway.rpc.BlockName;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Keeps the tags "safe" and "finalized" still during a burst (padded series of PIR batches). A PIR server could
- * otherwise advance a tag with each batch, and read from the block of the wallet's next call when the last one ended.
- * Thread-safe.
+ * Keeps the tags "safe" and "finalized" still during a burst. A party could otherwise advance a tag with each wave, and
+ * read from the block of the wallet's next call when the last one ended. Thread-safe.
  */
 public final class FinalityTags {
     private final PartyHistory parties;
@@ -33,7 +32,7 @@ public final class FinalityTags {
         held = Optional.empty();
     }
 
-    /** Returns the block number that both PIR servers state for a tag, or stated when the burst began. */
+    /** Returns the block number that both parties state for a tag, or stated when the burst began. */
     OptionalLong stated(BlockName.Tag tag) {
         StatedChain stated = held.orElseGet(parties::chain);
         return tag == BlockName.Tag.SAFE ? stated.safeBlock() : stated.finalizedBlock();

@@ -7,21 +7,18 @@ import java.util.Optional;
 
 /**
  * Decides whether a block is fresh enough to serve as {@code latest}. The block must be neither too old nor too far
- * behind the user's light client or own node. Thread-safe.
+ * behind a source of headers. Thread-safe.
  */
 record Freshness(HeaderTrust trust, Duration maxAge) {
     /**
-     * The {@code latest} block is stale if it lags the user's light client or own node by more than this many blocks,
-     * or if the light client or node lags the PIR servers by at least this many.
+     * The {@code latest} block is stale if it lags a source of headers by more than this many blocks, or if a source
+     * lags the parties by at least this many.
      */
     static final int MAX_LAG = 8;
-    /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
+    /** Number of blocks behind the head at which the parties usually stop serving a block's state. */
     static final int STATE_WINDOW_BLOCKS = 32;
 
-    /**
-     * Returns an error message if the PIR servers' latest block is too old, or too far behind the user's light client
-     * or own node.
-     */
+    /** Returns an error message if the parties' latest block is too old, or too far behind a source of headers. */
     Optional<String> staleness(Head head, Instant now) {
         long number = head.latest().number();
         long behind = trust.newestNumber() - number;

@@ -8,8 +8,8 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * A snapshot of the chain head as the wallet sees it.
  *
- * @param window the blocks whose state the PIR servers serve, oldest first. The user's light client or own node, if
- *     any, has confirmed the last one
+ * @param window the blocks whose state the parties serve, oldest first. The sources of headers, if any, have confirmed
+ *     the last one
  * @param latest the block in the window to which the {@code latest} tag resolves
  * @param time the timestamp of {@code latest}; empty if it is not reliably known
  */
@@ -22,7 +22,7 @@ public record Head(List<BlockInfo> window, BlockInfo latest, Optional<Instant> t
         return window.getLast();
     }
 
-    /** Returns a copy in which {@code other} replaces the list of blocks whose state the PIR servers serve. */
+    /** Returns a copy in which {@code other} replaces the list of blocks whose state the parties serve. */
     Head within(List<BlockInfo> other) {
         return new Head(other, latest, time);
     }

@@ -15,11 +15,11 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Finds the chain head: gets the PIR servers' recent blocks and headers, and has the user's light client or own node
- * confirm them. Not thread-safe.
+ * Finds the chain head: gets the parties' recent blocks and headers, and has the sources of headers confirm them. Not
+ * thread-safe.
  */
 final class HeadPoller {
-    /** Interval at which the head is revalidated even if the PIR servers report no new block. */
+    /** Interval at which the head is revalidated even if the parties report no new block. */
     private static final Duration RECHECK = Duration.ofSeconds(4);
 
     private static final Duration RETRY = Duration.ofMillis(250);
@@ -58,7 +58,7 @@ final class HeadPoller {
     /**
      * The result of polling for the chain head.
      *
-     * @param partiesNumber the newest block number that both PIR servers serve
+     * @param partiesNumber the newest block number that both parties serve
      * @param failure why the poll failed. A previously confirmed head may still be present
      */
     record Result(Optional<Head> head, long partiesNumber, Optional<String> failure) {}
@@ -86,7 +86,7 @@ final class HeadPoller {
     }
 
     /**
-     * Polls for the chain head. Returns empty without a network request if the PIR servers report no new block and no
+     * Polls for the chain head. Returns empty without a network request if the parties report no new block and no
      * periodic recheck is due.
      */
     Optional<Result> poll() throws InterruptedException {
@@ -144,7 +144,7 @@ final class HeadPoller {
 
     /**
      * Fetches missing ancestor headers. The wallet needs every block's header and state diff to keep its cached state
-     * current. Without this fetch, a PIR server could omit one block to invalidate the cache and force new PIR lookups.
+     * current. Without this fetch, a party could omit one block to invalidate the cache and force new lookups.
      */
     private void fetchAncestors(BlockInfo newest) {
         Optional<BlockHeader> child = chain.known(newest.hash());
@@ -216,7 +216,7 @@ final class HeadPoller {
         }
     }
 
-    /** Records a failed poll. Keeps the last confirmed head block if the PIR servers still serve that block. */
+    /** Records a failed poll. Keeps the last confirmed head block if the parties still serve that block. */
     private Result recordFailure(List<BlockInfo> listed, String why) {
         due = monotonic.instant().plus(RETRY.multipliedBy(2));
         chosen = chosen.filter(head -> listed.contains(head.latest()) && listed.contains(head.newest()))

@@ -10,10 +10,9 @@ import java.util.Optional;
  *     sooner
  * @param maxAge the age beyond which the latest block is rejected as stale; zero for no limit
  * @param timeout how long a JSON-RPC request waits for a block that is not available yet
- * @param trustsChangeLists whether to apply the PIR servers' unproven state diffs (change lists) even if the user has a
- *     light client or own node. Neither can verify the diffs
- * @param cover the interval between the batches of PIR lookups sent as constant-rate cover traffic; empty if that is
- *     off
+ * @param trustsChangeLists whether to apply the parties' unproven change lists even if the user has a source of
+ *     headers, which cannot verify them
+ * @param cover the interval between the waves of cover traffic; empty if that is off
  */
 public record HeadSettings(
         Duration refresh, Duration maxAge, Duration timeout, boolean trustsChangeLists, Optional<Duration> cover) {

@@ -16,17 +16,14 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/**
- * Checks the PIR servers' blocks against the sources of headers that the user trusts (light clients or own nodes),
- * which must all agree. Thread-safe.
- */
+/** Checks the parties' blocks against the sources of headers, which must all agree. Thread-safe. */
 public final class HeaderTrust implements HeaderChain.Anchors {
     private final List<TrustedSource> sources;
     private final Map<TrustedSource, Long> newestNumbers = new ConcurrentHashMap<>();
 
     /**
-     * Thrown when the user's light client or own node contradicts the PIR servers. The servers are then on another
-     * fork, or lying. The wallet uses none of the servers' blocks.
+     * Thrown when a source of headers contradicts the parties. The parties are then on another fork, or lying. The
+     * wallet uses none of the parties' blocks.
      */
     static final class Conflict extends Exception {
         @Serial
@@ -61,30 +58,26 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         return sources.stream().map(TrustedSource::name).collect(Collectors.joining(" and "));
     }
 
-    /**
-     * Returns warnings for the user about the trust assumptions of their light client or own node, one sentence each.
-     */
+    /** Returns warnings for the user about the trust assumptions of the sources of headers, one sentence each. */
     public List<String> caveats() {
         return sources.stream().flatMap(source -> source.caveats().stream()).toList();
     }
 
-    /** Maps the name of each unavailable light client or node to an error message. */
+    /** Maps the name of each unavailable source of headers to an error message. */
     SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = new LinkedHashMap<>();
         sources.forEach(source -> source.problem().ifPresent(why -> problems.put(source.name(), why)));
         return problems;
     }
 
-    /**
-     * Returns the highest head block number last reported by the user's light client or own node; 0 if there is none.
-     */
+    /** Returns the highest head block number last reported by a source of headers; 0 if there is none. */
     long newestNumber() {
         return newestNumbers.values().stream().reduce(0L, Math::max);
     }
 
     /**
-     * Asks each of the user's light clients and own nodes for its latest block number, and throws unless all of them
-     * consider {@code block} canonical. If one is unreachable, the others are still asked.
+     * Asks each source of headers for its latest block number, and throws unless all of them consider {@code block}
+     * canonical. If one is unreachable, the others are still asked.
      */
     void check(Optional<BlockInfo> block, HeaderChain chain) throws Conflict, InterruptedException {
         Optional<RpcError> failure = Optional.empty();
@@ -113,9 +106,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Takes the PIR servers' recent blocks ({@code window}), and drops those that the user's light client or own node
-     * has not reached. The light client or node must confirm the newest remaining block. Throws RpcError if no block
-     * remains.
+     * Takes the parties' recent blocks ({@code window}), and drops those that a source of headers has not reached.
+     * Every source must confirm the newest remaining block. Throws RpcError if no block remains.
      */
     Head confirmed(List<BlockInfo> window) throws Conflict, InterruptedException {
         Map<TrustedSource, TrustedSource.Block> heads = new LinkedHashMap<>();
@@ -143,8 +135,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Throws unless {@code block} is canonical. Asks the user's light client or own node only if cached headers do not
-     * link {@code block} to {@code confirmed}, a block known to be canonical.
+     * Throws unless {@code block} is canonical. Asks the sources of headers only if cached headers do not link
+     * {@code block} to {@code confirmed}, a block known to be canonical.
      */
     void requireAncestor(BlockInfo block, BlockInfo confirmed, HeaderChain chain)
             throws Conflict, InterruptedException {
@@ -172,8 +164,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Resolves a block tag by asking the user's light client or own node. {@code safe} falls back to {@code finalized},
-     * for a source that has no safe block.
+     * Resolves a block tag by asking the sources of headers. {@code safe} falls back to {@code finalized}, for a source
+     * that has no safe block.
      */
     Optional<BlockInfo> tagged(BlockName.Tag tag) throws InterruptedException {
         Optional<TrustedSource.Block> block = sources.getFirst().block(tag.toString());
@@ -193,7 +185,7 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         return Optional.empty();
     }
 
-    /** Returns the number of the block with this hash, if the user's light client or own node knows it. */
+    /** Returns the number of the block with this hash, if a source of headers knows it. */
     public Optional<Long> numberOf(Bytes32 hash) {
         return sources.stream()
                 .flatMap(source -> source.numberOf(hash).stream())

@@ -6,8 +6,8 @@ import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.failure.MorphogenException;
 
 /**
- * Warns of a PIR server (party) that shows new blocks later than the other. By doing so to one client, a party gives it
- * a {@code latest} block of its own, and can then recognise the fees of its transactions.
+ * Warns of a party that shows new blocks later than the other. By doing so to one client, a party gives it a
+ * {@code latest} block of its own, and can then recognise the fees of its transactions.
  */
 public final class LagWatch {
     /** Less than a slot, so that a party which is always one block behind is noticed. */

@@ -24,8 +24,8 @@ public record NamedBlocks(
     private static final int MAX_AHEAD = 64;
 
     /**
-     * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly for a block that may be
-     * about to reach the servers.
+     * Resolves a block parameter to a block whose state both parties serve. Waits briefly for a block that may be about
+     * to reach the parties.
      */
     public ChosenBlock withState(BlockName name) throws InterruptedException {
         return switch (name) {
@@ -80,8 +80,7 @@ public record NamedBlocks(
 
     /**
      * Resolves a block tag to a number. Finality cannot be proved here, so {@code safe} and {@code finalized} are taken
-     * on trust: from the user's light client or own node, else from both PIR servers, else from the upstream RPC
-     * provider.
+     * on trust: from the sources of headers, else from both parties, else from the upstream.
      */
     public long number(BlockName.Tag tag, BlockInfo latest) throws InterruptedException {
         if (tag == BlockName.Tag.LATEST) {

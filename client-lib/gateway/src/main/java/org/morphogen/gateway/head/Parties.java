@@ -13,48 +13,45 @@ import org.morphogen.gateway.blocks.PartyHistory;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/**
- * The wallet's interface to the two PIR servers (parties). Methods throw MorphogenException if the servers are
- * unreachable.
- */
+/** The wallet's interface to the two parties. Methods throw MorphogenException if the parties are unreachable. */
 public interface Parties extends PartyHistory {
-    /** Returns the blocks whose state both PIR servers serve, oldest first. Makes no network request once connected. */
+    /** Returns the blocks whose state both parties serve, oldest first. Makes no network request once connected. */
     List<BlockInfo> blocks();
 
-    /** Fetches the headers of these blocks, omitting any that the PIR servers do not have. */
+    /** Fetches the headers of these blocks, omitting any that the parties do not have. */
     List<BlockHeader> headers(List<BlockInfo> blocks);
 
     /** Fetches a block's access list (EIP-7928), and verifies the list against the block's header. */
     Optional<byte[]> accessList(BlockHeader header);
 
     /**
-     * Returns the digest that each of the two PIR servers has announced for a block's state diff (change list). Makes
-     * no network request.
+     * Returns the digest that each of the two parties has announced for a block's change list. Makes no network
+     * request.
      */
     List<Optional<Bytes32>> changeListDigests(BlockInfo block);
 
-    /** Fetches a block's state diff (change list), if both PIR servers announce the same digest for it. */
+    /** Fetches a block's change list, if both parties announce the same digest for it. */
     Optional<byte[]> changeList(BlockInfo block);
 
-    /** Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing. */
+    /** Sends a wave for state at this block. Throws if any response is missing. */
     ProvenWave wave(BlockInfo block, Wave wave, WaveOptions options);
 
     /**
-     * Returns a state reader that bypasses PIR, so the servers see every read. Use the reader only for the configured
-     * well-known contracts, which the wallet reads regardless of what the user does.
+     * Returns a reader for plain reads, whose keys the parties see. Use the reader only for the public contracts, which
+     * the wallet reads regardless of what the user does.
      */
     PlainReader inTheClear(BlockInfo block);
 
-    /** Returns the chain id that each PIR server stated last, even while they disagree. Makes no network request. */
+    /** Returns the chain id that each party stated last, even while they disagree. Makes no network request. */
     List<OptionalLong> chainIds();
 
     /** Returns whether both parties last stated that the chain has had a fork after Amsterdam. Sends no request. */
     boolean isPastAmsterdam();
 
-    /** Returns each PIR server's last reported chain head. Makes no network request. */
+    /** Returns each party's last reported chain head. Makes no network request. */
     List<PartyHead> heads();
 
-    /** Returns a message for each PIR server that is partly or wholly unavailable. Makes no network request. */
+    /** Returns a message for each party that is partly or wholly unavailable. Makes no network request. */
     List<String> outages();
 
     /** Returns the parties none of whose coordinators answer any more. Sends no request. */

@@ -21,15 +21,13 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The connection to both PIR servers (parties). The connection opens on first use, so this process can start before the
- * servers are up. Thread-safe.
+ * The connection to both parties. The connection opens on first use, so this process can start before the parties are
+ * up. Thread-safe.
  */
 public final class PartyConnection implements Parties, AutoCloseable {
     private final Supplier<MorphogenClient> connect;
     private volatile Optional<MorphogenClient> client = Optional.empty();
-    /**
-     * The chain metadata from the last poll of the PIR servers, cached so that no JSON-RPC request waits for a server.
-     */
+    /** The chain metadata from the last poll of the parties, cached so that no JSON-RPC request waits for a party. */
     private volatile StatedChain chain = StatedChain.NOTHING;
 
     private volatile boolean isPastAmsterdam;
@@ -47,7 +45,7 @@ public final class PartyConnection implements Parties, AutoCloseable {
         return client.orElseThrow(() -> FailureReason.UNAVAILABLE.because("The parties have not answered yet."));
     }
 
-    /** Connects to the PIR servers on first use. Only the thread that polls the chain head may call this. */
+    /** Connects to the parties on first use. Only the thread that polls the chain head may call this. */
     @Override
     public List<BlockInfo> blocks() {
         if (client.isEmpty()) {

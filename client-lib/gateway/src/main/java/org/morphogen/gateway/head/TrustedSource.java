@@ -22,7 +22,7 @@ public interface TrustedSource {
      */
     record Block(BlockInfo info, Optional<Instant> time, int successors) {}
 
-    /** Returns the name of this light client or node, as a noun phrase for messages to the user. */
+    /** Returns the name of this source, as a noun phrase for messages to the user. */
     String name();
 
     /** Names on whose word this source's blocks rest, as a noun phrase. */
@@ -36,15 +36,15 @@ public interface TrustedSource {
     }
 
     /**
-     * Fetches a block by tag or hex number; empty if this light client or node lacks it.
+     * Fetches a block by tag or hex number; empty if this source lacks it.
      *
      * @throws RpcError if the source does not respond
      */
     Optional<Block> block(String name) throws InterruptedException;
 
     /**
-     * Returns the number of the block with this hash; empty if this light client or node does not know it, or cannot be
-     * asked by hash.
+     * Returns the number of the block with this hash; empty if this source does not know it, or cannot be asked by
+     * hash.
      */
     default Optional<Long> numberOf(Bytes32 hash) {
         return Optional.empty();
@@ -55,7 +55,7 @@ public interface TrustedSource {
         return List.of();
     }
 
-    /** Returns why this light client or node is unavailable, if that is known without a network request. */
+    /** Returns why this source is unavailable, if that is known without a network request. */
     default Optional<String> problem() {
         return Optional.empty();
     }

@@ -11,7 +11,7 @@ import org.morphogen.server.lifecycle.MonotonicClock;
  * the transaction's block.
  *
  * <p>Any request keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched,
- * the PIR servers would learn whether the user is reading state or awaiting a receipt. Thread-safe.
+ * the parties would learn whether the user is reading state or awaiting a receipt. Thread-safe.
  */
 public final class Usage {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
@@ -29,8 +29,8 @@ public final class Usage {
     private final AtomicLong period = new AtomicLong();
 
     /**
-     * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. Such a wallet never
-     *     counts as idle, since a pause in block prefetching would show the PIR servers that the user is inactive
+     * @param hasCoverTraffic whether the wallet hides user activity behind cover traffic. Such a wallet never counts as
+     *     idle, since a pause in block prefetching would show the parties that the user is inactive
      */
     public Usage(MonotonicClock clock, boolean hasCoverTraffic) {
         this.hasCoverTraffic = hasCoverTraffic;

@@ -1,4 +1,4 @@
-/** Tracks the chain head, and checks it against the user's light client or own node. */
+/** Tracks the chain head, and checks it against the sources of headers. */
 @NullMarked
 package org.morphogen.gateway.head;
 

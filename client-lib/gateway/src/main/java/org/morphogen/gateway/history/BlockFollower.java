@@ -6,10 +6,9 @@ import org.morphogen.gateway.blocks.BlockStore;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
- * filter is open. Afterwards, prefetching continues for at least 64 blocks and stops at a multiple of 64, so the
- * provider cannot tell which block had the user's transaction or log. One thread calls {@link #follow}; any may call
- * {@link #keepFollowing}.
+ * Prefetches every new block and its receipts from the upstream while a transaction is pending or a log filter is open.
+ * Afterwards, prefetching continues for at least 64 blocks and stops at a multiple of 64, so the provider cannot tell
+ * which block had the user's transaction or log. One thread calls {@link #follow}; any may call {@link #keepFollowing}.
  */
 public final class BlockFollower {
     private final BlockStore store;

@@ -102,7 +102,7 @@ public record BlockQueries(
 
     /**
      * Returns the number of the block with this hash; empty if the whole chain lacks it. The hash is never sent to the
-     * upstream RPC provider.
+     * upstream.
      */
     private Optional<Long> search(BlockInfo latest, Bytes32 hash) throws InterruptedException {
         if (store.areFromParties()) {
@@ -113,8 +113,8 @@ public record BlockQueries(
                         .numberOf(hash)
                         .filter(one -> store.isFollowed(latest, one))
                         .isEmpty()) {
-            // Download the whole range of recent blocks. Stopping at the requested hash would show the PIR servers
-            // which block the user wants.
+            // Download the whole range of recent blocks. Stopping at the requested hash would show the parties which
+            // block the user wants.
             var _ = store.suffix(latest);
             if (store.upstream().isEmpty()) {
                 Optional<Long> number = names.chain().numberOf(hash);
@@ -149,7 +149,7 @@ public record BlockQueries(
         return names.chain().header(latest, number);
     }
 
-    /** Throws unless the PIR servers or the RPC provider can supply this block, and it is not too old to verify. */
+    /** Throws unless the parties or the upstream can supply this block, and it is not too old to verify. */
     public void requireReach(BlockInfo latest, long number) throws InterruptedException {
         store.requireSource(latest, number);
         if (!names.chain().reaches(latest, number, limits.historyBlocks())) {

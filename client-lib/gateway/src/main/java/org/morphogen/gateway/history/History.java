@@ -16,7 +16,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Answers JSON-RPC requests about blocks, logs, transactions and fees. The underlying blocks and receipts come from the
- * PIR servers or an upstream RPC provider. Thread-safe.
+ * parties or an upstream. Thread-safe.
  */
 public final class History {
     private final BlockQueries blocks;
@@ -54,8 +54,8 @@ public final class History {
     }
 
     /**
-     * Rejects the JSON-RPC method unless the PIR servers or an RPC provider supply blocks. At startup, waits to learn
-     * whether the PIR servers supply blocks. Returns {@code this}.
+     * Rejects the JSON-RPC method unless the parties or an upstream supply blocks. At startup, waits to learn whether
+     * the parties supply blocks. Returns {@code this}.
      */
     public History require(String method) throws InterruptedException {
         if (upstreamFollower.isEmpty() && !blocks.store().areFromParties()) {
@@ -80,8 +80,8 @@ public final class History {
     }
 
     /**
-     * Keeps prefetching blocks from the upstream RPC provider while a transaction is pending or a log filter is open.
-     * Does nothing if the PIR servers supply blocks: a wallet in use already prefetches all of their new blocks.
+     * Keeps prefetching blocks from the upstream while a transaction is pending or a log filter is open. Does nothing
+     * if the parties supply blocks: a wallet in use already prefetches all of their new blocks.
      */
     void keepFollowing(BlockInfo latest) {
         if (!blocks.store().areFromParties()) {
@@ -90,8 +90,8 @@ public final class History {
     }
 
     /**
-     * Starts prefetching new blocks from the PIR servers if the wallet is in use. The future completes when the fetch
-     * ends. Call this method periodically.
+     * Starts prefetching new blocks from the parties if the wallet is in use. The future completes when the fetch ends.
+     * Call this method periodically.
      */
     public CompletableFuture<Void> followParties(BlockInfo latest) throws InterruptedException {
         if (usage.isInUse() && blocks.store().areFromParties()) {
@@ -102,8 +102,8 @@ public final class History {
     }
 
     /**
-     * Handles a new head: prefetches blocks from the upstream RPC provider, and looks for the user's pending
-     * transactions. Calls must not overlap.
+     * Handles a new head: prefetches blocks from the upstream, and looks for the user's pending transactions. Calls
+     * must not overlap.
      */
     public void follow(BlockInfo latest) throws InterruptedException {
         if (blocks.names().head().isFresh()) {

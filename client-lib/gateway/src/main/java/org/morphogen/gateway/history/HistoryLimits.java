@@ -8,11 +8,11 @@ import java.util.List;
  * @param searchBlocks maximum number of blocks scanned by one eth_getLogs request, or by one search for a transaction
  *     that this wallet did not send
  * @param historyBlocks maximum number of blocks to verify by following parent hashes back from the head. Older blocks
- *     need a trusted hash from the user's light client or own node
+ *     need a trusted hash from a source of headers
  * @param nullReceipts whether a transaction that is not found yields null instead of an error, although it may just be
  *     older than the searched blocks
- * @param publicLogs the contracts for which eth_getLogs may return the upstream RPC provider's unverified logs, if the
- *     block range is too long or too old to verify
+ * @param publicLogs the contracts for which eth_getLogs may return the upstream's unverified logs, if the block range
+ *     is too long or too old to verify
  */
 public record HistoryLimits(int searchBlocks, int historyBlocks, boolean nullReceipts, List<LogContract> publicLogs) {
     public static final HistoryLimits USUAL = new HistoryLimits(256, 8192, false, List.of());

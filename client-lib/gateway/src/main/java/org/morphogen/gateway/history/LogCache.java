@@ -15,7 +15,7 @@ import org.morphogen.gateway.blocks.BlockRange;
 final class LogCache {
     /**
      * eth_getLogs ranges are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream
-     * RPC provider does not learn the exact range that the user requested.
+     * does not learn the exact range that the user requested.
      */
     static final long SECTION_BLOCKS = 1 << 16;
 

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 
 /**
- * A contract for which the user accepts unverified logs from the upstream RPC provider.
+ * A contract for which the user accepts unverified logs from the upstream.
  *
  * @param address in lower case
  * @param firstBlock the contract's deployment block; earlier blocks are assumed to have none of its logs
@@ -26,7 +26,7 @@ public record LogContract(String address, long firstBlock) {
         return all;
     }
 
-    /** Returns a warning for each contract whose logs may come unverified from the RPC provider (--public-logs). */
+    /** Returns a warning for each contract whose logs may come unverified from the upstream (--public-logs). */
     public static List<String> caveats(HistoryLimits limits) {
         return limits.publicLogs().stream()
                 .map(one ->

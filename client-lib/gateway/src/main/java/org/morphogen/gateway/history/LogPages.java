@@ -11,13 +11,13 @@ import org.morphogen.gateway.rpc.RpcError;
 
 /**
  * Pages through one contract's logs with eth_getLogs. Each page is a block range aligned to a power of two. The page
- * size adapts to the RPC provider's limits and to the number of logs. Not thread-safe.
+ * size adapts to the upstream's limits and to the number of logs. Not thread-safe.
  */
 final class LogPages {
     private static final long MAX_BLOCKS = 1 << 20;
     /**
-     * Maximum number of eth_getLogs calls to the RPC provider per wallet request. At 2,000 blocks per call, this covers
-     * all of mainnet.
+     * Maximum number of eth_getLogs calls to the upstream per wallet request. At 2,000 blocks per call, this covers all
+     * of mainnet.
      */
     static final int MAX_PAGES = 1 << 15;
     /**
@@ -48,7 +48,7 @@ final class LogPages {
     }
 
     /**
-     * Fetches the first page of logs in {@code range}, shrinking the page until the RPC provider accepts it.
+     * Fetches the first page of logs in {@code range}, shrinking the page until the upstream accepts it.
      *
      * @param needed how many blocks the wallet's request still has to cover
      */
@@ -97,8 +97,8 @@ final class LogPages {
     }
 
     /**
-     * Forgets the eth_getLogs range limit that was inferred from the RPC provider's errors. The errors may have come
-     * from an outage, or the provider may raise its limit.
+     * Forgets the eth_getLogs range limit that was inferred from the upstream's errors. The errors may have come from
+     * an outage, or the provider may raise its limit.
      */
     private void resetLimits() {
         allowedBlocks = MAX_BLOCKS;

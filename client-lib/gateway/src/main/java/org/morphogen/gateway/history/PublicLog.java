@@ -13,7 +13,7 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * A log of a contract whose logs may come unverified from the upstream RPC provider.
+ * A log of a contract whose logs may come unverified from the upstream.
  *
  * @param json the log in geth's format, as a string, which takes far less memory than a parsed tree
  */

@@ -25,12 +25,12 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts where the
- * user has allowed that. The provider sees only the address and coarse block ranges; topics and exact bounds are
- * applied locally. Thread-safe.
+ * Answers long-range eth_getLogs requests with unverified logs from the upstream, for contracts where the user has
+ * allowed that. The provider sees only the address and coarse block ranges; topics and exact bounds are applied
+ * locally. Thread-safe.
  */
 public final class PublicLogs {
-    /** Logs less than this many blocks deep are never cached, even if the RPC provider calls their blocks finalized. */
+    /** Logs less than this many blocks deep are never cached, even if the upstream calls their blocks finalized. */
     private static final int MIN_DEPTH = 2 * BlockRange.ALIGNED;
     /**
      * Maximum size of an eth_getLogs response, about 100,000 logs. The limit is low because a response is copied
@@ -45,15 +45,15 @@ public final class PublicLogs {
     private final HistoryLimits limits;
     private final LogCache cache = new LogCache();
     /**
-     * Serializes eth_getLogs calls to the RPC provider. If two requests need the same logs, the second finds the logs
-     * in the cache.
+     * Serializes eth_getLogs calls to the upstream. If two requests need the same logs, the second finds the logs in
+     * the cache.
      */
     private final ReentrantLock fetching = new ReentrantLock(true);
 
     private final Map<LogContract, LogPages> pages = new HashMap<>();
     /**
-     * The error from the last eth_getLogs call that timed out at the RPC provider. Requests queued behind that call
-     * fail with the same error, so that the wallet's retries do not pile up.
+     * The error from the last eth_getLogs call that timed out at the upstream. Requests queued behind that call fail
+     * with the same error, so that the wallet's retries do not pile up.
      */
     private volatile Optional<RpcError> lastTimeout = Optional.empty();
 
@@ -64,8 +64,8 @@ public final class PublicLogs {
     }
 
     /**
-     * Returns whether to answer eth_getLogs with the RPC provider's unverified logs: the user has allowed that for all
-     * of the filter's contracts, and the range is too long or too old to search in verified blocks.
+     * Returns whether to answer eth_getLogs with the upstream's unverified logs: the user has allowed that for all of
+     * the filter's contracts, and the range is too long or too old to search in verified blocks.
      */
     boolean shouldAnswer(LogFilter filter, BlockRange range, BlockInfo latest) {
         return !filter.addresses().isEmpty()
@@ -80,8 +80,8 @@ public final class PublicLogs {
     }
 
     /**
-     * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the RPC provider
-     * never sees the requested topics.
+     * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the upstream never
+     * sees the requested topics.
      *
      * @param cached returns those verified blocks of the range that take no fetch
      */
@@ -174,7 +174,7 @@ public final class PublicLogs {
                     throw UpstreamFailure.OTHER.error("These logs take more than " + LogPages.MAX_PAGES + " pages.");
                 }
                 if (finalized.isEmpty()) {
-                    // A lagging RPC provider would silently omit the logs of the blocks that it lacks.
+                    // A lagging upstream would silently omit the logs of the blocks that it lacks.
                     upstream.requireBlock(latest);
                     finalized = Optional.of(upstream.finalized().orElse(lastCacheable));
                 }

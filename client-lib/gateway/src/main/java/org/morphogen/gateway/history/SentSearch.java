@@ -28,7 +28,7 @@ import org.morphogen.snapshot.BlockInfo;
  */
 final class SentSearch {
     /**
-     * The search for a transaction starts this many blocks before the submission, since a lagging node may accept a
+     * The search for a transaction starts this many blocks before the submission, since a lagging relay may accept a
      * transaction that is already mined.
      */
     private static final int LOOKBACK_BLOCKS = 2;
@@ -134,8 +134,8 @@ final class SentSearch {
 
     /**
      * Searches only cached blocks for a sent transaction, although some blocks since the submission are missing. The
-     * wallet is hiding user activity behind constant-rate traffic, and fetching the missing blocks would show the
-     * servers that the user is active. Without a match, throws and records no progress.
+     * wallet is hiding user activity behind cover traffic, and fetching the missing blocks would show the parties that
+     * the user is active. Without a match, throws and records no progress.
      */
     private SentTransaction searchAfterGap(SentTransaction one, BlockInfo latest) throws InterruptedException {
         long number = store.suffix(latest).stream()

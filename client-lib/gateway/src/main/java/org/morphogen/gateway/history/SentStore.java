@@ -215,7 +215,7 @@ public final class SentStore {
         eviction.among(all.values()).forEach(one -> remove(one.transaction().hash()));
     }
 
-    /** Records that a node accepted the transaction, which now replaces earlier ones with the same nonce. */
+    /** Records that a relay accepted the transaction, which now replaces earlier ones with the same nonce. */
     synchronized void accept(Transaction transaction, OptionalLong now, String relay) {
         add(transaction, now);
         SentTransaction known = find(transaction.hash()).orElseThrow();
@@ -236,7 +236,7 @@ public final class SentStore {
         return find(sent.transaction().hash()).filter(known -> known.sequence() == sent.sequence());
     }
 
-    /** Removes a transaction that a node has rejected, unless another submission of that transaction was accepted. */
+    /** Removes a transaction that a relay has rejected, unless another submission of that transaction was accepted. */
     synchronized void refuse(Bytes32 hash) {
         if (find(hash).filter(SentTransaction::accepted).isEmpty()) {
             remove(hash);

@@ -89,7 +89,7 @@ public final class TransactionQueries {
         Optional<SentTransaction.Outcome> outcome = own.flatMap(SentTransaction::outcome);
         if (outcome.isEmpty() && own.isPresent() && blocks.store().areFromParties()) {
             // The transaction may have been broadcast elsewhere and mined before we submitted it. Check only cached
-            // blocks: fetching more would tell the PIR servers that the wallet awaits a receipt.
+            // blocks: fetching more would tell the parties that the wallet awaits a receipt.
             outcome = outcomeIn(
                     blocks.store().cached().stream()
                             .filter(one -> blocks.names()
@@ -115,7 +115,7 @@ public final class TransactionQueries {
     /**
      * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. During that
      * period, the search covers only blocks since the submission. Afterwards the search also covers older blocks, in
-     * case the transaction was mined before the submission. The wider search tells the RPC provider nothing new: the
+     * case the transaction was mined before the submission. The wider search tells the upstream nothing new: the
      * wallet's continued block fetches already show that a transaction is pending.
      */
     private static boolean isRecentlyAccepted(SentTransaction one, BlockInfo latest) {

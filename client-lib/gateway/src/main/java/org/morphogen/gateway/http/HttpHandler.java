@@ -161,7 +161,7 @@ public final class HttpHandler extends Handler.Wrapper {
         RequestBody arriving = new RequestBody(request);
         try {
             byte[] body = arriving.read(reservation);
-            // Ignore the idle timeout: a call may wait long for PIR lookups, and has its own timeout.
+            // Ignore the idle timeout: a call may wait long for waves, and has its own timeout.
             request.addIdleTimeoutListener(_ -> false);
             send(response, callback, whileConnected(responder, body, reservation, response));
         } catch (RefusedException e) {

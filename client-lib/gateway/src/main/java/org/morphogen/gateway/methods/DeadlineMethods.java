@@ -16,8 +16,8 @@ import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcMethods;
 
 /**
- * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs. These methods can stall on the upstream RPC
- * provider's rate limit. A call that times out keeps downloading in the background. Thread-safe.
+ * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs. These methods can stall on the upstream's
+ * rate limit. A call that times out keeps downloading in the background. Thread-safe.
  */
 public final class DeadlineMethods implements RpcMethods {
     private static final Pattern HISTORY_METHODS =

@@ -28,8 +28,7 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * Runs eth_call and related methods in the local EVM, fetching the state that they read from the PIR servers.
- * Thread-safe.
+ * Runs eth_call and related methods in the local EVM, fetching the state that they read from the parties. Thread-safe.
  */
 public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -54,9 +53,9 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     }
 
     /**
-     * Runs {@code balanceOf} and {@code decimals} on well-known contracts, to find the state to prefetch without PIR.
-     * The PIR servers see which state these calls read, so the calls must not depend on the user's activity. The EVM
-     * therefore gets no ancestor headers: the user's activity determines which headers are cached.
+     * Runs {@code balanceOf} and {@code decimals} on public contracts, to find the state to prefetch in the clear. The
+     * parties see which state these calls read, so the calls must not depend on the user's activity. The EVM therefore
+     * gets no ancestor headers: the user's activity determines which headers are cached.
      */
     @Override
     public Map<Address, List<Leaf>> warmUp(
@@ -125,8 +124,8 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         }
 
         /**
-         * Encodes accounts, slots and code as JSON for the EVM. For each well-known contract, the JSON also holds the
-         * state that the wallet prefetched without PIR, such as a proxy contract's implementation.
+         * Encodes accounts, slots and code as JSON for the EVM. For each public contract, the JSON also holds the state
+         * that the wallet prefetched in the clear, such as a proxy contract's implementation.
          */
         private ObjectNode json(Map<Leaf, Value> found) {
             likely.removeAll(found.keySet());

@@ -33,7 +33,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The JSON-RPC methods that read state, which comes only from the PIR servers. Other methods go to the next handler.
+ * The JSON-RPC methods that read state, which comes only from the parties. Other methods go to the next handler.
  * Thread-safe.
  */
 public final class StateMethods implements RpcMethods {
@@ -110,8 +110,8 @@ public final class StateMethods implements RpcMethods {
     }
 
     /**
-     * Runs a state read at the requested block. If the PIR servers stop serving the block, as after a reorg, a read at
-     * "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the servers what
+     * Runs a state read at the requested block. If the parties stop serving the block, as after a reorg, a read at
+     * "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the parties what
      * the wallet reads.
      */
     private <T> T at(BlockName name, Reading reading, AtBlock<T> read) throws InterruptedException {

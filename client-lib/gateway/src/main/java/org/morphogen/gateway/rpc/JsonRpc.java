@@ -38,7 +38,7 @@ public final class JsonRpc {
     private static final ObjectMapper JSON = BoundedJson.mapper(MAX_REQUEST_TOKENS);
     private static final Duration MAX_TIME = Duration.ofMinutes(1);
 
-    /** The methods that read state, and so may block on PIR lookups. */
+    /** The methods that read state, and so may block on waves. */
     private static final Set<String> STATE_METHODS = Set.of(
             "eth_getBalance",
             "eth_getTransactionCount",
@@ -98,8 +98,8 @@ public final class JsonRpc {
 
     /**
      * Answers a JSON-RPC batch: state reads run concurrently, all other calls in order. Calls past the time limit or
-     * the response size limit get an error. Calls past the size limit still run: skipped lookups would tell the PIR
-     * servers that the earlier results were large.
+     * the response size limit get an error. Calls past the size limit still run: skipped lookups would tell the parties
+     * that the earlier results were large.
      */
     private Optional<byte[]> batch(JsonNode calls, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {

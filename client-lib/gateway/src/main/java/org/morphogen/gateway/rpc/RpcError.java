@@ -5,8 +5,8 @@ import java.io.Serial;
 import java.util.Optional;
 
 /**
- * A JSON-RPC error response. It must not be logged: it may hold a revert reason, or a node's message about the user's
- * transaction.
+ * A JSON-RPC error response. It must not be logged: it may hold a revert reason, or an execution client's message about
+ * the user's transaction.
  */
 public final class RpcError extends RuntimeException {
     @Serial

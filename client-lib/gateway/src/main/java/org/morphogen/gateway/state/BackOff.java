@@ -1,8 +1,8 @@
 package org.morphogen.gateway.state;
 
 /**
- * Exponential back-off after a PIR answer fails its checksum. Pausing PIR lookups limits how often a malicious server
- * can corrupt a database row to test whether the wallet reads it. Times are in milliseconds.
+ * Exponential back-off after an answer fails its checksum. Pausing waves limits how often a malicious party can corrupt
+ * a database row to test whether the wallet reads it. Times are in milliseconds.
  *
  * @param millis duration of the most recent back-off; 0 if there was none
  */
@@ -14,8 +14,8 @@ record BackOff(long millis, long until) {
     private static final long RESET_AFTER_MILLIS = 86_400_000;
 
     /**
-     * Returns the back-off for a new corrupt PIR answer. The duration starts at 1 s and doubles each time, up to an
-     * hour. A day without corrupt answers resets the duration.
+     * Returns the back-off for a new corrupt answer. The duration starts at 1 s and doubles each time, up to an hour. A
+     * day without corrupt answers resets the duration.
      */
     BackOff next(long now) {
         boolean isFirst = millis == 0 || now - until > RESET_AFTER_MILLIS;

@@ -15,9 +15,9 @@ import org.morphogen.trie.ChangeList;
 import org.morphogen.trie.TrieKind;
 
 /**
- * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. The wallet applies the diff
- * only to accounts and slots that are already cached. If diffs added cache entries, a server could send dust to an
- * address and learn from a skipped PIR lookup that the wallet reads that address.
+ * A block's state diff, from its access list (EIP-7928) or its change list. The wallet applies the diff only to
+ * accounts and slots that are already cached. If diffs added cache entries, a party could send dust to an address and
+ * learn from a skipped lookup that the wallet reads that address.
  */
 sealed interface BlockWrites {
     /**
@@ -49,10 +49,7 @@ sealed interface BlockWrites {
         return new OfAccessList(writes, codes, weight);
     }
 
-    /**
-     * Decodes a change list (a state diff computed by the PIR servers). Throws RlpException if it is malformed or for
-     * another block.
-     */
+    /** Decodes a change list. Throws RlpException if it is malformed or for another block. */
     static BlockWrites ofChangeList(byte[] rlp, BlockInfo block, Keys keys) {
         ChangeList list = ChangeList.decode(rlp);
         if (!list.blockHash().equals(block.hash())) {
@@ -103,10 +100,7 @@ sealed interface BlockWrites {
         }
     }
 
-    /**
-     * A change list: a state diff computed by the PIR servers. No block header commits to the diff, so the wallet
-     * relies on both servers announcing the same hash.
-     */
+    /** A change list. No block header commits to it, so the wallet relies on both parties announcing the same hash. */
     record OfChangeList(ChangeList list, Keys keys, int weight) implements BlockWrites {
         @Override
         public Value after(Leaf leaf, Value before) {

@@ -13,8 +13,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A burst is a series of waves (padded batches of PIR lookups) at one block. It has one part of waves in one shape,
- * and perhaps a second one: the {@link FollowUp}. Not thread-safe.
+ * One burst, whose waves read at one block. It has one part of waves in one shape, and perhaps a second one: the
+ * {@link FollowUp}. Not thread-safe.
  */
 final class Burst {
     private static final int MAX_REFUSALS = 3;
@@ -31,8 +31,8 @@ final class Burst {
     private final Set<Leaf> lookedUp = new HashSet<>();
     private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
     /**
-     * The ways in which PIR batches have failed so far. After any failure, only the batches already planned are sent:
-     * extra ones would tell a malicious server that an RPC call still lacks state.
+     * The ways in which waves have failed so far. After any failure, only the waves already planned are sent: extra
+     * ones would tell a malicious party that an RPC call still lacks state.
      */
     private final Set<Outcome> faults = EnumSet.noneOf(Outcome.class);
 
@@ -51,20 +51,20 @@ final class Burst {
 
     private Phase phase = Phase.SENDING;
 
-    /** The life-cycle stage of a burst (series of PIR batches). */
+    /** The life-cycle stage of a burst. */
     enum Phase {
-        /** Batches of PIR lookups are being sent, with a fixed pause between them. */
+        /** Waves are being sent, with a fixed pause between them. */
         SENDING,
         /** What comes next depends on an RPC call that is still executing in the EVM. */
         LINGERING,
-        /** This series of PIR batches is over; further lookups need a new one. */
+        /** This burst is over; further lookups need a new one. */
         ENDED
     }
 
-    /** The result of sending one wave (batch of PIR lookups). */
+    /** The result of sending one wave. */
     enum Outcome {
         ANSWERED,
-        /** A Merkle proof was invalid although the PIR answers passed their checksums. */
+        /** A Merkle proof was invalid although the answers passed their checksums. */
         UNPROVEN,
         WRONG_SEAL,
         REFUSED;
@@ -110,25 +110,25 @@ final class Burst {
         return flights;
     }
 
-    /** Returns the unfinished RPC calls whose state this series of PIR batches fetches, oldest first. */
+    /** Returns the unfinished RPC calls whose state this burst fetches, oldest first. */
     SequencedSet<ScheduledCall> calls() {
         return calls;
     }
 
-    /** Returns the time at which the next batch of PIR lookups is due, in milliseconds. */
+    /** Returns the time at which the next wave is due, in milliseconds. */
     long due() {
         return due;
     }
 
     /**
-     * The time at which this series of PIR batches began, or last grew after sending all that were planned. An RPC call
-     * opened since then may be the wallet's reaction to an answer, whose time the padding is still hiding.
+     * The time at which this burst began, or last grew after sending all its planned waves. An RPC call opened since
+     * then may be the wallet's reaction to an answer, whose time the padding is still hiding.
      */
     long paddingSince() {
         return paddingSince;
     }
 
-    /** Returns the RPC calls whose state the next batch of PIR lookups may fetch, oldest first. */
+    /** Returns the RPC calls whose state the next wave may fetch, oldest first. */
     List<ScheduledCall> nextCalls() {
         List<ScheduledCall> ofPart = callsOfPart();
         List<ScheduledCall> postponed = nextPart().isPresent() ? FollowUp.postponed(ofPart) : List.of();
@@ -179,8 +179,8 @@ final class Burst {
     }
 
     /**
-     * Whether a batch of PIR lookups has used up its retries, which fails the RPC calls waiting for it. The remaining
-     * planned batches are still sent, once each, as padding.
+     * Whether a wave has used up its retries, which fails the RPC calls waiting for it. The remaining planned waves are
+     * still sent, once each, as padding.
      */
     boolean hasExhaustedRetries() {
         return faults.contains(Outcome.REFUSED);
@@ -192,8 +192,8 @@ final class Burst {
     }
 
     /**
-     * Returns whether an RPC call can stay in this series of PIR batches. A call must leave if it waits for state at
-     * another block. One that lacks bytecode leaves small waves, but stays in larger ones to fetch its slots first.
+     * Returns whether an RPC call can stay in this burst. A call must leave if it waits for state at another block. One
+     * that lacks bytecode leaves small waves, but stays in larger ones to fetch its slots first.
      */
     boolean canServe(ScheduledCall call) {
         return !call.isWaiting || (call.block.equals(block) && !(call.needsCode && shape() == Shape.SMALL));
@@ -248,7 +248,7 @@ final class Burst {
         }
     }
 
-    /** Returns whether more PIR batches of the current size would suit the RPC calls that still lack state. */
+    /** Returns whether more waves of the current size would suit the RPC calls that still lack state. */
     private boolean hasMatchingDemand() {
         boolean areMany = Demand.needPortfolioWave(callsOfPart());
         if (shape() == Shape.PORTFOLIO) {
@@ -275,15 +275,15 @@ final class Burst {
     }
 
     /**
-     * Returns whether the wallet must load the storage roots of well-known contracts, such as popular tokens, before
-     * the next PIR batch. The batch's storage proofs are verified against these roots.
+     * Returns whether the wallet must load the storage roots of public contracts before the next wave. The wave's
+     * storage proofs are verified against these roots.
      */
     boolean needsStorageRoots() {
         return needsStorageRoots;
     }
 
     /**
-     * Records that the wallet has the storage roots of the well-known contracts, such as popular tokens.
+     * Records that the wallet has the storage roots of the public contracts.
      *
      * @param wasFetched whether the roots had to be downloaded. After a download, a portfolio's next wave is delayed
      *     while RPC calls re-execute with the downloaded state
@@ -331,8 +331,8 @@ final class Burst {
     }
 
     /**
-     * Records the result of a batch of PIR lookups and schedules the next. A batch that a server refused is retried
-     * even if it held only dummy lookups, so that a retry does not reveal which batches are real.
+     * Records the result of a wave and schedules the next. A wave that a party refused is retried even if it held only
+     * dummy lookups, so that a retry does not reveal which waves are real.
      */
     void recordOutcome(Outcome outcome, long now) {
         flights.end();
@@ -359,8 +359,8 @@ final class Burst {
     }
 
     /**
-     * Restarts this series of PIR batches at block {@code other}, because the servers no longer serve the original
-     * block. The planned number of batches stays the same. The wave that was refused must be the only one in flight.
+     * Restarts this burst at block {@code other}, because the parties no longer serve the original block. The planned
+     * number of waves stays the same. The wave that was refused must be the only one in flight.
      */
     void moveTo(BlockInfo other, long now) {
         flights.end();

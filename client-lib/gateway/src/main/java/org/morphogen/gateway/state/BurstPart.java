@@ -6,8 +6,8 @@ import java.util.Set;
 import org.morphogen.client.proof.WaveShape;
 
 /**
- * A run of waves (padded batches of PIR lookups) of one shape within a burst. Its length can grow but never shrinks,
- * so the servers cannot tell when the user's RPC calls were answered. Not thread-safe.
+ * A run of waves of one shape within a burst. Its length can grow but never shrinks, so the parties cannot tell when
+ * the user's RPC calls were answered. Not thread-safe.
  */
 final class BurstPart {
     private final Shape shape;
@@ -55,7 +55,7 @@ final class BurstPart {
     }
 
     /**
-     * Reserves waves for further RPC calls, even if the planned waves have spare room. The servers thus cannot infer
+     * Reserves waves for further RPC calls, even if the planned waves have spare room. The parties thus cannot infer
      * from the length how soon earlier calls were answered.
      */
     void reserve(Demand demand) {

@@ -22,14 +22,14 @@ import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Sends PIR lookups when RPC calls need state. The lookups travel in a series of padded batches, called a burst.
- * {@code Schedule} decides the timing and size of each burst. Holds private data. Thread-safe.
+ * Sends waves in bursts, when RPC calls need state. {@code Schedule} decides the timing and size of each burst. Holds
+ * private data. Thread-safe.
  */
 public final class BurstStream extends WaveStream {
     private static final int MAX_ATTEMPTS = 3;
     /**
-     * How long an RPC call may wait for the back-off after a corrupt PIR answer, in milliseconds. If more of the
-     * back-off remains, the call fails immediately.
+     * How long an RPC call may wait for the back-off after a corrupt answer, in milliseconds. If more of the back-off
+     * remains, the call fails immediately.
      */
     private static final long MAX_AWAITED_BACK_OFF = 8_000;
 
@@ -86,9 +86,8 @@ public final class BurstStream extends WaveStream {
                 // The other queue of RPC calls may be waiting for this burst to end.
                 onChanged();
                 if (burst.hasWrongSeal()) {
-                    // Switch server replicas only now that the whole series of PIR batches is over. Switching right
-                    // after a checksum failure would tell a malicious server which batch had read the corrupted
-                    // database row.
+                    // Switch replicas only now that the whole burst is over. Switching right after a checksum failure
+                    // would tell a malicious party which wave had read the corrupted database row.
                     replica++;
                     serveAll();
                 }
@@ -119,7 +118,7 @@ public final class BurstStream extends WaveStream {
     @Override
     void onAdded(ScheduledCall call) {
         // The limit on open RPC calls does not bound the schedule's size. A call answered from the cache can stay in
-        // the schedule, waiting for the dummy PIR lookups that hide the cache hit from the servers.
+        // the schedule, waiting for the dummy waves that hide the cache hit from the parties.
         if (schedule.size() >= MAX_CALLS) {
             throw tooManyReads();
         }
@@ -166,8 +165,7 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * PIR lookups pause after a corrupt answer. Returns an error if the remaining pause is too long for an RPC call to
-     * wait.
+     * Waves pause after a corrupt answer. Returns an error if the remaining pause is too long for an RPC call to wait.
      */
     private Optional<RuntimeException> backOffError() {
         long left = schedule.backOff().until() - clock.getAsLong();
@@ -177,8 +175,8 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Starts a wave (batch of PIR lookups) if one is due. If none is due, waits for the next send time or a schedule
-     * change. One thread calls this method in a loop.
+     * Starts a wave if one is due. If none is due, waits for the next send time or a schedule change. One thread calls
+     * this method in a loop.
      *
      * @param threads must start each task at once, in a thread that may block
      */
@@ -273,9 +271,9 @@ public final class BurstStream extends WaveStream {
         FilledWave filled = waves.fill(
                 filler,
                 burst.nextCalls().stream().map(this::readOf).filter(read -> read.block.equals(burst.block())),
-                // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a
-                // contract, and prefetches would fill the room that this call leaves. From the lookups saved later, the
-                // servers could infer how much state the call read.
+                // Do not prefetch if the wave has room for bytecode. Such a wave serves the first call to a contract,
+                // and prefetches would fill the room that this call leaves. From the lookups saved later, the parties
+                // could infer how much state the call read.
                 !burst.shape().hasCode(),
                 replica);
         flying.put(filled, burst);
@@ -348,9 +346,8 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Restarts a burst (series of PIR batches) at the latest block, after a server reported the burst's block as
-     * reorged out or too old. Returns false if the block headers do not confirm the server's report, or if the restart
-     * limit is reached.
+     * Restarts a burst at the latest block, after a party reported the burst's block as reorged out or too old. Returns
+     * false if the block headers do not confirm the party's report, or if the restart limit is reached.
      */
     private boolean tryMoveToLatest(Burst burst, MorphogenException why) throws InterruptedException {
         Optional<Head> target = head.replacementOf(burst.block()).filter(next -> burst.mayMoveTo(next.latest()));
@@ -358,8 +355,8 @@ public final class BurstStream extends WaveStream {
             return false;
         }
         BlockInfo latest = target.get().latest();
-        // Fetch the new block's state diffs before PIR lookups resume. If lookups resumed first, a server could delay a
-        // diff to cause cache misses. The extra lookups would tell that server that an RPC call was still open.
+        // Fetch the new block's state diffs before waves resume. If they resumed first, a party could delay a diff to
+        // cause cache misses. The extra waves would tell that party that an RPC call was still open.
         stateDiffs.follow(latest);
         land(() -> {
             head.hold(target.get());
@@ -376,14 +373,14 @@ public final class BurstStream extends WaveStream {
         refusal = String.valueOf(why.getMessage());
         burst.recordOutcome(Burst.Outcome.REFUSED, clock.getAsLong());
         if (burst.hasExhaustedRetries()) {
-            // Make a "block unavailable" error non-retryable: an automatic retry would show the PIR server that an RPC
-            // call still lacked state.
+            // Make a "block unavailable" error non-retryable: an automatic retry would show the party that an RPC call
+            // still lacked state.
             boolean isRetried = PrivateState.isBlockUnavailable(why);
             fail(burst, isRetried ? FailureReason.UNAVAILABLE.because(String.valueOf(why.getMessage())) : why);
         }
     }
 
-    /** Records an error on every RPC call in a series of PIR batches. A call throws the error on a cache miss. */
+    /** Records an error on every RPC call in a burst. A call throws the error on a cache miss. */
     private void fail(Burst burst, MorphogenException why) {
         burst.calls().forEach(call -> readOf(call).fail(PendingRead.Origin.WAVE, why));
     }

@@ -105,7 +105,7 @@ final class CallData {
     /**
      * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more
      * zero bytes. Scans every byte offset, since arguments may follow creation code. Skips addresses that start with a
-     * zero byte, except those on the configured list of well-known contracts.
+     * zero byte, except those on the configured list of public contracts.
      */
     SequencedSet<String> addresses(Predicate<String> listed) {
         SequencedSet<String> found = new LinkedHashSet<>();
@@ -123,7 +123,7 @@ final class CallData {
 
     /**
      * Returns the likely address that starts at hex digit {@code at} of the calldata. To allow for leading zeros, also
-     * looks up to {@code maxBefore} digits earlier for an address on the configured list of well-known contracts.
+     * looks up to {@code maxBefore} digits earlier for an address on the configured list of public contracts.
      */
     private Optional<String> addressAround(int at, int maxBefore, Predicate<String> listed) {
         for (int begin = at - maxBefore; begin <= at && begin + Hex.ADDRESS_DIGITS <= digits.length(); begin += 2) {

@@ -19,15 +19,14 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
 /**
- * The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data.
+ * The properties of an RPC request that determine how its lookups are scheduled and padded. Holds private data.
  *
  * @param key a hash that is equal for requests that probably read the same state
- * @param targets hashes of the (contract, selector) pairs called. The first call to a pair always causes PIR traffic,
- *     so the servers cannot tell whether the call's state was cached
+ * @param targets hashes of the (contract, selector) pairs called. The first call to a pair always causes a burst, so
+ *     the parties cannot tell whether the call's state was cached
  * @param called the addresses of the called contracts, outermost first
  * @param named the accounts and code that the parameters mention, to prefetch before the EVM has run the call
- * @param isListed whether every called contract is a well-known one, preloaded without PIR, or has its code in the
- *     request
+ * @param isListed whether every called contract is a public one or has its code in the request
  */
 record CallProfile(
         Bytes32 key, List<Bytes32> targets, List<Address> called, List<Leaf> named, CallSize size, boolean isListed) {
@@ -36,8 +35,8 @@ record CallProfile(
     private static final Set<String> TOKEN_WRITES = Set.of("a9059cbb", "23b872dd", "095ea7b3");
 
     /**
-     * Describes an RPC request that needs no EVM, such as eth_getBalance, for the PIR scheduler. The first eth_getCode
-     * of each address always causes PIR traffic, so the servers cannot tell whether the code was cached.
+     * Describes an RPC request that needs no EVM, such as eth_getBalance, for the scheduler. The first eth_getCode of
+     * each address always causes a burst, so the parties cannot tell whether the code was cached.
      */
     static CallProfile of(List<Leaf> leaves, Predicate<Address> listed) {
         List<Leaf> codes =
@@ -55,7 +54,7 @@ record CallProfile(
     }
 
     /**
-     * Describes an RPC request that runs in the EVM, such as eth_call, for the PIR scheduler. Tolerates malformed
+     * Describes an RPC request that runs in the EVM, such as eth_call, for the scheduler. Tolerates malformed
      * parameters, which the EVM rejects later.
      */
     static CallProfile ofCalls(String method, JsonNode parameters, Predicate<Address> listed) {

@@ -11,12 +11,12 @@ import org.morphogen.gateway.state.CallData.Target;
  *
  * @param selector the function that the request calls, by which the pieces of one request are recognised
  * @param targets the contracts, slots and codes that the request is expected to read; 0 for a balance or a nonce
- * @param listed how many of the targets are public contracts that the request reaches without code that is looked up by
- *     PIR
+ * @param listed how many of the targets are public contracts that the request reaches without code that is looked up
+ *     privately
  * @param warmedUp further calls to public contracts, which need no lookup where the warm-up's leaves are known
  */
 record CallSize(String selector, int targets, int listed, int warmedUp) {
-    /** Requests with up to this many targets in all are served in small waves (batches of PIR lookups). */
+    /** Requests with up to this many targets in all are served in small waves. */
     static final int MAX_SMALL = 8;
     /**
      * Requests with more targets than this, such as a scan of token balances, are a portfolio and have their own queue.

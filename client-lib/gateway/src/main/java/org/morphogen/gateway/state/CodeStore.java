@@ -22,7 +22,7 @@ final class CodeStore {
 
     private final Optional<CodeFolder> folder;
     /**
-     * Bytecode by hash, evicted in FIFO order. The servers see which preloaded code is downloaded again, so LRU
+     * Bytecode by hash, evicted in FIFO order. The parties see which preloaded code is downloaded again, so LRU
      * eviction would reveal which contracts the user calls.
      */
     private final SequencedMap<Bytes32, byte[]> inMemory = new LinkedHashMap<>();

@@ -10,9 +10,9 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Chooses the blocks for cover traffic. A transaction's fees reveal its sender's {@code latest} block, so that block
- * must not depend on when the wallet started. PIR lookups name the last block with an aligned number, and state diffs
- * carry the values to the newest block, which is {@code latest}. Without state diffs, {@code latest} is the aligned
- * block. It is never one in between, which a PIR server could pick to mark a client. Not thread-safe.
+ * must not depend on when the wallet started. Waves name the last block with an aligned number, and state diffs carry
+ * the values to the newest block, which is {@code latest}. Without state diffs, {@code latest} is the aligned block. It
+ * is never one in between, which a party could pick to mark a client. Not thread-safe.
  */
 final class CoverBlocks {
     /** Lookups move to a block that has been the newest for this long, since a test chain may never make another. */

@@ -25,24 +25,24 @@ import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Sends PIR lookups as constant-rate cover traffic: one fixed-size batch per timer tick, even if the wallet is idle.
- * RPC requests and PIR answers never affect a batch's send time, block or server replica; only the clock and the
- * servers' announcements do. A malicious server thus learns nothing by corrupting an answer, so lookups need not pause
- * after a corrupt answer. Times are in milliseconds. Holds private data. Thread-safe.
+ * Sends cover traffic: one wave of a fixed shape per tick, even if the wallet is idle. RPC requests and the parties'
+ * answers never affect a wave's send time, block or replica; only the clock and the parties' announcements do. A
+ * malicious party thus learns nothing by corrupting an answer, so waves need not pause after a corrupt answer. Times
+ * are in milliseconds. Holds private data. Thread-safe.
  */
 public final class CoverStream extends WaveStream {
     private static final WaveShape SHAPE = new WaveShape(8, 16, 2);
     /**
-     * The time between assembling a batch of PIR lookups and sending the batch. A busy wallet assembles slowly; without
-     * this margin, a late batch would tell the servers that the wallet is busy.
+     * The time between assembling a wave and sending it. A busy wallet assembles slowly; without this margin, a late
+     * wave would tell the parties that the wallet is busy.
      */
     private static final long FILL_LEAD_MILLIS = 200;
-    /** Maximum number of batches of PIR lookups in flight. More would only congest a slow connection. */
+    /** Maximum number of waves in flight. More would only congest a slow connection. */
     private static final int MAX_IN_FLIGHT = 4;
 
     private static final int MAX_SILENT_TICKS = 16;
     private static final int MAX_TICKS_OF_A_CALL = 128;
-    /** How long a failed PIR batch is shown to the user, in ticks (the fixed interval between two batches). */
+    /** How long a failed wave is shown to the user, in ticks. */
     private static final int SHOWN_TICKS = 16;
 
     private static final long FIRST_BLOCK_POLL = 50;
@@ -57,8 +57,8 @@ public final class CoverStream extends WaveStream {
     private volatile Optional<CoverHead> current = Optional.empty();
     private volatile Optional<Fault> fault = Optional.empty();
     /**
-     * The block at which the wallet last loaded the storage roots of well-known contracts, such as popular tokens.
-     * Confined to the thread of {@link #readPublicContracts}.
+     * The block at which the wallet last loaded the storage roots of public contracts. Confined to the thread of
+     * {@link #readPublicContracts}.
      */
     private Optional<BlockInfo> rootsReadAt = Optional.empty();
 
@@ -90,8 +90,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Applies state diffs to the cache up to a new chain head, and only then lets PIR lookups use that head. A slow
-     * download thus cannot delay the lookups, which must leave at a constant rate. Called by one thread only.
+     * Applies state diffs to the cache up to a new chain head, and only then lets waves use that head. A slow download
+     * thus cannot delay the waves, which must leave at a constant rate. Called by one thread only.
      */
     public void follow(Head newest) throws InterruptedException {
         CoverHead chosen = blocks.follow(newest, clock.getAsLong());
@@ -100,8 +100,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Updates the preloaded state of well-known contracts, such as popular tokens, without using PIR. Also loads the
-     * contracts' storage roots whenever PIR lookups move to a new block. Called by one thread only.
+     * Updates the preloaded state of public contracts by plain reads. Also loads the contracts' storage roots whenever
+     * waves move to a new block. Called by one thread only.
      */
     public void readPublicContracts() throws InterruptedException {
         contracts.update();
@@ -115,8 +115,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Assembles the next batch of PIR lookups, or hands the assembled batch to {@code sender}, whichever is due.
-     * Returns the delay until the next step. Called by one thread only.
+     * Assembles the next wave, or hands the assembled wave to {@code sender}, whichever is due. Returns the delay until
+     * the next step. Called by one thread only.
      */
     public Duration step(Executor sender) {
         long now = clock.getAsLong();
@@ -148,8 +148,8 @@ public final class CoverStream extends WaveStream {
                 waves.filler(SHAPE, block, asked::contains),
                 reads().filter(read -> read.call.followsLatest || supplies(block, read)),
                 true,
-                // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a
-                // malicious server that the wallet had read the corrupted row.
+                // Rotate replicas with every wave. Switching only after a corrupt answer would tell a malicious party
+                // that the wallet had read the corrupted row.
                 replica++);
         unanswered.add(filled);
         serveAll();
@@ -157,8 +157,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Sends a batch of PIR lookups, or drops it if too many are in flight. Takes no lock: contention would delay the
-     * batch, and the delay would tell the servers that the wallet is busy.
+     * Sends a wave, or drops it if too many are in flight. Takes no lock: contention would delay the wave, and the
+     * delay would tell the parties that the wallet is busy.
      */
     private void dispatch(FilledWave filled, long begin, Executor sender) {
         if (flights.tryAcquire()) {
@@ -181,8 +181,8 @@ public final class CoverStream extends WaveStream {
             if (proven.intact()) {
                 change(() -> {
                     answeredAt = clock.getAsLong();
-                    // Do not cache a PIR answer for an evicted block. Restoring the block would change which state
-                    // diffs the wallet fetches later, and a server could infer that the answer passed its checksums.
+                    // Do not cache an answer for an evicted block. Restoring the block would change which state diffs
+                    // the wallet fetches later, and a party could infer that the answer passed its checksums.
                     if (cache.has(filled.block().hash())) {
                         waves.cacheResults(filled, proven);
                     }
@@ -209,7 +209,7 @@ public final class CoverStream extends WaveStream {
         }
     }
 
-    /** Marks a batch of PIR lookups as finished, so that later batches can retry any failed lookups. */
+    /** Marks a wave as finished, so that later waves can retry any failed lookups. */
     private void finish(FilledWave filled) {
         change(() -> unanswered.remove(filled));
         serveAll();
@@ -221,14 +221,14 @@ public final class CoverStream extends WaveStream {
 
     /**
      * Does nothing. Cover traffic must keep a constant rate: a download triggered by an RPC request would tell the
-     * servers that the user is active.
+     * parties that the user is active.
      */
     @Override
     void prepare(BlockInfo block) {}
 
     /**
-     * With constant-rate cover traffic, an RPC call restarts whenever lookups move past its block. Only the call's
-     * timeout limits the number of attempts.
+     * With cover traffic, an RPC call restarts whenever waves move past its block. Only the call's timeout limits the
+     * number of attempts.
      */
     @Override
     int maxAttempts() {
@@ -261,7 +261,7 @@ public final class CoverStream extends WaveStream {
         return failureAtBlock(read, current.orElseThrow());
     }
 
-    /** Returns an error if no batch of PIR lookups can supply what an RPC request lacks at its block. */
+    /** Returns an error if no wave can supply what an RPC request lacks at its block. */
     private Optional<RuntimeException> failureAtBlock(PendingRead read, CoverHead now) {
         BlockInfo waveBlock = now.waveBlock();
         if (head.isServed(read.block)) {

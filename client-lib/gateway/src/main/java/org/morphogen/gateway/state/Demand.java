@@ -7,7 +7,7 @@ import java.util.function.ToIntFunction;
 import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 
 /**
- * The waves (batches of PIR lookups) that a group of RPC calls needs.
+ * The waves that a group of RPC calls needs.
  *
  * @param waves the minimum number of waves
  * @param targets the call targets of a demand without code; each may need a place for an account
@@ -57,8 +57,8 @@ record Demand(Shape shape, int waves, int targets, Optional<Demand> followUp) {
     }
 
     /**
-     * Returns whether to use the largest PIR batches, which hold 256 slots. These batches pay off when bulk reads, such
-     * as token balance scans, still lack many accounts or slots of well-known contracts.
+     * Returns whether to use the largest waves, which hold 256 slots. These waves pay off when bulk reads, such as
+     * token balance scans, still lack many accounts or slots of public contracts.
      */
     static boolean needPortfolioWave(Collection<ScheduledCall> calls) {
         return sum(calls, call -> call.isInPortfolio ? call.listedNeeds : 0) > CallSize.MAX_ORDINARY;
@@ -78,9 +78,9 @@ record Demand(Shape shape, int waves, int targets, Optional<Demand> followUp) {
     }
 
     /**
-     * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. {@code running} is
-     * the size of each batch in that series. Where waves alternate, a step takes as many pairs as its accounts need:
-     * with fewer, the burst would grow only if the call before was deep.
+     * Returns how many waves to reserve for RPC calls that join a running burst. {@code running} is the shape of that
+     * burst's waves. Where waves alternate, a step takes as many pairs as its accounts need: with fewer, the burst
+     * would grow only if the call before was deep.
      */
     int wavesIn(Shape running) {
         int accounts = running.capacities.getFirst().accounts();

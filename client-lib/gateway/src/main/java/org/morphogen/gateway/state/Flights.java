@@ -1,9 +1,6 @@
 package org.morphogen.gateway.state;
 
-/**
- * Counts the waves (batches of PIR lookups) of one burst that are on their way. The servers see all that it counts. Not
- * thread-safe.
- */
+/** Counts the waves of one burst that are on their way. The parties see all that it counts. Not thread-safe. */
 final class Flights {
     /** Bounds the memory, and the work that a party which withholds answers is sent. */
     private static final int MAX_IN_FLIGHT = 4;

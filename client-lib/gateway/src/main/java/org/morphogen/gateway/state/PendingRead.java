@@ -35,16 +35,16 @@ final class PendingRead {
     boolean isAbandoned;
 
     /**
-     * The scope of a failure: a single item of state, or a whole batch of PIR lookups. The scope is not inferred from
-     * the error code, because an untrusted server can choose that code.
+     * The scope of a failure: a single item of state, or a whole wave. The scope is not inferred from the error code,
+     * because an untrusted party can choose that code.
      */
     enum Origin {
         /**
-         * The proof of one account, slot or bytecode failed although the PIR answers passed their checksums. Any change
-         * in traffic, such as a retry, would tell a malicious server that the wallet reads that item.
+         * The proof of one account, slot or bytecode failed although the answers passed their checksums. Any change in
+         * traffic, such as a retry, would tell a malicious party that the wallet reads that item.
          */
         LEAF,
-        /** A whole batch of PIR lookups was refused, corrupt or late, regardless of what it asked for. */
+        /** A whole wave was refused, corrupt or late, regardless of what it asked for. */
         WAVE
     }
 
@@ -103,7 +103,7 @@ final class PendingRead {
 
     /**
      * Returns whether the RPC request is waiting for bytecode whose code hash is already known. Such a request needs
-     * the kind of PIR batch that includes bytecode lookups.
+     * the kind of wave that includes bytecode lookups.
      */
     boolean needsCode(StateCache cache) {
         return needs.stream()

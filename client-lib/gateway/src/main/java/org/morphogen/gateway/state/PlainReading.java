@@ -16,9 +16,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. This
- * reader never uses cached PIR results: a skipped download would tell the servers what the user had read privately. Not
- * thread-safe.
+ * Reads the state of public contracts at one block in the clear, so the parties see the addresses and slots. This
+ * reader never uses values cached from waves: a skipped download would tell the parties what the user had read
+ * privately. Not thread-safe.
  */
 final class PlainReading {
     /** A list of public contracts can have more accounts than a plain reader takes at once. */
@@ -30,9 +30,9 @@ final class PlainReading {
     private final Map<Leaf, Value> values;
 
     /**
-     * Creates a reader that fetches state at one block without PIR.
+     * Creates a reader that fetches state at one block in the clear.
      *
-     * @param carried accounts and slots from earlier non-PIR reads, valid at this block, which need no download
+     * @param carried accounts and slots from earlier plain reads, valid at this block, which need no download
      */
     PlainReading(PlainReader reader, BlockInfo block, CodeStore publicCodes, Map<Leaf, Value> carried) {
         this.reader = reader;
@@ -43,7 +43,7 @@ final class PlainReading {
 
     /**
      * Returns the values of the given accounts, slots and code. Throws MorphogenException if any value is unavailable
-     * from both servers.
+     * from both parties.
      */
     Map<Leaf, Value> read(List<Leaf> leaves) {
         fetchAccounts(leaves);
@@ -86,7 +86,7 @@ final class PlainReading {
     }
 
     private void put(Address address, ProvenAccount account) {
-        // The proofs were checked against a state root that the servers supplied. That root must match the root that
+        // The proofs were checked against a state root that the parties supplied. That root must match the root that
         // the wallet already knows for this block.
         if (!account.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(

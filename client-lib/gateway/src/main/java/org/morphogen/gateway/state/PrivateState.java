@@ -25,8 +25,8 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Entry point for reading Ethereum state privately. The PIR servers see padded batches of lookups and downloads of
- * public data, but not which accounts or slots the user reads. Thread-safe.
+ * Entry point for reading Ethereum state privately. The parties see waves and downloads of public data, but not which
+ * accounts or slots the user reads. Thread-safe.
  */
 public final class PrivateState implements AutoCloseable {
     private static final Set<FailureReason> LEFT_BLOCK =
@@ -46,10 +46,10 @@ public final class PrivateState implements AutoCloseable {
     private BackOff savedBackOff;
 
     /**
-     * Wires up the state cache and the sender of PIR lookups.
+     * Wires up the state cache and the sender of waves.
      *
-     * @param roundPause the PIR client's pause after each round trip; also the unit of the delays between PIR batches
-     * @param cover the interval of constant-rate cover traffic; empty to send lookups only when RPC calls need them
+     * @param roundPause the pause after each round trip; also the unit of the delays between waves
+     * @param cover the interval of cover traffic; empty to send waves only when RPC calls need them
      */
     public PrivateState(
             Parties parties,
@@ -101,8 +101,8 @@ public final class PrivateState implements AutoCloseable {
         this.lag = new LagWatch(parties);
         suspects.forgetCache();
         this.sources = new Reading.Sources(stream, contracts, cache, remembered, suspects);
-        // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
-        // probe what the wallet reads, and so must survive a restart.
+        // Persist the back-off that follows a corrupt answer. The back-off limits how often a malicious party can probe
+        // what the wallet reads, and so must survive a restart.
         this.backOffStore = files.backOff();
         backOffStore.load(this::loadBackOff);
         this.savedBackOff = backOff();
@@ -115,8 +115,8 @@ public final class PrivateState implements AutoCloseable {
     }
 
     /**
-     * Returns the back-off caused by corrupt PIR answers. Constant-rate cover traffic never backs off, and leaves a
-     * persisted back-off untouched.
+     * Returns the back-off caused by corrupt answers. Cover traffic never backs off, and leaves a persisted back-off
+     * untouched.
      */
     private BackOff backOff() {
         return bursts().map(BurstStream::backOff).orElse(BackOff.NONE);
@@ -127,7 +127,7 @@ public final class PrivateState implements AutoCloseable {
     }
 
     /**
-     * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. RPC requests for
+     * Returns whether an error means that the parties no longer serve the block, as after a reorg. RPC requests for
      * "latest" are then retried.
      */
     public static boolean isBlockUnavailable(MorphogenException failure) {
@@ -172,14 +172,12 @@ public final class PrivateState implements AutoCloseable {
         return stateDiffs;
     }
 
-    /**
-     * Returns the sender that makes PIR lookups only when RPC calls need them; empty with constant-rate cover traffic.
-     */
+    /** Returns the sender of bursts; empty with cover traffic. */
     public Optional<BurstStream> bursts() {
         return stream instanceof BurstStream bursts ? Optional.of(bursts) : Optional.empty();
     }
 
-    /** Returns the constant-rate sender of PIR lookups; empty unless cover traffic is enabled. */
+    /** Returns the constant-rate sender of waves; empty unless cover traffic is enabled. */
     public Optional<CoverStream> cover() {
         return stream instanceof CoverStream cover ? Optional.of(cover) : Optional.empty();
     }
@@ -208,24 +206,22 @@ public final class PrivateState implements AutoCloseable {
                 .put("until", Math.max(0, stored.until())));
     }
 
-    /**
-     * Returns whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered.
-     */
+    /** Returns whether waves are in progress. Stays true between the waves of a burst. */
     public boolean isAsking() {
         return stream.isRunning();
     }
 
-    /** Returns whether any RPC request is waiting for a PIR lookup. */
+    /** Returns whether any RPC request is waiting for a wave. */
     public boolean hasWaitingCalls() {
         return waitingCalls() > 0;
     }
 
-    /** Returns how many RPC requests are waiting for a PIR lookup. */
+    /** Returns how many RPC requests are waiting for a wave. */
     public long waitingCalls() {
         return stream.waitingCalls();
     }
 
-    /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */
+    /** Returns a warning for the user about invalid or missing answers from the parties, if there is one. */
     public Optional<String> problem() {
         return stateDiffs.problem().or(stream::problem);
     }
@@ -235,25 +231,25 @@ public final class PrivateState implements AutoCloseable {
         lag.check(clock.getAsLong());
     }
 
-    /** Returns a warning for the user if a PIR server has recently shown new blocks late. */
+    /** Returns a warning for the user if a party has recently shown new blocks late. */
     public Optional<String> lagWarning() {
         return lag.warning(clock.getAsLong());
     }
 
     /**
-     * Returns a warning for each contract that may be signalling to a PIR server by causing cache misses, whose timing
-     * the server sees. Never log the warnings: they name contracts that the user calls.
+     * Returns a warning for each contract that may be signalling to a party by causing cache misses, whose timing the
+     * party sees. Never log the warnings: they name contracts that the user calls.
      */
     public List<String> suspectContracts() {
         return cover().isPresent() ? List.of() : sources.suspects().warnings();
     }
 
-    /** Returns whether PIR lookups are suspended because a server's answer failed its checksum. */
+    /** Returns whether waves are suspended because a party's answer failed its checksum. */
     public boolean isBackingOff() {
         return clock.getAsLong() < backOff().until();
     }
 
-    /** Resumes PIR lookups at the user's request, resetting the back-off that a corrupt answer caused. */
+    /** Resumes waves at the user's request, resetting the back-off that a corrupt answer caused. */
     public void resume() {
         setBackOff(BackOff.NONE);
     }

@@ -21,10 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Preloads the "public contracts" without PIR, and keeps their code and user-independent state current. Public
- * contracts are a configured list of well-known contracts, such as popular tokens.
+ * Preloads the public contracts in the clear, and keeps their code and user-independent state current.
  *
- * <p>The servers see these downloads, so the downloads never depend on an RPC call's arguments or results. They depend
+ * <p>The parties see these downloads, so the downloads never depend on an RPC call's arguments or results. They depend
  * only on the list, the chain, whether the user is active, and the blocks at which the wallet looks up slots in bulk.
  * Thread-safe.
  */
@@ -55,11 +54,11 @@ public final class PublicContracts {
     private long highestNumber;
     private long jumps;
 
-    /** The well-known contracts to preload without PIR. The runner calls each contract to find the state to preload. */
+    /** The public contracts to preload in the clear. The runner calls each contract to find the state to preload. */
     public record Setup(List<Address> contracts, WarmUpRunner runner) {}
 
     /**
-     * An attempt to preload the well-known contracts without PIR.
+     * An attempt to preload the public contracts in the clear.
      *
      * @param failures the number of consecutive failures; 0 if this attempt succeeded
      */
@@ -92,23 +91,23 @@ public final class PublicContracts {
     }
 
     /**
-     * Returns whether the last attempt to preload the well-known contracts succeeded. If not, they are read by PIR like
+     * Returns whether the last attempt to preload the public contracts succeeded. If not, they are read privately like
      * any other contract.
      */
     boolean isLoaded() {
         return last.filter(attempt -> attempt.failures() == 0).isPresent();
     }
 
-    /** Returns a progress message on preloading the well-known contracts; empty if none are configured. */
+    /** Returns a progress message on preloading the public contracts; empty if none are configured. */
     public Optional<String> status() {
         return Optional.of("The list of public contracts (" + listed.size() + ") " + status)
                 .filter(_ -> !listed.isEmpty());
     }
 
     /**
-     * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls
-     * wait for this method before reading state. If a call ran during a preload, its PIR traffic would tell the servers
-     * whether the called contract is among those loaded so far.
+     * Preloads the public contracts at the latest block if needed, or waits for a preload in progress. RPC calls wait
+     * for this method before reading state. If a call ran during a preload, its traffic would tell the parties whether
+     * the called contract is among those loaded so far.
      */
     public void update() throws InterruptedException {
         if (catchUpAndFindDueBlock().isEmpty()) {
@@ -126,8 +125,8 @@ public final class PublicContracts {
     }
 
     /**
-     * Applies state diffs up to the latest block, and returns that block if it is time to preload the well-known
-     * contracts again.
+     * Applies state diffs up to the latest block, and returns that block if it is time to preload the public contracts
+     * again.
      */
     private Optional<BlockInfo> catchUpAndFindDueBlock() throws InterruptedException {
         Optional<BlockInfo> latest = head.waveBlock().filter(_ -> !listed.isEmpty() && usage.isInUse());
@@ -163,8 +162,8 @@ public final class PublicContracts {
     }
 
     /**
-     * Downloads the uncached storage roots of the configured well-known contracts at a block, without PIR. Their
-     * storage proofs can then be verified with no PIR lookup of the account. Returns whether a download was needed.
+     * Downloads the uncached storage roots of the public contracts at a block, in the clear. Their storage proofs can
+     * then be verified with no lookup of the account. Returns whether a download was needed.
      */
     boolean loadStorageRoots(BlockInfo block) throws InterruptedException {
         updating.lockInterruptibly();
@@ -222,7 +221,7 @@ public final class PublicContracts {
     }
 
     /**
-     * Returns the well-known contracts' preloaded state at a block. If a contract's state is missing or outdated, runs
+     * Returns the public contracts' preloaded state at a block. If a contract's state is missing or outdated, runs
      * sample calls such as {@code decimals()} and downloads the state that the calls read.
      */
     private PublicLeaves refresh(BlockInfo block) throws InterruptedException {

@@ -13,16 +13,16 @@ import java.util.stream.IntStream;
 import org.morphogen.client.lookup.Address;
 
 /**
- * The accounts and slots (trie leaves) preloaded without PIR for well-known contracts, at one block. Immutable;
- * unchanged entries are shared between blocks.
+ * The leaves preloaded in the clear for public contracts, at one block. Immutable; unchanged entries are shared between
+ * blocks.
  */
 final class PublicLeaves {
     private final Map<Address, Integer> indexes;
     private final List<WarmUp> warmUps;
 
     /**
-     * The state preloaded for one well-known contract. Holds the contract's account and every account and slot that
-     * sample calls (the warm-up) read, such as a proxy's implementation slot.
+     * The state preloaded for one public contract. Holds the contract's account and every account and slot that sample
+     * calls (the warm-up) read, such as a proxy's implementation slot.
      *
      * @param isOutdated whether a preloaded slot or code hash has changed, so the sample calls may now read other state
      */

@@ -58,8 +58,8 @@ final class ReadHistory {
 
     /**
      * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode: a
-     * bytecode lookup also needs the account, and so could add a PIR lookup for an account that the wallet has only
-     * read without PIR.
+     * bytecode lookup also needs the account, and so could add a lookup for an account that the wallet has only read in
+     * the clear.
      */
     synchronized List<Leaf> newest(int maxCount) {
         return reads.sequencedValues().reversed().stream()

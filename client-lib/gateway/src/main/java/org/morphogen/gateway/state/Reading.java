@@ -10,7 +10,7 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads state for one RPC request, from the cache or by PIR. A single thread uses and closes it. Holds private data.
+ * Reads state for one RPC request, from the cache or in waves. A single thread uses and closes it. Holds private data.
  */
 public final class Reading implements AutoCloseable {
     private final Sources sources;
@@ -19,7 +19,7 @@ public final class Reading implements AutoCloseable {
     private final Runnable abandon = this::abandon;
     private volatile Optional<PendingRead> pending = Optional.empty();
 
-    /** The components that all RPC requests share to read state: the sender of PIR lookups, caches and read history. */
+    /** The components that all RPC requests share to read state: the sender of waves, caches and read history. */
     record Sources(
             WaveStream stream,
             PublicContracts contracts,
@@ -63,7 +63,7 @@ public final class Reading implements AutoCloseable {
     private void abandon() {
         PendingRead read = pending.orElseThrow();
         // Client libraries cancel and retry a slow RPC request, such as a scan of many well-known tokens. Record the
-        // request as finished, so that retries skip the dummy PIR lookups that pad every first-time request.
+        // request as finished, so that retries skip the dummy waves that pad every first-time request.
         if (profile.isListed()
                 && read.call.size.listed() > 0
                 && sources.stream().locked(() -> read.call.isInPortfolio)) {
@@ -73,7 +73,7 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Returns how many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer
+     * Returns how many times an RPC request for "latest" may run. The request restarts when waves move to a newer
      * block.
      */
     public int maxAttempts() {
@@ -101,9 +101,9 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Returns the accounts and slots preloaded without PIR for a well-known contract. Only calls into that contract may
-     * use these values. A malicious contract can get any address preloaded. If unrelated calls then skipped a PIR
-     * lookup, the servers would learn that the user reads that address.
+     * Returns the accounts and slots preloaded in the clear for a public contract. Only calls into that contract may
+     * use these values. A malicious contract can get any address preloaded. If unrelated calls then skipped a lookup,
+     * the parties would learn that the user reads that address.
      */
     public Optional<Map<Leaf, Value>> warmUpOf(Address contract) {
         return sources.cache()
@@ -115,7 +115,7 @@ public final class Reading implements AutoCloseable {
     /**
      * Waits for the accounts, slots and code in {@code needs}, and returns their values.
      *
-     * @param guesses state to prefetch if PIR batches have spare room; some of it may be returned too
+     * @param guesses state to prefetch if waves have spare room; some of it may be returned too
      */
     public Map<Leaf, Value> read(List<Leaf> needs, List<Leaf> guesses) throws InterruptedException {
         return await(needs, guesses, false);
@@ -138,9 +138,8 @@ public final class Reading implements AutoCloseable {
         if (failure.isEmpty()) {
             return read.found;
         }
-        // A malicious server can corrupt the proof of a chosen account or slot. PIR traffic from a retry would tell
-        // that server that the wallet reads the item. Record the RPC request as finished, so that a retry sends
-        // nothing.
+        // A malicious party can corrupt the proof of a chosen account or slot. Traffic from a retry would tell that
+        // party that the wallet reads the item. Record the RPC request as finished, so that a retry sends nothing.
         if (failure.get().origin() == PendingRead.Origin.LEAF) {
             done(remembered());
         }
@@ -149,7 +148,7 @@ public final class Reading implements AutoCloseable {
 
     /**
      * Adds a finished or failed RPC request, and the state that it read, to the read history. A first-time request
-     * triggers PIR traffic even on a cache hit; a request in the history does not.
+     * triggers a burst even on a cache hit; a request in the history does not.
      */
     public void done(List<Leaf> read) {
         sources.suspects().note(profile, remembered(), read);

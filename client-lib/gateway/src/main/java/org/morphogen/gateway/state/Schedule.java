@@ -5,16 +5,16 @@ import java.util.Optional;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Decides the timing and size of waves (padded batches of PIR lookups). The servers see both, so the scheduler is told
- * little about an RPC call: only facts about the parameters, and the kind of state that the call lacks.
+ * Decides the timing and size of waves. The parties see both, so the scheduler is told little about an RPC call: only
+ * facts about the parameters, and the kind of state that the call lacks.
  *
  * <p>The TypeScript provider has the same scheduler; the two share the test vectors in burst-traces.json. Times are in
  * milliseconds. Not thread-safe.
  */
 final class Schedule {
     /**
-     * Maximum number of small waves (batches of PIR lookups) that may go ahead of the next wave of a large RPC request,
-     * such as a scan of token balances.
+     * Maximum number of small waves that may go ahead of the next wave of a large RPC request, such as a scan of token
+     * balances.
      */
     private static final int MAX_WAVES_AHEAD = 8;
     /** A call that comes this soon after a queued portfolio with its selector is taken for a piece of it. */
@@ -25,48 +25,42 @@ final class Schedule {
     private final Track portfolios;
     private BackOff backOff = BackOff.NONE;
     /**
-     * Whether the queue for portfolios (bulk reads, such as scans of token balances) finished a series of PIR batches
-     * while the queue for ordinary RPC calls was still sending. The next portfolio must then wait, because "latest"
-     * advances only when both queues are idle.
+     * Whether the track for portfolios finished a burst while the track for ordinary RPC calls was still sending. The
+     * next portfolio must then wait, because "latest" advances only when both tracks are idle.
      */
     private boolean hasPortfolioEnded;
-    /**
-     * The burst (series of PIR batches) for small RPC requests that has priority now. Large requests wait meanwhile.
-     */
+    /** The burst for small RPC requests that has priority now. Large requests wait meanwhile. */
     private Optional<Burst> yieldingTo = Optional.empty();
 
-    /** The scheduler's instruction to the sender: wait, or send a batch of PIR lookups. */
+    /** The scheduler's instruction to the sender: wait, or send a wave. */
     sealed interface Step {
-        /** Send no PIR lookups until this time, or until the schedule changes, as when an RPC call arrives. */
+        /** Send no wave until this time, or until the schedule changes, as when an RPC call arrives. */
         record Wait(long until) implements Step {
             static final Wait UNTIL_CHANGE = new Wait(Long.MAX_VALUE);
         }
 
-        /**
-         * Send the next batch of PIR lookups in {@code burst}, then report the result to {@link Burst#recordOutcome}.
-         */
+        /** Send the next wave in {@code burst}, then report the result to {@link Burst#recordOutcome}. */
         record Send(Burst burst) implements Step {}
     }
 
-    /** Notified when bursts (series of PIR batches) start and end. Called synchronously from {@code Schedule.poll}. */
+    /** Notified when bursts start and end. Called synchronously from {@code Schedule.poll}. */
     interface Listener {
-        /** Called when a series of PIR batches starts while no other is in progress. */
+        /** Called when a burst starts while no other is in progress. */
         default void onBusy() {}
 
-        /** Called when a series of PIR batches ends and no other is in progress. */
+        /** Called when a burst ends and no other is in progress. */
         default void onIdle() {}
 
-        /** Called when a series of PIR batches grows, which frees the RPC calls that waited for its padding. */
+        /** Called when a burst grows, which frees the RPC calls that waited for its padding. */
         default void onBurstGrown() {}
 
         default void onBurstEnded(Burst burst) {}
     }
 
     /**
-     * Creates an empty schedule of PIR lookups.
+     * Creates an empty schedule of waves.
      *
-     * @param roundPause the PIR client's pause after each round trip, in milliseconds; also the unit of the delays
-     *     between PIR batches
+     * @param roundPause the pause after each round trip, in milliseconds; also the unit of the delays between waves
      */
     Schedule(long roundPause, Listener listener) {
         this.listener = listener;
@@ -79,8 +73,8 @@ final class Schedule {
     }
 
     /**
-     * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup.
-     * Queued calls of one function become a portfolio once they are large enough together.
+     * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a wave. Queued
+     * calls of one function become a portfolio once they are large enough together.
      */
     void update(ScheduledCall call) {
         trackOf(call).update(call);
@@ -98,16 +92,16 @@ final class Schedule {
     }
 
     /**
-     * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
-     * the servers cannot tell that the cache answered the call.
+     * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy waves, so the
+     * parties cannot tell that the cache answered the call.
      */
     void close(ScheduledCall call) {
         trackOf(call).close(call);
     }
 
     /**
-     * Moves queued RPC calls for "latest" to the new latest block. PIR lookups at the old block would tell the servers
-     * when the calls arrived.
+     * Moves queued RPC calls for "latest" to the new latest block. Waves at the old block would tell the parties when
+     * the calls arrived.
      */
     void moveLatest(BlockInfo latest) {
         ordinary.moveLatest(latest);
@@ -123,8 +117,8 @@ final class Schedule {
     }
 
     /**
-     * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. A wave that is to be sent
-     * counts as in flight until the burst is told its outcome.
+     * Advances a track, and returns whether to send a wave or wait. A wave that is to be sent counts as in flight until
+     * the burst is told its outcome.
      */
     Step poll(Track.Kind kind, long now) {
         Step step = advance(kind, now);
@@ -152,8 +146,8 @@ final class Schedule {
     }
 
     /**
-     * Delays a large RPC request's next PIR batch while a burst (series of batches) for small requests is using the
-     * bandwidth. The delayed batch waits for at most one burst, so large requests do not starve.
+     * Delays a large RPC request's next wave while a burst for small requests is using the bandwidth. The delayed wave
+     * waits for at most one burst, so large requests do not starve.
      */
     private Step yieldToSmallBurst(Step step) {
         if (step instanceof Step.Send) {
@@ -166,9 +160,9 @@ final class Schedule {
 
     private Step tryStart(Track.Kind kind, Track track, long now) {
         Optional<Burst> other = ordinary.burst().or(portfolios::burst);
-        // Wait for the other queue of RPC calls to finish its series of PIR batches. "latest" advances only when both
-        // queues are idle. And if that series got a corrupt answer, starting now would bypass the back-off, which
-        // limits how often a malicious server can probe what the wallet reads.
+        // Wait for the other track to finish its burst. "latest" advances only when both tracks are idle. And if that
+        // burst got a corrupt answer, starting now would bypass the back-off, which limits how often a malicious party
+        // can probe what the wallet reads.
         if ((kind == Track.Kind.PORTFOLIOS && hasPortfolioEnded)
                 || other.filter(Burst::hasWrongSeal).isPresent()) {
             return Step.Wait.UNTIL_CHANGE;

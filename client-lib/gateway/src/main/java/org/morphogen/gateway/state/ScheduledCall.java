@@ -2,7 +2,7 @@ package org.morphogen.gateway.state;
 
 import org.morphogen.snapshot.BlockInfo;
 
-/** What the scheduler of PIR lookups knows about one RPC call. Guarded by the lock of the {@link WaveStream}. */
+/** What the scheduler knows about one RPC call. Guarded by the lock of the {@link WaveStream}. */
 final class ScheduledCall {
     final boolean followsLatest;
     final CallSize size;
@@ -21,14 +21,11 @@ final class ScheduledCall {
     boolean isOpen = true;
     boolean isWaiting;
     boolean needsCode;
-    /**
-     * How many accounts and slots the RPC call still needs from listed contracts (well-known ones, preloaded without
-     * PIR).
-     */
+    /** How many accounts and slots the RPC call still needs from public contracts. */
     int listedNeeds;
     /** How many slots the cache lacks among the call's last needs and guesses, also while the call runs. */
     int lack;
-    /** The time at which the RPC call began to need PIR lookups, in milliseconds. */
+    /** The time at which the RPC call began to need waves, in milliseconds. */
     long since;
     /** Whether the RPC call runs in the EVM, and the wallet does not remember which state the same request read. */
     boolean isFirstRun;
@@ -36,25 +33,24 @@ final class ScheduledCall {
     int rounds;
     /** How many accounts, slots and bytecodes the RPC call lacked when it last began to wait. */
     int roundSize;
-    /** How many bursts (series of PIR batches) the RPC call has asked for new state. */
+    /** How many bursts the RPC call has asked for new state. */
     int bursts;
 
     private int countedRound = -1;
 
     /**
-     * The burst (series of PIR batches) that an RPC call must trigger even if the cache can answer the call. The burst
-     * hides cache hits from the servers.
+     * The burst that an RPC call must trigger even if the cache can answer the call. The burst hides cache hits from
+     * the parties.
      */
     enum RequiredBurst {
         NONE,
         /**
-         * PIR batches without bytecode lookups. Required for the user's first call to each function of a preloaded
-         * contract.
+         * Waves without bytecode lookups. Required for the user's first call to each function of a preloaded contract.
          */
         WITHOUT_CODE,
         /**
-         * PIR batches that include bytecode lookups. Required for the user's first call to each function of a contract
-         * that is not preloaded, and for any call that misses the code cache.
+         * Waves that include bytecode lookups. Required for the user's first call to each function of a contract that
+         * is not preloaded, and for any call that misses the code cache.
          */
         WITH_CODE
     }
@@ -83,8 +79,8 @@ final class ScheduledCall {
     }
 
     /**
-     * Records whether the RPC call is waiting for a PIR lookup, whether it needs bytecode, and how many items of state
-     * it needs from listed contracts (well-known ones, preloaded without PIR).
+     * Records whether the RPC call is waiting for a wave, whether it needs bytecode, and how many items of state it
+     * needs from public contracts.
      */
     void setWaiting(boolean forLookup, boolean forCode, int forListed, long now) {
         if (!wantsBurst()) {

@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import java.util.List;
 import org.morphogen.client.proof.WaveShape;
 
-/** The allowed padded sizes and timings of waves (batches of PIR lookups). The servers can see a wave's shape. */
+/** The allowed sizes and timings of waves. The parties can see a wave's shape. */
 enum Shape {
     SMALL(List.of(new WaveShape(8, 8, 0)), List.of(new WaveShape(16, 32, 0)), 4, 2),
     /**
@@ -23,9 +23,8 @@ enum Shape {
     private static final ImmutableSortedSet<Integer> LENGTHS =
             ImmutableSortedSet.of(1, 2, 4, 8, 12, 16, 24, 32, 48, 64);
     /**
-     * The allowed numbers of PIR batches for a portfolio (a bulk read, such as a scan of token balances). The steps are
-     * finer than for other reads: a batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8
-     * would cost too much.
+     * The allowed numbers of waves for a portfolio. The steps are finer than for other reads: a wave of 256 slots takes
+     * seconds on a home connection, so padding 5 waves to 8 would cost too much.
      */
     private static final ImmutableSortedSet<Integer> PORTFOLIO_LENGTHS = ImmutableSortedSet.of(1, 2, 4, 5, 6, 8);
 
@@ -37,13 +36,13 @@ enum Shape {
     final List<WaveShape> wide;
 
     /**
-     * Minimum number of PIR batches for the user's first call to a contract function. The minimum hides from the
-     * servers how many batches the call really needs.
+     * Minimum number of waves for the user's first call to a contract function. The minimum hides from the parties how
+     * many waves the call really needs.
      */
     final int minLength;
     /**
-     * Pause between two PIR batches, in which the EVM finds the state to fetch next. In multiples of
-     * {@code roundPause}, the PIR client's pause after each round trip.
+     * Pause between two waves, in which the EVM finds the state to fetch next. In multiples of {@code roundPause}, the
+     * pause after each round trip.
      */
     final int gap;
 
@@ -74,15 +73,12 @@ enum Shape {
         return this == SMALL || this == SMALL_WITH_CODE;
     }
 
-    /** Returns the allowed lengths of a series of PIR batches. Dummy batches pad each series up to one of them. */
+    /** Returns the allowed lengths of a burst. Dummy waves pad each burst up to one of them. */
     ImmutableSortedSet<Integer> lengths() {
         return this == PORTFOLIO ? PORTFOLIO_LENGTHS : LENGTHS;
     }
 
-    /**
-     * Returns whether PIR batches of size {@code shape} can also serve RPC calls that need batches of size
-     * {@code other}.
-     */
+    /** Returns whether waves of {@code shape} can also serve RPC calls that need waves of {@code other}. */
     boolean covers(Shape other) {
         if (this == PORTFOLIO || other == PORTFOLIO) {
             return this == other;

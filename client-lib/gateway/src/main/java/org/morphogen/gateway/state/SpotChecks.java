@@ -9,9 +9,9 @@ import org.morphogen.client.proof.Wave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Audits the PIR servers' unproven state diffs. Lookups that would only pad a PIR batch fetch Merkle proofs of cached
- * accounts and slots instead. The proofs are compared with the cache and then discarded: reusing them would skip later
- * lookups, and so tell the servers how much of the batch was padding. Holds private data. Guarded by the lock of the
+ * Audits the parties' unproven change lists. Lookups that would only pad a wave fetch Merkle proofs of cached accounts
+ * and slots instead. The proofs are compared with the cache and then discarded: reusing them would skip later lookups,
+ * and so tell the parties how much of the wave was padding. Holds private data. Guarded by the lock of the
  * {@link WaveStream}.
  */
 final class SpotChecks {
@@ -24,8 +24,8 @@ final class SpotChecks {
     }
 
     /**
-     * Fills the spare capacity of a PIR batch with cached accounts and slots, to audit them against fresh Merkle
-     * proofs. Returns those added.
+     * Fills the spare capacity of a wave with cached accounts and slots, to audit them against fresh Merkle proofs.
+     * Returns those added.
      */
     Set<Leaf> fill(WaveFiller filler, BlockInfo block, List<Leaf> leaves) {
         if (!cache.dependsOnChangeList(block)) {
@@ -49,7 +49,7 @@ final class SpotChecks {
 
     /**
      * Returns whether a fetched Merkle proof contradicts a cached account or slot that was kept current with change
-     * lists (unproven state diffs from the PIR servers).
+     * lists.
      */
     boolean contradictsCache(Wave asked, ProvenWave wave) {
         BlockInfo block = wave.asOf().block();

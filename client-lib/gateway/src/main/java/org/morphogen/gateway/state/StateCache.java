@@ -23,7 +23,7 @@ import org.morphogen.snapshot.BlockInfo;
  * Holds private data. Thread-safe.
  */
 final class StateCache {
-    /** Maximum number of cached blocks: the 128 that PIR servers usually serve, plus a few that were reorged out. */
+    /** Maximum number of cached blocks: the 128 that parties usually serve, plus a few that were reorged out. */
     private static final int MAX_BLOCKS = 136;
 
     private static final int MAX_VALUES_OF_A_BLOCK = 16_384;
@@ -36,7 +36,7 @@ final class StateCache {
     private final SequencedMap<Bytes32, Block> blocks = new LinkedHashMap<>();
     private final Recent<CacheKey, Value> proofs = new Recent<>(MAX_PROOFS);
     /**
-     * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious server that the wallet
+     * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious party that the wallet
      * reads the account or slot whose proof it corrupted.
      */
     private final Recent<CacheKey, MorphogenException> failures = new Recent<>(MAX_PROOFS);
@@ -53,14 +53,11 @@ final class StateCache {
         final Recent<Leaf, Value> values = new Recent<>(MAX_VALUES_OF_A_BLOCK);
         Optional<Link> link = Optional.empty();
         /**
-         * The accounts and slots preloaded without PIR for well-known contracts. Stored apart from PIR results: if a
-         * PIR result let the preload skip a download, the servers would learn what the user had read.
+         * The accounts and slots preloaded in the clear for public contracts. Stored apart from the results of waves:
+         * if a private read let the preload skip a download, the parties would learn what the user had read.
          */
         Optional<PublicLeaves> publicLeaves = Optional.empty();
-        /**
-         * Whether cached state at this block may derive from a change list (an unproven state diff from the PIR
-         * servers).
-         */
+        /** Whether cached state at this block may derive from a change list. */
         boolean dependsOnChangeList;
 
         Block(BlockInfo info) {
@@ -71,10 +68,9 @@ final class StateCache {
     /**
      * Creates an empty state cache.
      *
-     * @param countsValues whether accounts and slots count towards the cache's size limit. Pass false with
-     *     constant-rate cover traffic: the rate already bounds the cache's growth, and evictions must not reveal user
-     *     activity. A server can detect evicted blocks by announcing an old head and watching which state diffs the
-     *     wallet fetches again.
+     * @param countsValues whether accounts and slots count towards the cache's size limit. Pass false with cover
+     *     traffic: the rate already bounds the cache's growth, and evictions must not reveal user activity. A party can
+     *     detect evicted blocks by announcing an old head and watching which state diffs the wallet fetches again.
      */
     StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed, boolean countsValues) {
         this.countsValues = countsValues;
@@ -116,16 +112,14 @@ final class StateCache {
         return at.equals(Optional.of(from));
     }
 
-    /**
-     * Returns the accounts and slots preloaded without PIR for well-known contracts, if they are cached at this block.
-     */
+    /** Returns the accounts and slots preloaded in the clear for public contracts, if they are cached at this block. */
     synchronized Optional<PublicLeaves> publicLeaves(BlockInfo info) {
         return known(info).flatMap(block -> block.publicLeaves);
     }
 
     /**
-     * Caches the well-known contracts' preloaded state at a block. If descendant blocks arrived during the preload,
-     * applies their state diffs to cache the contracts' state at those blocks too.
+     * Caches the public contracts' preloaded state at a block. If descendant blocks arrived during the preload, applies
+     * their state diffs to cache the contracts' state at those blocks too.
      */
     synchronized void setPublicLeaves(BlockInfo info, PublicLeaves leaves) {
         Block block = block(info);
@@ -154,10 +148,7 @@ final class StateCache {
         return publicCodes;
     }
 
-    /**
-     * Returns whether cached state at a block may derive from a change list (an unproven state diff from the PIR
-     * servers).
-     */
+    /** Returns whether cached state at a block may derive from a change list. */
     synchronized boolean dependsOnChangeList(BlockInfo info) {
         return known(info).filter(block -> block.dependsOnChangeList).isPresent();
     }
@@ -229,8 +220,8 @@ final class StateCache {
     }
 
     /**
-     * Caches the state, proofs and proof failures from a wave (batch of PIR lookups). Skips {@code spotChecked}, the
-     * accounts and slots that were fetched only to audit the cache.
+     * Caches the state, proofs and proof failures from a wave. Skips {@code spotChecked}, the accounts and slots that
+     * were fetched only to audit the cache.
      */
     synchronized void add(Wave asked, ProvenWave wave, Set<Leaf> spotChecked) {
         BlockInfo info = wave.asOf().block();
@@ -290,9 +281,8 @@ final class StateCache {
     }
 
     /**
-     * Returns the account of a listed contract (a well-known contract, preloaded without PIR). Never returns other
-     * preloaded state: a malicious contract can get any address preloaded, and a skipped PIR lookup would then tell the
-     * servers that the user reads that address.
+     * Returns the account of a public contract. Never returns other preloaded state: a malicious contract can get any
+     * address preloaded, and a skipped lookup would then tell the parties that the user reads that address.
      */
     synchronized Optional<Value> listedAccount(BlockInfo info, Leaf leaf) {
         return publicLeaves(info)
@@ -309,9 +299,9 @@ final class StateCache {
     }
 
     /**
-     * Returns cached bytecode. Uses code preloaded without PIR only if {@code account} is on the list of well-known
+     * Returns cached bytecode. Uses code preloaded in the clear only if {@code account} is on the list of public
      * contracts. A malicious contract on that list can get any address's code preloaded by calling the address. A
-     * skipped PIR lookup would then tell the servers that the user reads that address.
+     * skipped lookup would then tell the parties that the user reads that address.
      */
     private Optional<byte[]> code(Address account, Bytes32 hash) {
         return (listed.contains(account) ? publicCodes.find(hash) : Optional.<byte[]>empty())

@@ -19,11 +19,11 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Keeps cached state current by downloading every block's whole state diff while the user is active: the block access
- * list (EIP-7928), or else a diff computed by the PIR servers. The downloads never depend on a diff's contents, so they
- * reveal only when the user was active. Thread-safe.
+ * list (EIP-7928), or else a change list. The downloads never depend on a diff's contents, so they reveal only when the
+ * user was active. Thread-safe.
  */
 public final class StateDiffFollower {
-    /** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
+    /** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh lookups are cheaper. */
     private static final int MAX_BLOCKS = 64;
     /** Stored values are carried through as many blocks as the parties usually serve. */
     private static final int MAX_RESTORING_BLOCKS = 128;
@@ -158,10 +158,7 @@ public final class StateDiffFollower {
         return list.writes().isPresent();
     }
 
-    /**
-     * Clears the cache and stops using state diffs computed by the PIR servers. Called when a Merkle proof contradicts
-     * such a diff.
-     */
+    /** Clears the cache and stops using change lists. Called when a Merkle proof contradicts one. */
     void distrust() {
         hasSeenForgery = true;
         cache.clear();
@@ -173,14 +170,12 @@ public final class StateDiffFollower {
         return counts.get(outcome);
     }
 
-    /**
-     * Returns a warning for the user if a recent block's state diff was unavailable, which forces fresh PIR lookups.
-     */
+    /** Returns a warning for the user if a recent block's state diff was unavailable, which forces fresh lookups. */
     public Optional<String> miss() {
         return lastMiss.map(miss -> miss.outcome().sentence(miss.block(), chain.hasCoverTraffic()));
     }
 
-    /** Returns a warning for the user if a Merkle proof has contradicted a state diff that the PIR servers computed. */
+    /** Returns a warning for the user if a Merkle proof has contradicted a change list. */
     Optional<String> problem() {
         return Optional.of(
                         "A proof contradicts a change list that both parties have stated, so earlier answers may have been"

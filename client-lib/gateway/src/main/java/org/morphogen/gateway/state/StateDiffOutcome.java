@@ -9,7 +9,7 @@ import org.morphogen.hash.Bytes32;
  */
 public enum StateDiffOutcome {
     FOLLOWED(""),
-    /** Neither PIR server announces a state diff for the block, for example because both run an older release. */
+    /** Neither party announces a change list for the block, for example because both run an older release. */
     UNSTATED("Neither party states a change list"),
     UNSTATED_BY_PARTY_0("Party 0 states no change list"),
     UNSTATED_BY_PARTY_1("Party 1 states no change list"),
@@ -24,7 +24,7 @@ public enum StateDiffOutcome {
     }
 
     /**
-     * Compares the digests that the two PIR servers announce for a block's state diff. Returns the problem if one is
+     * Compares the digests that the two parties announce for a block's change list. Returns the problem if one is
      * missing or they differ.
      */
     static Optional<StateDiffOutcome> ofDigests(Optional<Bytes32> zero, Optional<Bytes32> one) {

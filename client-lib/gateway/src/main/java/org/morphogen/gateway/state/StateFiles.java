@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locates the wallet's files: cached bytecode, the user's read history, and the back-off timer that suspends lookups
- * after a corrupt PIR answer.
+ * Locates the wallet's files: cached bytecode, the user's read history, and the back-off timer that suspends waves
+ * after a corrupt answer.
  *
  * @param chainId the configured one. A party that had a say in it could shake off the back-off, or hide the history
  * @param strictness the rank of the trust settings, as {@link StoredValues#strictnessOf} gives it
@@ -37,8 +37,8 @@ public record StateFiles(Path folder, long chainId, Remembered remembered, int s
     }
 
     /**
-     * Returns the folder for bytecode that is downloaded without PIR. It is kept apart from code fetched by PIR: in a
-     * shared cache, a skipped download would tell the servers that the user had read that code.
+     * Returns the folder for bytecode that is downloaded in the clear. It is kept apart from code fetched privately: in
+     * a shared cache, a skipped download would tell the parties that the user had read that code.
      */
     Optional<Path> publicCode() {
         return Optional.of(publicCodeFolder()).filter(_ -> remembers());
@@ -59,7 +59,7 @@ public record StateFiles(Path folder, long chainId, Remembered remembered, int s
     }
 
     /**
-     * Returns the store for the back-off that follows corrupt PIR answers. The file reveals nothing about what the user
+     * Returns the store for the back-off that follows corrupt answers. The file reveals nothing about what the user
      * read, so the wallet writes the file even if saving the read history is disabled (--no-remember).
      */
     PersistedJson backOff() {

@@ -10,12 +10,12 @@ import org.morphogen.gateway.rpc.Hex;
 
 /**
  * Detects contracts that keep reading new state, within one eth_call or when it is repeated. Each cache miss causes
- * visible PIR traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never
+ * visible traffic, which gives the contract a covert channel to a party. Detection only warns the user, and never
  * affects traffic. Holds private data. Thread-safe.
  */
 public final class SuspectContracts {
     /**
-     * The score at which the wallet warns that a contract may be signalling to a PIR server through cache misses.
+     * The score at which the wallet warns that a contract may be signalling to a party through cache misses.
      *
      * <p>A contract gets two points whenever a repeated eth_call reads a new part of that contract's state, so a single
      * proxy upgrade triggers no warning. Each time, the call's {@code to} contract gets at least one point, because a
@@ -23,9 +23,9 @@ public final class SuspectContracts {
      */
     private static final int MAX_POINTS = 6;
 
-    /** An honest call needs one burst (series of PIR batches), and a second one if it turns out to lack bytecode. */
+    /** An honest call needs one burst, and a second one if it turns out to lack bytecode. */
     private static final int MAX_BURSTS = 2;
-    /** A bulk read also changes between sizes of batches, and fills a further burst with each TARGETS_PER_BURST. */
+    /** A bulk read also changes between shapes, and fills a further burst with each TARGETS_PER_BURST. */
     private static final int MAX_PORTFOLIO_BURSTS = 4;
 
     private static final int TARGETS_PER_BURST = 128;
@@ -36,13 +36,13 @@ public final class SuspectContracts {
     private final Recent<Address, String> warnings = new Recent<>(MAX_CONTRACTS);
     /**
      * State that earlier runs of a repeated eth_call read, but a later run did not. This state is still cached, so a
-     * contract that reads it again causes no PIR traffic and cannot signal to a server.
+     * contract that reads it again causes no traffic and cannot signal to a party.
      */
     private Recent<Leaf, Leaf> dropped = new Recent<>(MAX_LEAVES);
 
     /**
-     * Raises the suspicion score of contracts that read new state when an RPC request is repeated. Such reads cause PIR
-     * traffic, which a contract can use to signal to a server.
+     * Raises the suspicion score of contracts that read new state when an RPC request is repeated. Such reads cause
+     * traffic, which a contract can use to signal to a party.
      *
      * @param before the state that the same request read last time; empty on the first run
      */
@@ -69,8 +69,7 @@ public final class SuspectContracts {
     }
 
     /**
-     * Warns of a contract whose single call has caused too many bursts (series of PIR batches), whose lengths it
-     * chooses.
+     * Warns of a contract whose single call has caused too many bursts, whose lengths it chooses.
      *
      * @param needs the state that the call last waited for. If it belongs to one contract of a multicall, that contract
      *     is named too
@@ -111,8 +110,8 @@ public final class SuspectContracts {
     }
 
     /**
-     * Returns a warning for each contract that may be signalling to a PIR server by causing cache misses, whose timing
-     * the server sees. Never log the warnings: they name contracts that the user calls.
+     * Returns a warning for each contract that may be signalling to a party by causing cache misses, whose timing the
+     * party sees. Never log the warnings: they name contracts that the user calls.
      */
     List<String> warnings() {
         return List.copyOf(warnings.entries().values());

@@ -11,19 +11,14 @@ import org.morphogen.gateway.state.Schedule.Step;
 import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
-/**
- * A queue of RPC calls, served by one burst (series of padded batches of PIR lookups) at a time. Times are in
- * milliseconds. Not thread-safe.
- */
+/** A queue of RPC calls, served by one burst at a time. Times are in milliseconds. Not thread-safe. */
 final class Track {
-    /**
-     * Delay before the first PIR lookups, in milliseconds, so that RPC calls which arrive close together are batched.
-     */
+    /** Delay before the first wave, in milliseconds, so that RPC calls which arrive close together are batched. */
     private static final long BATCH_WINDOW_MILLIS = 20;
 
     private final Kind kind;
     private final long roundPause;
-    /** RPC calls not assigned to the current burst (series of PIR batches), oldest first. */
+    /** RPC calls not assigned to the current burst, oldest first. */
     private final SequencedSet<ScheduledCall> queue = new LinkedHashSet<>();
 
     private Optional<Burst> burst = Optional.empty();
@@ -37,15 +32,15 @@ final class Track {
     enum Kind {
         ORDINARY(64, 2, 16),
         /**
-         * The queue for large RPC requests, such as scans of token balances. This queue allows fewer PIR batches per
-         * series than the ordinary queue, because large batches are slow and "latest" cannot advance during a series.
+         * The track for portfolios. It allows fewer waves per burst than the ordinary track, because large waves are
+         * slow and "latest" cannot advance during a burst.
          */
         PORTFOLIOS(32, 6, 80);
 
         private final int maxLength;
         /**
-         * While the EVM is still finding the slots to fetch, the queue repeatedly postpones the first PIR batch. This
-         * field is the length of each delay, as a multiple of the PIR client's pause between round trips.
+         * While the EVM is still finding the slots to fetch, the track repeatedly postpones the first wave. This field
+         * is the length of each delay, as a multiple of the pause between round trips.
          */
         private final int headStartGap;
 
@@ -71,7 +66,7 @@ final class Track {
         return queue.size() + burst.map(running -> running.calls().size()).orElse(0);
     }
 
-    /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
+    /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a wave. */
     void update(ScheduledCall call) {
         if (burst.isPresent() && burst.get().calls().contains(call)) {
             if (burst.get().canServe(call)) {
@@ -79,8 +74,8 @@ final class Track {
             }
             burst.get().remove(call);
         }
-        // After a miss in the code cache, send a full padded series of PIR batches, as for a first-time RPC call. An
-        // unpadded batch count would tell the servers how far the call ran before it needed the bytecode.
+        // After a miss in the code cache, send a fully padded burst, as for a first-time RPC call. An unpadded wave
+        // count would tell the parties how far the call ran before it needed the bytecode.
         if (call.needsCode) {
             call.requiredBurst = RequiredBurst.WITH_CODE;
         }
@@ -88,8 +83,8 @@ final class Track {
     }
 
     /**
-     * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
-     * the servers cannot tell that the cache answered the call.
+     * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy waves, so the
+     * parties cannot tell that the cache answered the call.
      */
     void close(ScheduledCall call) {
         call.setWaiting(false, false, 0, call.since);
@@ -116,10 +111,7 @@ final class Track {
         queue.remove(call);
     }
 
-    /**
-     * Advances the current burst (series of PIR batches), and returns whether to send or wait; empty if the burst has
-     * ended.
-     */
+    /** Advances the current burst, and returns whether to send or wait; empty if the burst has ended. */
     Optional<Step> advance(long now, Optional<Burst> beside) {
         Burst running = burst.orElseThrow();
         boolean isFlying = running.flights().count() > 0;
@@ -141,9 +133,7 @@ final class Track {
         };
     }
 
-    /**
-     * Starts a burst of PIR lookups for the queued RPC calls. If it is too early for that, returns when to try again.
-     */
+    /** Starts a burst for the queued RPC calls. If it is too early for that, returns when to try again. */
     Step tryStart(long now, long notBefore, Optional<Burst> beside) {
         List<ScheduledCall> eligible = eligible(beside);
         Optional<ScheduledCall> first =
@@ -173,8 +163,8 @@ final class Track {
     }
 
     /**
-     * Returns whether to delay a first PIR batch without bytecode until this RPC call has run once in the EVM. That run
-     * finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
+     * Returns whether to delay a first wave without bytecode until this RPC call has run once in the EVM. That run
+     * finds the slots to fetch. A wave sent before the run would hold only dummy lookups.
      */
     private static boolean needsHeadStart(ScheduledCall call) {
         return call.isExecuting()
@@ -186,8 +176,8 @@ final class Track {
     }
 
     /**
-     * Moves the queued RPC calls into the current burst (series of PIR batches). If any call needs another block or
-     * does not fit the burst, moves none, so that no call overtakes another.
+     * Moves the queued RPC calls into the current burst. If any call needs another block or does not fit the burst,
+     * moves none, so that no call overtakes another.
      */
     private void admitQueued(Burst running, List<ScheduledCall> eligible) {
         List<ScheduledCall> calls = callsAt(eligible, running.block());
@@ -233,10 +223,7 @@ final class Track {
         return calls.stream().filter(call -> call.block.equals(block)).toList();
     }
 
-    /**
-     * Ends the current burst (series of PIR batches) and returns it. Its unfinished RPC calls go back to the front of
-     * the queue.
-     */
+    /** Ends the current burst and returns it. Its unfinished RPC calls go back to the front of the queue. */
     Burst finish() {
         Burst ended = burst.orElseThrow();
         burst = Optional.empty();

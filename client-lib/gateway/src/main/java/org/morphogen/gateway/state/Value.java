@@ -31,8 +31,8 @@ public final class Value {
     }
 
     /**
-     * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. If an account came
-     * from the cache, returns only its fetched slots.
+     * Returns the accounts and slots that a wave fetched with Merkle proofs. If an account came from the cache, returns
+     * only its fetched slots.
      */
     static Map<Leaf, Value> provenBy(Wave asked, ProvenWave wave) {
         Map<Leaf, Value> proven = new LinkedHashMap<>();

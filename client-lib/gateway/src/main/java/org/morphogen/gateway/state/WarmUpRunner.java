@@ -8,8 +8,8 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Runs warm-ups: sample calls to a well-known contract that find the state to preload for it, such as a proxy's
- * implementation. These reads bypass PIR, so they must depend only on the contracts and the block, never on the user.
+ * Runs the warm-ups that find the state to preload for a public contract, such as a proxy's implementation. These are
+ * plain reads, so they must depend only on the contracts and the block, never on the user.
  */
 public interface WarmUpRunner {
     /** Preloads only each contract's account and code: without a local EVM, no call could use preloaded storage. */
@@ -22,7 +22,7 @@ public interface WarmUpRunner {
      * Runs sample calls, such as {@code decimals()}, against each contract. Returns the accounts, slots and code that
      * the calls read.
      *
-     * @param read fetches the values of the given state, without PIR
+     * @param read fetches the values of the given state by plain reads
      * @param traces those of earlier warm-ups, which save time and change no read. They are updated in place.
      */
     Map<Address, List<Leaf>> warmUp(

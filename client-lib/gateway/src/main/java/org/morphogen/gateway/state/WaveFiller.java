@@ -20,10 +20,7 @@ import org.morphogen.client.proof.WaveShape;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/**
- * Builds one wave (fixed-size batch of PIR lookups) from accounts, slots and code, in the order offered, until it is
- * full. Holds private data.
- */
+/** Builds one wave from accounts, slots and code, in the order offered, until it is full. Holds private data. */
 final class WaveFiller {
     private final WaveShape shape;
     private final BlockInfo block;
@@ -62,16 +59,16 @@ final class WaveFiller {
     }
 
     /**
-     * Adds a PIR lookup for each uncached account, slot or bytecode in {@code leaves}, while the batch has room. A slot
-     * or code that finds a place although the accounts' places are taken shows that its account is cached. So after
-     * some refusals, only public contracts are tried.
+     * Adds a lookup for each uncached account, slot or bytecode in {@code leaves}, while the wave has room. A slot or
+     * code that finds a place although the accounts' places are taken shows that its account is cached. So after some
+     * refusals, only public contracts are tried.
      */
     void offer(List<Leaf> leaves, boolean withProofs) {
         int maxAwaiting = awaitingRoot.size() + Misses.MAX_COUNTED;
         int refusals = 0;
         for (Leaf wanted : leaves) {
-            // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the
-            // code is cached.
+            // If this wave has no room for bytecode, fetch the account instead: its code hash shows whether the code is
+            // cached.
             Leaf leaf = wanted.kind() == Leaf.Kind.CODE && shape.codes() == 0 ? Leaf.account(wanted.account()) : wanted;
             boolean fits = switch (leaf.kind()) {
                 case ACCOUNT -> hasRoomForAccount();
@@ -120,8 +117,8 @@ final class WaveFiller {
     }
 
     /**
-     * Reserves a lookup of the leaf's account in the PIR batch; returns false if there is no room. A slot or bytecode
-     * is verified against its account, so it needs the account lookup unless the account and storage root are cached at
+     * Reserves a lookup of the leaf's account in the wave; returns false if there is no room. A slot or bytecode is
+     * verified against its account, so it needs the account lookup unless the account and storage root are cached at
      * this block.
      */
     private boolean tryReserveAccount(Leaf leaf) {
@@ -169,7 +166,7 @@ final class WaveFiller {
         }
     }
 
-    /** Returns the accounts and slots added to this batch of PIR lookups so far. */
+    /** Returns the accounts and slots added to this wave so far. */
     Set<Leaf> leaves() {
         Set<Leaf> leaves = new HashSet<>();
         slots.forEach((account, wanted) -> {

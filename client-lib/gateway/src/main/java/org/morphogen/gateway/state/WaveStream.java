@@ -16,7 +16,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Holds the RPC requests that are waiting for state, and wakes each request when its state arrives. A subclass decides
- * when to send waves (batches of PIR lookups). Holds private data. Thread-safe.
+ * when to send waves. Holds private data. Thread-safe.
  */
 abstract class WaveStream implements AutoCloseable {
     static final long MAX_SILENCE = 60_000;
@@ -42,7 +42,7 @@ abstract class WaveStream implements AutoCloseable {
     abstract void prepare(BlockInfo block) throws InterruptedException;
 
     /**
-     * Returns how many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer
+     * Returns how many times an RPC request for "latest" may run. The request restarts when waves move to a newer
      * block.
      */
     abstract int maxAttempts();
@@ -50,25 +50,21 @@ abstract class WaveStream implements AutoCloseable {
     /** Returns the error, such as a timeout, with which an RPC request must now stop waiting for state, if any. */
     abstract Optional<RuntimeException> failureOf(PendingRead read, long now);
 
-    /** Tells the scheduler whether an RPC request is still waiting for a PIR lookup. */
+    /** Tells the scheduler whether an RPC request is still waiting for a wave. */
     abstract void update(PendingRead read, long now);
 
-    /**
-     * Returns whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered.
-     */
+    /** Returns whether waves are in progress. Stays true between the waves of a burst. */
     abstract boolean isRunning();
 
-    /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */
+    /** Returns a warning for the user about invalid or missing answers from the parties, if there is one. */
     abstract Optional<String> problem();
 
-    /** Called before an RPC call is registered for PIR lookups. May throw to reject the call. */
+    /** Called before an RPC call is registered for waves. May throw to reject the call. */
     void onAdded(ScheduledCall call) {}
 
     void onRemoved(ScheduledCall call) {}
 
-    /**
-     * Called under the lock after each {@link #change}, so that a subclass can wake the threads that send PIR lookups.
-     */
+    /** Called under the lock after each {@link #change}, so that a subclass can wake the threads that send waves. */
     void onChanged() {}
 
     final <T> T locked(Supplier<T> action) {
@@ -80,7 +76,7 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    /** Runs an action under the lock, then wakes the threads that send PIR lookups. */
+    /** Runs an action under the lock, then wakes the threads that send waves. */
     final void change(Runnable action) {
         lock.lock();
         try {
@@ -127,8 +123,8 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     /**
-     * Cancels an RPC request whose client has disconnected. PIR batches already scheduled are still sent, with dummy
-     * lookups, so the servers do not see the cancellation.
+     * Cancels an RPC request whose client has disconnected. Waves already scheduled are still sent, with dummy lookups,
+     * so the parties do not see the cancellation.
      */
     void abandon(PendingRead read) {
         change(() -> {

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assembles and sends waves (fixed-size batches of PIR lookups), and caches the proven results. Holds private data. All
- * methods but {@code send} need the lock of the {@link WaveStream}.
+ * Assembles and sends waves, and caches the proven results. Holds private data. All methods but {@code send} need the
+ * lock of the {@link WaveStream}.
  */
 final class Waves {
     private static final Logger LOG = LoggerFactory.getLogger(Waves.class);
@@ -34,7 +34,7 @@ final class Waves {
     private final OutageWatch outages;
 
     /**
-     * A wave (batch of PIR lookups) that is ready to send.
+     * A wave that is ready to send.
      *
      * @param leaves all accounts and slots that it looks up, including those fetched only to audit the cache
      * @param awaitingRoot the slots that fail with their account's proof. A call that waited on would cause another burst
@@ -55,15 +55,14 @@ final class Waves {
         return outages.failure();
     }
 
-    /** Returns a builder for a new wave (batch of PIR lookups), which skips the state in {@code excluded}. */
+    /** Returns a builder for a new wave, which skips the state in {@code excluded}. */
     WaveFiller filler(WaveShape shape, BlockInfo block, Predicate<Leaf> excluded) {
         return new WaveFiller(shape, block, cache, excluded);
     }
 
     /**
-     * Fills a wave (batch of PIR lookups) in this order: state that RPC requests are waiting for, state that the
-     * requests may need later, recently read state, and cached state to audit. The request that lacks the fewest items
-     * goes first.
+     * Fills a wave in this order: state that RPC requests are waiting for, state that the requests may need later,
+     * recently read state, and cached state to audit. The request that lacks the fewest items goes first.
      *
      * @param prefetches whether to include the recently read state
      */
@@ -82,10 +81,10 @@ final class Waves {
         return new FilledWave(filler.block(), filler.wave(replica), filler.leaves(), spotChecked, awaitingRoot);
     }
 
-    /** Sends a wave (batch of PIR lookups) to both servers. Throws MorphogenException if an answer is missing. */
+    /** Sends a wave to both parties. Throws MorphogenException if an answer is missing. */
     ProvenWave send(BlockInfo block, Wave wave, WaveOptions options) {
         ProvenWave proven = outages.watch(() -> parties.wave(block, wave, options));
-        // The proofs were checked against a state root that the servers supplied. That root must match the root that
+        // The proofs were checked against a state root that the parties supplied. That root must match the root that
         // the wallet already knows for this block.
         if (!proven.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
@@ -95,8 +94,8 @@ final class Waves {
     }
 
     /**
-     * Checks the cache against the Merkle proofs that a wave (batch of PIR lookups) fetched, then caches the fetched
-     * state. The caller must have verified the checksums of the PIR answers.
+     * Checks the cache against the Merkle proofs that a wave fetched, then caches the fetched state. The caller must
+     * have verified the checksums of the answers.
      */
     void cacheResults(FilledWave filled, ProvenWave proven) {
         if (spotChecks.contradictsCache(filled.wave(), proven)) {

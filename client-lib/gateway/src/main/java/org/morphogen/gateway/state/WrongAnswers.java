@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Warnings for the user about invalid answers from a PIR server. Each stays visible for a while. Not thread-safe. */
+/** Warnings for the user about invalid answers from a party. Each stays visible for a while. Not thread-safe. */
 final class WrongAnswers {
     private static final long SHOWN_MILLIS = 60_000;
     static final String UNPROVEN = "A proof has failed although all seals were right: one of the parties lies."
@@ -13,9 +13,9 @@ final class WrongAnswers {
     private final Map<Burst.Outcome, Long> shownUntil = new EnumMap<>(Burst.Outcome.class);
 
     /**
-     * Returns the error message for a PIR answer that failed its checksum (seal).
+     * Returns the error message for an answer with a wrong seal.
      *
-     * @param leftMillis the time until PIR lookups resume; 0 to leave it out of the message
+     * @param leftMillis the time until waves resume; 0 to leave it out of the message
      */
     static String wrongSeal(long leftMillis) {
         String backOff = " Lookups go on in " + Math.ceilDiv(leftMillis, 1000)

@@ -1,6 +1,6 @@
 /**
- * Reads Ethereum state privately: schedules PIR lookups in padded batches, caches the proven accounts and slots, and
- * keeps them current with each block's state diff.
+ * Reads Ethereum state privately: schedules waves, caches the proven accounts and slots, and keeps them current with
+ * each block's state diff.
  */
 @NullMarked
 package org.morphogen.gateway.state;

@@ -14,7 +14,7 @@ import org.morphogen.hash.Bytes32;
 /**
  * Compares token balances read from storage slots with the results of {@code balanceOf}. The calls go to an RPC
  * endpoint of the user's choice, which sees the tokens and holders. The calls stay private if the endpoint is the
- * user's own PIR gateway.
+ * user's own gateway.
  */
 public final class BalanceCheck {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;

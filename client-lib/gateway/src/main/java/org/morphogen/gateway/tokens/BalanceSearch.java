@@ -19,14 +19,14 @@ import org.morphogen.gateway.rpc.Hex;
 
 /**
  * Finds the storage slot of a token's balance mapping, by comparing {@code balanceOf} of some holders with candidate
- * slots. The queried Ethereum node learns the token's address.
+ * slots. The queried execution client learns the token's address.
  */
 public final class BalanceSearch {
     private static final int MAX_SLOTS = 300;
     private static final int MAX_HOLDERS = 3;
     /**
-     * Number of recent blocks whose Transfer logs are searched for token holders. The queried node may be this
-     * project's gateway, so the number stays within the gateway's eth_getLogs range limit.
+     * Number of recent blocks whose Transfer logs are searched for token holders. The endpoint may be this project's
+     * gateway, so the number stays within the gateway's eth_getLogs range limit.
      */
     private static final int BLOCKS = 99;
 

@@ -43,7 +43,10 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.server.ethereum.ListTrie;
 
-/** A process with a small heap asks a node whose replies would fill it. The process would end with the first lack of memory. */
+/**
+ * A process with a small heap asks an execution client whose replies would fill it. The process would end with the
+ * first lack of memory.
+ */
 @Tag("slow")
 @Timeout(300)
 class LargeRepliesTest {

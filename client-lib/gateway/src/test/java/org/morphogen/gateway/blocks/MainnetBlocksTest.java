@@ -44,7 +44,7 @@ class MainnetBlocksTest {
     private static final Path TYPESCRIPT = Path.of("../typescript");
     private static final String BLOCK = ".block.json.gz";
     private static final int FORGERIES_OF_A_PART = 3;
-    /** Some nodes add the first two, and the last marks a converted block. No hash covers them. */
+    /** Some execution clients add the first two, and the last marks a converted block. No hash covers them. */
     private static final Set<String> NOT_GIVEN = Set.of("totalDifficulty", "authority", "fromRlp");
 
     /** The parts of a recording, by the paths of the values that are hashed. */
@@ -97,7 +97,7 @@ class MainnetBlocksTest {
         }
         assertThat(given.path("refusal").asText()).isEmpty();
         assertThat(differences(given, byTheProvider)).isEmpty();
-        // What was converted from RLP lacks the derived fields, and older nodes lack some.
+        // What was converted from RLP lacks the derived fields, and older execution clients lack some.
         assertThat(differences(sent, given))
                 .filteredOn(path -> !sent.at(path).isMissingNode())
                 .allMatch(path ->

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.fixture.FakeSocksProxy;
 import org.morphogen.transport.SocksProxy;
 
-/** A node that sets cookies and redirects is called through a proxy. */
+/** An execution client that sets cookies and redirects is called through a proxy. */
 @SuppressWarnings("NullAway.Init")
 class NodeProxyTest {
     private final List<Set<String>> headerNames = new CopyOnWriteArrayList<>();

@@ -8,9 +8,9 @@ import java.util.Deque;
 import org.morphogen.failure.FailureReason;
 
 /**
- * Silences a client that has received {@value #MAX} corrupted answers within a day. A party that lies can make an answer
- * fail only if it has guessed what was asked for; the client's reaction may then confirm the guess. So there are no more
- * than these few reactions until the user decides. Thread-safe.
+ * Silences a client that has received {@value #MAX} corrupted answers within a day. A party that lies can make an
+ * answer fail only if it has guessed what was asked for; the client's reaction may then confirm the guess. So there are
+ * no more than these few reactions a day, unless the user decides otherwise. Thread-safe.
  */
 public final class CorruptionLimit {
     /** Number of corrupted answers within {@link #PERIOD} after which nothing more is sent. */
