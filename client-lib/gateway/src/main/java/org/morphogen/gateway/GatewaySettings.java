@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.contracts.ContractList;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.http.WebOrigin;
@@ -62,9 +62,9 @@ public record GatewaySettings(
             Optional<URI> relay,
             Optional<URI> headers,
             Optional<ConsensusSettings> consensus,
-            NodeProxy proxy) {
+            ExecutionClientProxy proxy) {
         public static final Peers NONE =
-                new Peers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), NodeProxy.NONE);
+                new Peers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), ExecutionClientProxy.NONE);
 
         /** Omits the URLs, which may hold passwords. */
         @Override

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
 import org.morphogen.gateway.evm.EvmProcess;
@@ -51,7 +51,7 @@ final class WalletService implements AutoCloseable {
     private final WalletNode node;
 
     /** Starts the EVM and the light client. Unless the chain is known, the parties must have answered. */
-    WalletService(Parties parties, NodeConnections nodes, Continuity continuity) throws InterruptedException {
+    WalletService(Parties parties, ExecutionClientConnections nodes, Continuity continuity) throws InterruptedException {
         this.settings = continuity.settings;
         this.parties = parties;
         ChainId chainId = continuity.chainId(parties);
@@ -82,7 +82,7 @@ final class WalletService implements AutoCloseable {
         }
     }
 
-    private NodeProxy proxy() {
+    private ExecutionClientProxy proxy() {
         return settings.peers().proxy();
     }
 

@@ -32,7 +32,7 @@ final class WalletStarter implements AutoCloseable {
     private final ClosingStack tasks = new ClosingStack(e -> LOG.error("A task could not be stopped", e));
     private final CountDownLatch settled = new CountDownLatch(1);
     private final Parties parties;
-    private final NodeConnections nodes;
+    private final ExecutionClientConnections nodes;
     private final Continuity continuity;
     private volatile Optional<WalletService> service = Optional.empty();
     private volatile String problem = WAITING;
@@ -41,7 +41,7 @@ final class WalletStarter implements AutoCloseable {
     WalletStarter(Parties parties, Continuity continuity) throws InterruptedException {
         this.parties = parties;
         this.continuity = continuity;
-        this.nodes = new NodeConnections(continuity.settings.peers());
+        this.nodes = new ExecutionClientConnections(continuity.settings.peers());
         try {
             if (continuity.knowsChain()) {
                 service = Optional.of(new WalletService(parties, nodes, continuity));

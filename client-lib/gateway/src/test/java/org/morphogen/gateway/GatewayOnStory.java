@@ -27,7 +27,7 @@ import org.morphogen.client.ClientSettings;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.fixture.Waits;
 import org.morphogen.gateway.contracts.ContractList;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.http.WebOrigin;
@@ -71,7 +71,7 @@ final class GatewayOnStory implements AutoCloseable {
                                 "http://127.0.0.1:" + relay.getAddress().getPort())),
                         Optional.empty(),
                         Optional.empty(),
-                        NodeProxy.NONE),
+                        ExecutionClientProxy.NONE),
                 Optional.of(new GatewaySettings.Evm(installEvm(folder), Optional.empty())),
                 folder,
                 Remembered.READS,

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.dashboard.Overview;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.state.Remembered;
@@ -30,7 +30,7 @@ class ObserversTest {
     @Test
     void withoutProtectionsEachLeakHasItsRemedy() {
         Map<String, Overview.Observer> rows = rows(
-                new GatewaySettings.Peers(KEYED, Optional.empty(), Optional.empty(), Optional.empty(), NodeProxy.NONE),
+                new GatewaySettings.Peers(KEYED, Optional.empty(), Optional.empty(), Optional.empty(), ExecutionClientProxy.NONE),
                 Optional.empty(),
                 "0.0.0.0");
 
@@ -48,7 +48,7 @@ class ObserversTest {
     @Test
     void torAndCoverHideWhatTheyDoButNotFromAnException() {
         URI own = URI.create("http://127.0.0.1:8551");
-        NodeProxy proxy = NodeProxy.of(
+        ExecutionClientProxy proxy = ExecutionClientProxy.of(
                 Optional.of(new SocksProxy(new Endpoint("127.0.0.1", 9050))), List.of(own.toString()), List.of(own));
         Map<String, Overview.Observer> rows = rows(
                 new GatewaySettings.Peers(Optional.empty(), KEYED, Optional.of(own), Optional.empty(), proxy),

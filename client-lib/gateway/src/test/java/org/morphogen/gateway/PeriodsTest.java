@@ -25,7 +25,7 @@ import org.morphogen.fixture.Waits;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.dashboard.Dashboard;
 import org.morphogen.gateway.dashboard.WalletCalls;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.rpc.Parameters;
@@ -38,8 +38,8 @@ import org.morphogen.transport.SocksProxy;
 /** Behind a proxy and without cover traffic, each period of use has connections of its own. */
 class PeriodsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final NodeProxy PROXY =
-            new NodeProxy(Optional.of(new SocksProxy(new Endpoint("127.0.0.1", 9))), Set.of());
+    private static final ExecutionClientProxy PROXY =
+            new ExecutionClientProxy(Optional.of(new SocksProxy(new Endpoint("127.0.0.1", 9))), Set.of());
 
     private final StoryChain chain = new StoryChain(JSON.createObjectNode(), 23);
     private final List<StoryParties> opened = new CopyOnWriteArrayList<>();
@@ -106,7 +106,7 @@ class PeriodsTest {
     @ValueSource(booleans = {false, true})
     void underCoverOrWithoutAProxyConnectionsDoNotDependOnUse(boolean hasCover) throws InterruptedException {
         try (Periods periods =
-                hasCover ? start(PROXY, Optional.of(Duration.ofSeconds(6))) : start(NodeProxy.NONE, Optional.empty())) {
+                hasCover ? start(PROXY, Optional.of(Duration.ofSeconds(6))) : start(ExecutionClientProxy.NONE, Optional.empty())) {
             skip(Duration.ofMinutes(11));
             periods.endIfIdle();
 
@@ -118,7 +118,7 @@ class PeriodsTest {
         skippedNanos.addAndGet(time.toNanos());
     }
 
-    private Periods start(NodeProxy proxy, Optional<Duration> cover) throws InterruptedException {
+    private Periods start(ExecutionClientProxy proxy, Optional<Duration> cover) throws InterruptedException {
         MonotonicClock clock = new MonotonicClock() {
             @Override
             public long nanos() {
@@ -152,7 +152,7 @@ class PeriodsTest {
         return periods.answer(method, new Parameters(JSON.createArrayNode()));
     }
 
-    private GatewaySettings settings(NodeProxy proxy, Optional<Duration> cover) {
+    private GatewaySettings settings(ExecutionClientProxy proxy, Optional<Duration> cover) {
         return new GatewaySettings(
                 new Endpoint("127.0.0.1", 0),
                 Optional.empty(),

@@ -39,7 +39,7 @@ import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.head.LightClientSource;
 import org.morphogen.gateway.head.SignedHeads;
-import org.morphogen.gateway.head.TrustedNode;
+import org.morphogen.gateway.head.TrustedExecutionClient;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.methods.Subscriptions;
@@ -146,7 +146,7 @@ final class Story implements AutoCloseable {
         WalletNode.Peers peers = new WalletNode.Peers(
                 parties,
                 settings.has("headers") && settings.path("headers").asBoolean(true)
-                        ? List.of(new TrustedNode(this::askSource))
+                        ? List.of(new TrustedExecutionClient(this::askSource))
                         : List.of(),
                 Optional.<SignedHeads>of(new StoryHeads(chain, () -> source)).filter(_ -> settings.has("consensus")),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),

@@ -11,7 +11,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.contracts.ContractList;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.transport.Endpoint;
 
 /** The gateway that a demo which keeps running leaves for wallets. */
@@ -51,7 +51,7 @@ final class DemoEndpoint implements AutoCloseable {
                 GatewaySettings.forTestChain(
                                 listen,
                                 chain.wallet().map(DemoWallet::chainId).orElse(1L),
-                                new GatewaySettings.Peers(node, node, node, Optional.empty(), NodeProxy.NONE),
+                                new GatewaySettings.Peers(node, node, node, Optional.empty(), ExecutionClientProxy.NONE),
                                 plan.launcher(),
                                 plan.folder().resolve("gateway"))
                         .withPublicContracts(contractsOf(chain)));

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.transport.SocksProxy;
 import picocli.CommandLine.Option;
 
@@ -32,8 +32,8 @@ final class ProxyOptions {
     }
 
     /** Returns how these nodes are called; null stands for one that was not named. */
-    NodeProxy forNodes(ClientSettings settings, @Nullable URI... nodes) {
-        return NodeProxy.of(
+    ExecutionClientProxy forNodes(ClientSettings settings, @Nullable URI... nodes) {
+        return ExecutionClientProxy.of(
                 applyTo(settings).proxy(),
                 except,
                 Arrays.stream(nodes).filter(Objects::nonNull).toList());

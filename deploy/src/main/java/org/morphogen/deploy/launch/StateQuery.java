@@ -24,7 +24,7 @@ import org.morphogen.deploy.launch.StateReport.AccountLine;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.tokens.BalanceCheck;
 import org.morphogen.gateway.tokens.NamedToken;
 import org.morphogen.hash.Bytes32;
@@ -92,7 +92,7 @@ final class StateQuery {
             ProxyOptions proxy,
             BlockChoice choice,
             List<TypedKey> keys) {
-        NodeProxy nodes = proxy.forNodes(settings, headers, check);
+        ExecutionClientProxy nodes = proxy.forNodes(settings, headers, check);
         List<Address> accounts = keys.stream().map(TypedKey::address).toList();
         List<String> addresses = keys.stream().map(TypedKey::text).toList();
         List<Bytes32> words = slots.stream().map(StateQuery::word).toList();
@@ -128,7 +128,7 @@ final class StateQuery {
     private Answers connectAndAsk(
             ClientOptions parties,
             ClientSettings settings,
-            NodeProxy nodes,
+            ExecutionClientProxy nodes,
             BlockChoice choice,
             List<Address> accounts,
             List<Bytes32> words,
@@ -182,7 +182,7 @@ final class StateQuery {
 
     /** Lets the tokens' contracts say the balances too, if the user wants that; before anything depends on what was found. */
     private List<List<Optional<BigInteger>>> saidByContracts(
-            NodeProxy nodes, BlockLookups block, List<Address> holders, List<NamedToken> named) {
+            ExecutionClientProxy nodes, BlockLookups block, List<Address> holders, List<NamedToken> named) {
         if (check == null) {
             return List.of();
         }

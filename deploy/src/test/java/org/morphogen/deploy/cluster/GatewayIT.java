@@ -50,7 +50,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.tokens.BalanceSearch;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -121,7 +121,7 @@ class GatewayIT {
                         Endpoint.parse("127.0.0.1:0"),
                         1,
                         new GatewaySettings.Peers(
-                                Optional.of(upstream.url()), node, node, Optional.empty(), NodeProxy.NONE),
+                                Optional.of(upstream.url()), node, node, Optional.empty(), ExecutionClientProxy.NONE),
                         TestLauncher.path(),
                         folder.resolve("gateway"))));
         wallet = parts.add(new EthereumNodeClient(gateway.url()));

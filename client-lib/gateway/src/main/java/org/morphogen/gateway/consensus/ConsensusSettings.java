@@ -8,7 +8,7 @@ import org.morphogen.client.consensus.BeaconChain;
 import org.morphogen.client.consensus.LightClient;
 import org.morphogen.client.consensus.LightClientSettings;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -23,7 +23,7 @@ public record ConsensusSettings(URI url, Optional<Bytes32> checkpoint, Optional<
      *
      * @throws MorphogenException SETTINGS_INVALID if the chain is unknown, or the checkpoint is too old
      */
-    public LightClient start(long chainId, NodeProxy proxy, Path folder, Duration maxAge) throws InterruptedException {
+    public LightClient start(long chainId, ExecutionClientProxy proxy, Path folder, Duration maxAge) throws InterruptedException {
         BeaconChain chain =
                 config.map(file -> BeaconChain.load(chainId, file)).orElseGet(() -> BeaconChain.of(chainId));
         Duration timeout = proxy.stretched(url, LightClientSettings.DEFAULT_TIMEOUT);

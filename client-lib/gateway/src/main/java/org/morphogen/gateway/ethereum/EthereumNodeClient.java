@@ -66,19 +66,19 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
      * SETTINGS_INVALID unless the scheme is http or https. The error omits the URL, which may be secret.
      */
     public EthereumNodeClient(URI url) {
-        this(url, NodeProxy.NONE);
+        this(url, ExecutionClientProxy.NONE);
     }
 
     /**
      * Creates a client that connects through the SOCKS proxy, on a Tor circuit of its own. It connects directly if no
      * proxy is set, or if the user has exempted this execution client from the proxy.
      */
-    public EthereumNodeClient(URI url, NodeProxy proxy) {
+    public EthereumNodeClient(URI url, ExecutionClientProxy proxy) {
         this(url, proxy, DEADLINE);
     }
 
     /** @param timeout for each call; longer behind the proxy */
-    EthereumNodeClient(URI url, NodeProxy proxy, Duration timeout) {
+    EthereumNodeClient(URI url, ExecutionClientProxy proxy, Duration timeout) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "An execution client must be named by a URL such as http://127.0.0.1:8545.");

@@ -15,14 +15,14 @@ public final class ReconnectingClient implements Upstream.Node, AutoCloseable {
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(5);
 
     private final URI url;
-    private final NodeProxy proxy;
+    private final ExecutionClientProxy proxy;
     private final EthereumNodeClient lasting;
 
-    public ReconnectingClient(URI url, NodeProxy proxy) {
+    public ReconnectingClient(URI url, ExecutionClientProxy proxy) {
         this(url, proxy, REPEAT_AFTER);
     }
 
-    ReconnectingClient(URI url, NodeProxy proxy, Duration repeatAfter) {
+    ReconnectingClient(URI url, ExecutionClientProxy proxy, Duration repeatAfter) {
         this.url = url;
         this.proxy = proxy;
         this.lasting = new EthereumNodeClient(url, proxy, repeatAfter);

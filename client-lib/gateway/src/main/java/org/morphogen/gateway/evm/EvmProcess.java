@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.gateway.npm.NodeScript;
+import org.morphogen.gateway.npm.NodeJsScript;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 
@@ -30,18 +30,18 @@ public final class EvmProcess implements Evm, AutoCloseable {
     /** Timeout for the subprocess's next message. During a long call, the subprocess sends heartbeats. */
     private static final Duration MESSAGE_TIMEOUT = Duration.ofMinutes(3);
 
-    private final NodeScript script;
+    private final NodeJsScript script;
 
     /** Starts the EVM in the background. */
     public EvmProcess(Supplier<Path> bundle, long chainId, Optional<String> fork) {
         ObjectNode settings = JSON.objectNode().put("chainId", chainId);
         fork.ifPresent(name -> settings.put("fork", name));
-        this.script = NodeScript.start("The EVM", () -> {
+        this.script = NodeJsScript.start("The EVM", () -> {
             Path file = bundle.get();
             if (Files.notExists(file)) {
                 throw FailureReason.UNAVAILABLE.because("Its file " + file + " is missing. Install Morphogen again.");
             }
-            return new NodeScript.Launch(file, List.of(HEAP_LIMIT), settings);
+            return new NodeJsScript.Launch(file, List.of(HEAP_LIMIT), settings);
         });
     }
 
@@ -62,7 +62,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
         state.traces().ifPresent(traces -> request.set("traces", traces));
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));
-        try (NodeScript.Exchange exchange = script.ask(request)) {
+        try (NodeJsScript.Exchange exchange = script.ask(request)) {
             Runnable abort = () -> exchange.send(JSON.objectNode());
             state.cancellation().listen(abort);
             JsonNode message;
@@ -85,7 +85,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
     }
 
     /** Waits for the EVM's result or error message. Meanwhile, answers the EVM's requests for missing state. */
-    private static JsonNode awaitResponse(NodeScript.Exchange exchange, State state) throws InterruptedException {
+    private static JsonNode awaitResponse(NodeJsScript.Exchange exchange, State state) throws InterruptedException {
         while (true) {
             JsonNode message = exchange.next(MESSAGE_TIMEOUT);
             if (message.has("result") || message.has("error")) {

@@ -34,7 +34,7 @@ class ReconnectingClientTest {
         });
         server.start();
         URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        try (ReconnectingClient client = new ReconnectingClient(url, NodeProxy.NONE, repeatAfter)) {
+        try (ReconnectingClient client = new ReconnectingClient(url, ExecutionClientProxy.NONE, repeatAfter)) {
             beganNanos.set(System.nanoTime());
             assertThat(client.call("eth_blockNumber").asText()).isEqualTo("0x1");
         } finally {
@@ -47,7 +47,7 @@ class ReconnectingClientTest {
         try (Socket notListening = new Socket()) {
             notListening.bind(LOOPBACK);
             URI url = URI.create("http://127.0.0.1:" + notListening.getLocalPort());
-            try (ReconnectingClient client = new ReconnectingClient(url, NodeProxy.NONE)) {
+            try (ReconnectingClient client = new ReconnectingClient(url, ExecutionClientProxy.NONE)) {
                 assertThatThrownBy(() -> client.call("eth_blockNumber"))
                         .isInstanceOfSatisfying(
                                 MorphogenException.class,

@@ -19,13 +19,13 @@ import org.morphogen.transport.http.HttpTransport;
  *
  * @param except the user's own execution clients, which are called directly
  */
-public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
-    public static final NodeProxy NONE = new NodeProxy(Optional.empty(), Set.of());
+public record ExecutionClientProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
+    public static final ExecutionClientProxy NONE = new ExecutionClientProxy(Optional.empty(), Set.of());
 
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
-    public NodeProxy {
+    public ExecutionClientProxy {
         except = Set.copyOf(except);
     }
 
@@ -35,11 +35,11 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
      *
      * @param names each HOST, HOST:PORT, or an execution client's URL
      */
-    public static NodeProxy of(Optional<SocksProxy> proxy, List<String> names, List<URI> nodes) {
+    public static ExecutionClientProxy of(Optional<SocksProxy> proxy, List<String> names, List<URI> nodes) {
         if (proxy.isEmpty() && !names.isEmpty()) {
             throw FailureReason.SETTINGS_INVALID.because("--proxy-except: needs --proxy.");
         }
-        return new NodeProxy(
+        return new ExecutionClientProxy(
                 proxy,
                 names.stream().flatMap(name -> named(name, nodes).stream()).collect(Collectors.toSet()));
     }
@@ -50,7 +50,7 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
                 .filter(node -> name.equals(node.toString())
                         || name.equalsIgnoreCase(endpointOf(node).host())
                         || name.equalsIgnoreCase(endpointOf(node).toString()))
-                .map(NodeProxy::endpointOf)
+                .map(ExecutionClientProxy::endpointOf)
                 .toList();
         if (named.isEmpty()) {
             // The error does not echo the value, which may be a URL with a password.

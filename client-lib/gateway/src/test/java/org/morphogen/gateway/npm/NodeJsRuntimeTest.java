@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class NodeRuntimeTest {
+class NodeJsRuntimeTest {
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "PRIVATE_KEY", "0x01",
             "https_proxy", "http://127.0.0.1:3128",
@@ -64,17 +64,17 @@ class NodeRuntimeTest {
 
     @Test
     void aVersionManagersShimIsPassedOver() throws Exception {
-        NodeRuntime real = installed();
+        NodeJsRuntime real = installed();
         Path shim = Files.writeString(folder.resolve("node"), "#!/bin/sh\necho Using a version\nexec node \"$@\"\n");
         Files.setPosixFilePermissions(shim, PosixFilePermissions.fromString("rwx------"));
 
-        assertThat(NodeRuntime.find(shim.toString(), folder)).isEqualTo(real);
+        assertThat(NodeJsRuntime.find(shim.toString(), folder)).isEqualTo(real);
     }
 
     @Test
     void eachVersionGetsTheFlagsThatItKnows() throws IOException {
-        NodeRuntime old = new NodeRuntime("node", Set.of("--experimental-permission"));
-        NodeRuntime recent = new NodeRuntime("node", Set.of("--experimental-permission", "--permission"));
+        NodeJsRuntime old = new NodeJsRuntime("node", Set.of("--experimental-permission"));
+        NodeJsRuntime recent = new NodeJsRuntime("node", Set.of("--experimental-permission", "--permission"));
 
         assertThat(old.command(launch(script), ENVIRONMENT).command()).contains("--experimental-permission");
         assertThat(recent.command(launch(script), ENVIRONMENT).command())
@@ -82,20 +82,20 @@ class NodeRuntimeTest {
                 .doesNotContain("--allow-net", "--allow-child-process");
     }
 
-    private NodeRuntime installed() throws IOException, InterruptedException {
+    private NodeJsRuntime installed() throws IOException, InterruptedException {
         Assumptions.assumeTrue(
                 Pattern.compile(":")
                         .splitAsStream(System.getenv().getOrDefault("PATH", ""))
                         .anyMatch(bin -> Files.isExecutable(Path.of(bin, "node"))),
                 "needs Node.js");
-        return NodeRuntime.find("node", folder);
+        return NodeJsRuntime.find("node", folder);
     }
 
-    private static NodeScript.Launch launch(Path script) {
-        return new NodeScript.Launch(script, List.of(), NullNode.getInstance());
+    private static NodeJsScript.Launch launch(Path script) {
+        return new NodeJsScript.Launch(script, List.of(), NullNode.getInstance());
     }
 
-    private static JsonNode run(NodeRuntime node, NodeScript.Launch launch) throws IOException {
+    private static JsonNode run(NodeJsRuntime node, NodeJsScript.Launch launch) throws IOException {
         Process process = node.command(launch, ENVIRONMENT).start();
         try {
             return new ObjectMapper().readTree(process.getInputStream().readAllBytes());

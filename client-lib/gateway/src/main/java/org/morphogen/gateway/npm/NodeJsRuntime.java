@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * @param program the real Node.js binary. A version manager's shim would need the unfiltered environment
  * @param flags the permission flags that this Node.js version supports
  */
-record NodeRuntime(String program, Set<String> flags) {
+record NodeJsRuntime(String program, Set<String> flags) {
     private static final Duration MAX_TIME = Duration.ofSeconds(30);
     private static final int MAX_OUTPUT_BYTES = 64 << 10;
     private static final String MARK = "node-runtime ";
@@ -37,7 +37,7 @@ record NodeRuntime(String program, Set<String> flags) {
      * @param node the name or path of the Node.js executable
      * @param folder the working directory. A version manager may choose the Node.js version by directory
      */
-    static NodeRuntime find(String node, Path folder) throws IOException, InterruptedException {
+    static NodeJsRuntime find(String node, Path folder) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(node, "-p", QUESTION)
                 .directory(folder.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -56,7 +56,7 @@ record NodeRuntime(String program, Set<String> flags) {
         }
     }
 
-    private static NodeRuntime parse(String printed) throws IOException {
+    private static NodeJsRuntime parse(String printed) throws IOException {
         String line = printed.lines()
                 .filter(one -> one.startsWith(MARK))
                 .findFirst()
@@ -65,11 +65,11 @@ record NodeRuntime(String program, Set<String> flags) {
         if (said.size() < 2) {
             throw new IOException("this Node.js has no permission model");
         }
-        return new NodeRuntime(said.getFirst(), Set.copyOf(said.subList(1, said.size())));
+        return new NodeJsRuntime(said.getFirst(), Set.copyOf(said.subList(1, said.size())));
     }
 
     /** Builds the command that runs a script with minimal permissions and environment variables. */
-    ProcessBuilder command(NodeScript.Launch launch, Map<String, String> environment) throws IOException {
+    ProcessBuilder command(NodeJsScript.Launch launch, Map<String, String> environment) throws IOException {
         // Use real paths, because Node.js resolves symlinks before it checks file permissions.
         Path script = launch.script().toRealPath();
         List<String> command = new ArrayList<>(List.of(

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * newline-delimited JSON: the script reads its settings and replies {@code {"ready": true}} or
  * {@code {"failed": "why"}}; every later message has a request {@code id}. Thread-safe.
  */
-public final class NodeScript implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeScript.class);
+public final class NodeJsScript implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeJsScript.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final Duration FIRST_START = Duration.ofSeconds(50);
@@ -64,7 +64,7 @@ public final class NodeScript implements AutoCloseable {
         Launch prepare() throws InterruptedException;
     }
 
-    private NodeScript(String name, Preparation preparation) {
+    private NodeJsScript(String name, Preparation preparation) {
         this.name = name;
         this.preparation = preparation;
         this.problem = Optional.of(name + " is starting.");
@@ -75,8 +75,8 @@ public final class NodeScript implements AutoCloseable {
      *
      * @param name the subject of status messages, such as "The EVM"
      */
-    public static NodeScript start(String name, Preparation preparation) {
-        NodeScript script = new NodeScript(name, preparation);
+    public static NodeJsScript start(String name, Preparation preparation) {
+        NodeJsScript script = new NodeJsScript(name, preparation);
         script.thread.start();
         return script;
     }
@@ -165,7 +165,7 @@ public final class NodeScript implements AutoCloseable {
     private String runOnce() throws InterruptedException {
         try {
             Launch launch = preparation.prepare();
-            Process running = NodeRuntime.find("node", launch.script().resolveSibling(""))
+            Process running = NodeJsRuntime.find("node", launch.script().resolveSibling(""))
                     .command(launch, System.getenv())
                     // Discard stderr: a stack trace could contain the user's private request.
                     .redirectError(ProcessBuilder.Redirect.DISCARD)

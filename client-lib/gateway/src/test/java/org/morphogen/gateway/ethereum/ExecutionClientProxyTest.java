@@ -26,11 +26,11 @@ import org.morphogen.transport.SocksProxy;
 
 /** An execution client that sets cookies and redirects is called through a proxy. */
 @SuppressWarnings("NullAway.Init")
-class NodeProxyTest {
+class ExecutionClientProxyTest {
     private final List<Set<String>> headerNames = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private FakeSocksProxy socks;
-    private NodeProxy proxy;
+    private ExecutionClientProxy proxy;
 
     @BeforeEach
     void start() throws IOException {
@@ -38,7 +38,7 @@ class NodeProxyTest {
         server.createContext("/", this::answer);
         server.start();
         socks = new FakeSocksProxy();
-        proxy = new NodeProxy(Optional.of(socks.proxy()), Set.of());
+        proxy = new ExecutionClientProxy(Optional.of(socks.proxy()), Set.of());
     }
 
     @AfterEach
@@ -67,7 +67,7 @@ class NodeProxyTest {
         return URI.create("http://me:hush@" + host + ":" + server.getAddress().getPort() + "/" + status);
     }
 
-    private static String call(URI url, NodeProxy through) {
+    private static String call(URI url, ExecutionClientProxy through) {
         try (EthereumNodeClient client = new EthereumNodeClient(url, through)) {
             return client.call("eth_gasPrice").asText();
         }
@@ -105,7 +105,7 @@ class NodeProxyTest {
 
     @Test
     void withoutTheProxyNothingIsSent() {
-        NodeProxy away = new NodeProxy(Optional.of(SocksProxy.parse("socks5h://127.0.0.1:1")), Set.of());
+        ExecutionClientProxy away = new ExecutionClientProxy(Optional.of(SocksProxy.parse("socks5h://127.0.0.1:1")), Set.of());
         assertThatThrownBy(() -> call(url("127.0.0.1", 200), away))
                 .hasMessageContaining("the proxy socks5h://127.0.0.1:1 cannot be reached");
         assertThat(headerNames).isEmpty();
@@ -127,14 +127,14 @@ class NodeProxyTest {
 
     @Test
     void anOnionServiceNeedsTheProxy() {
-        assertThatThrownBy(() -> call(url("node.onion", 200), NodeProxy.NONE)).hasMessageContaining("only Tor reaches");
+        assertThatThrownBy(() -> call(url("node.onion", 200), ExecutionClientProxy.NONE)).hasMessageContaining("only Tor reaches");
     }
 
     @Test
     void anExceptionHoldsForItsNodeAlone() {
         URI own = url("127.0.0.1", 200);
         URI other = url("node.onion", 200);
-        NodeProxy except = NodeProxy.of(proxy.proxy(), List.of("127.0.0.1"), List.of(own, other));
+        ExecutionClientProxy except = ExecutionClientProxy.of(proxy.proxy(), List.of("127.0.0.1"), List.of(own, other));
         assertThat(List.of(call(own, except), call(other, except))).containsOnly("0x1");
         assertThat(socks.tunnels()).extracting(tunnel -> tunnel.to().host()).containsExactly("node.onion");
         assertThat(except.description()).endsWith("except those to 127.0.0.1:" + own.getPort() + ".");
@@ -143,12 +143,12 @@ class NodeProxyTest {
     @Test
     void anExceptionMustNameANode() {
         List<URI> nodes = List.of(URI.create("https://node.example/key"));
-        assertThat(NodeProxy.of(proxy.proxy(), List.of("NODE.example:443"), nodes)
+        assertThat(ExecutionClientProxy.of(proxy.proxy(), List.of("NODE.example:443"), nodes)
                         .except())
                 .hasSize(1);
-        assertThatThrownBy(() -> NodeProxy.of(proxy.proxy(), List.of("node.example:80"), nodes))
+        assertThatThrownBy(() -> ExecutionClientProxy.of(proxy.proxy(), List.of("node.example:80"), nodes))
                 .hasMessageContaining("these would: node.example:443");
-        assertThatThrownBy(() -> NodeProxy.of(Optional.empty(), List.of("node.example"), nodes))
+        assertThatThrownBy(() -> ExecutionClientProxy.of(Optional.empty(), List.of("node.example"), nodes))
                 .hasMessageContaining("needs --proxy");
     }
 }

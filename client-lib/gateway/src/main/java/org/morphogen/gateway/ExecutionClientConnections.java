@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.ReconnectingClient;
-import org.morphogen.gateway.head.TrustedNode;
+import org.morphogen.gateway.head.TrustedExecutionClient;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The gateway's connections to execution clients. They need no chain id, so bad settings show at once. Thread-safe. */
-final class NodeConnections implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeConnections.class);
+final class ExecutionClientConnections implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ExecutionClientConnections.class);
 
     private final ClosingStack parts = new ClosingStack(e -> LOG.error("A connection could not be closed", e));
     private final GatewaySettings.Peers peers;
@@ -22,7 +22,7 @@ final class NodeConnections implements AutoCloseable {
     private final Optional<Relay.Node> relay;
     private final Optional<TrustedSource> headers;
 
-    NodeConnections(GatewaySettings.Peers peers) {
+    ExecutionClientConnections(GatewaySettings.Peers peers) {
         this.peers = peers;
         // The light client starts only once the chain id is known, but a URL that the proxy refuses should fail now.
         peers.consensus().ifPresent(consensus -> peers.proxy().isolatedRoute(consensus.url()));
@@ -30,7 +30,7 @@ final class NodeConnections implements AutoCloseable {
             this.upstream = peers.upstream().map(url -> parts.add(new EthereumNodeClient(url, peers.proxy())));
             this.relay = peers.relay().map(url -> Relay.Node.at(url.toString(), relayAt(url)));
             this.headers =
-                    peers.headers().map(url -> new TrustedNode(parts.add(new ReconnectingClient(url, peers.proxy()))));
+                    peers.headers().map(url -> new TrustedExecutionClient(parts.add(new ReconnectingClient(url, peers.proxy()))));
         } catch (RuntimeException e) {
             parts.close();
             throw e;

@@ -8,7 +8,7 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /** The user's own execution client, used as a trusted source of block headers. */
-public record TrustedNode(Upstream.Node node) implements TrustedSource {
+public record TrustedExecutionClient(Upstream.Node node) implements TrustedSource {
     @Override
     public String name() {
         return "your execution client (--headers)";
