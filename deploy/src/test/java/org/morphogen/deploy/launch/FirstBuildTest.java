@@ -39,6 +39,7 @@ class FirstBuildTest {
         Files.copy(
                 Path.of("../.ci/progress.sh"),
                 Files.createDirectory(folder.resolve(".ci")).resolve("progress.sh"));
+        Files.copy(Path.of("../.ci/jdk.sh"), folder.resolve(".ci/jdk.sh"));
     }
 
     @Test
