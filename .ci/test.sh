@@ -23,18 +23,38 @@ case ${1:-} in
         ;;
     --help | -h)
         cat <<'TEXT'
-Usage: ./morphogen test [--all | --long [PART...]] [MAVEN OPTION...]
+Usage: ./morphogen test [--all] [MODULE] [MAVEN OPTION...]
+       ./morphogen test --long [PART...] [MAVEN OPTION...]
   (none)   quick tests in Java and TypeScript, all test vectors, the privacy tests, and one lookup at two real parties
   --all    also slow tests, and tests with real processes; builds geth for them if Go is there
+  MODULE   only the tests in that folder, such as shard-node or client-lib/typescript
   --long   the full forms of tests, with a new seed; takes hours. "--long --help" lists its parts
 TEXT
         exit 0
         ;;
-    [!-]*)
-        echo "'$1' is no option of ./morphogen test. See ./morphogen test --help." >&2
-        exit 2
-        ;;
     *) tier=quick profiles=quick npm_script=test:quick ;;
+esac
+
+# classes SUFFIX: lists the module's test classes. Maven builds the modules that it needs too, and would run their tests.
+classes() {
+    find "$module/src/test/java" -name "*$1.java" | sed 's|.*/src/test/java/||' | tr '\n' ,
+    echo None
+}
+
+module=
+case ${1:--} in
+    -*) [ "$tier" != quick ] || set -- -pl '!bench' "$@" ;;
+    *)
+        module=${1%/}
+        shift
+        if grep -qF "<module>$module</module>" pom.xml; then
+            npm_script=
+            set -- -pl "$module" -am "-Dtest=$(classes Test)" "-Dit.test=$(classes IT)" -Dsurefire.failIfNoSpecifiedTests=false "$@"
+        elif [ "$module" != client-lib/typescript ]; then
+            echo "'$module' is no module. Choose from: $(sed -n 's|.*<module>\(.*\)</module>|\1|p' pom.xml | xargs) client-lib/typescript" >&2
+            exit 2
+        fi
+        ;;
 esac
 
 start=$(date +%s)
@@ -59,16 +79,14 @@ if command -v npm >/dev/null &&
     node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+(major * 1000 + +minor < 20019))'; then
     sh .ci/npm.sh client-lib/typescript proto/src/test/javascript
     [ "$tier" = quick ] || sh .ci/npm.sh deploy/src/test/javascript
-    # Some Java tests use the compiled client, which in the other tiers its own tests leave behind.
-    [ "$tier" != long ] || (cd client-lib/typescript && node_modules/.bin/tsc -p test)
+    # Some Java tests use the compiled client, which its own tests otherwise leave behind.
+    [ -n "$npm_script" ] || (cd client-lib/typescript && node_modules/.bin/tsc -p test)
 else
     npm_script=
     no_typescript="Skipped all TypeScript tests, and so the EVM's: they need Node.js 20.19 or newer with npm."
     [ "${CI:-}" != true ] || failed=1
 fi
-if [ "$tier" = quick ]; then
-    set -- -pl '!bench' "$@"
-elif [ -z "${MORPHOGEN_GETH:-}" ] && command -v go >/dev/null; then
+if [ "$tier" != quick ] && [ -z "${MORPHOGEN_GETH:-}" ] && command -v go >/dev/null; then
     # Without geth, the summary names the tests that need it.
     MORPHOGEN_GETH=$(sh .ci/geth.sh) || echo "geth could not be built."
     export MORPHOGEN_GETH
@@ -94,7 +112,7 @@ typescript_tests() {
 all_tests() {
     { [ -z "$npm_script" ] || typescript_tests; } &
     typescript=$!
-    java_tests "$@" || failed=1
+    [ "$module" = client-lib/typescript ] || java_tests "$@" || failed=1
     wait "$typescript" || failed=1
 }
 

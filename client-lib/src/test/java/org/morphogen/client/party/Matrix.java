@@ -2,6 +2,9 @@ package org.morphogen.client.party;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.morphogen.addressing.Folds;
 import org.morphogen.dpf.DpfDomain;
@@ -24,6 +27,9 @@ import org.morphogen.transport.KeyInWays;
  * that mix them up. Thread-safe.
  */
 public record Matrix(int party, FakeSnapshot snapshot) {
+    /** These tests run without the compiler that would vectorise a loop over bytes. */
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
     AnswerRows answer(QueryRequest query) {
         FakeTable table = snapshot.table(query.getTable());
         AnswerRows.Builder answer = AnswerRows.newBuilder();
@@ -107,8 +113,8 @@ public record Matrix(int party, FakeSnapshot snapshot) {
     }
 
     private static void add(byte[] rows, int at, byte[] sum) {
-        for (int i = 0; i < sum.length; i++) {
-            sum[i] ^= rows[at + i];
+        for (int i = 0; i < sum.length; i += Long.BYTES) {
+            WORDS.set(sum, i, (long) WORDS.get(sum, i) ^ (long) WORDS.get(rows, at + i));
         }
     }
 }

@@ -46,6 +46,9 @@ public final class TestSummary {
         if (args.length > 1 && args[1].equals("slowest")) {
             summary.printSlow(out);
         }
+        if (isCi) {
+            summary.printSlowestClasses(out);
+        }
         return summary.print(out, isCi);
     }
 
@@ -105,6 +108,21 @@ public final class TestSummary {
         return text.length() <= MAX_MESSAGE_CHARS
                 ? text
                 : text.substring(0, third) + " ... " + text.substring(text.length() - 2 * third);
+    }
+
+    private void printSlowestClasses(PrintStream out) {
+        List<Map.Entry<String, Double>> slowest = cases.stream()
+                .collect(Collectors.groupingBy(Case::type, Collectors.summingDouble(Case::seconds)))
+                .entrySet()
+                .stream()
+                .filter(type -> type.getValue() > SLOW_SECONDS)
+                .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+                .limit(MAX_LISTED)
+                .toList();
+        if (!slowest.isEmpty()) {
+            out.println("The slowest classes, by the sum of their cases:");
+            slowest.forEach(type -> out.printf("  %3.0f s  %s%n", type.getValue(), type.getKey()));
+        }
     }
 
     /** Times depend on the machine, so they are only shown. */
