@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -28,11 +29,17 @@ final class ManualCommand implements Callable<Integer> {
     @Option(names = "--completion", paramLabel = "FILE", description = "Where to write the completion.")
     private @Nullable Path completion;
 
+    @Option(names = "--markdown", paramLabel = "FILE", description = "Where to write one page for all commands.")
+    private @Nullable Path markdown;
+
     @Override
     public Integer call() throws IOException {
         CommandLine all = Main.commandLine();
         if (completion != null) {
             Files.writeString(completion, AutoComplete.bash("morphogen", all));
+        }
+        if (markdown != null) {
+            Files.writeString(markdown, CommandReference.markdown(all));
         }
         if (man != null) {
             write(man, all);
@@ -43,12 +50,18 @@ final class ManualCommand implements Callable<Integer> {
     private static void write(Path folder, CommandLine command) throws IOException {
         String name = command.getCommandSpec().qualifiedName("-").replace(" ", "-");
         Files.writeString(folder.resolve(name + ".1"), page(name, command));
-        for (CommandLine below : new LinkedHashSet<>(command.getSubcommands().values())) {
-            if (!below.getCommandSpec().usageMessage().hidden()
-                    && !below.getCommandName().equals("help")) {
-                write(folder, below);
-            }
+        for (CommandLine below : documented(command)) {
+            write(folder, below);
         }
+    }
+
+    /** Returns the subcommands that get a page, without their aliases. */
+    static List<CommandLine> documented(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .distinct()
+                .filter(below -> !below.getCommandSpec().usageMessage().hidden()
+                        && !below.getCommandName().equals("help"))
+                .toList();
     }
 
     private static String page(String name, CommandLine command) {
@@ -87,7 +100,7 @@ final class ManualCommand implements Callable<Integer> {
         return page.toString();
     }
 
-    private static String firstSentence(String description) {
+    static String firstSentence(String description) {
         int end = description.indexOf(". ");
         return end < 0 ? description : description.substring(0, end + 1);
     }
@@ -107,7 +120,7 @@ final class ManualCommand implements Callable<Integer> {
         }
     }
 
-    private static String name(ArgSpec argument) {
+    static String name(ArgSpec argument) {
         if (!(argument instanceof OptionSpec option)) {
             return argument.paramLabel();
         }
@@ -119,9 +132,13 @@ final class ManualCommand implements Callable<Integer> {
         return Arrays.stream(parts).map(part -> text(part) + "\n").collect(Collectors.joining());
     }
 
-    /** Returns a text as troff takes it, with picocli's own signs resolved. */
+    /** Resolves picocli's own signs. */
+    static String plain(String any) {
+        return Ansi.OFF.string(any).replace("%n", "\n").replace("%%", "%");
+    }
+
+    /** Returns a text as troff takes it. */
     private static String text(String any) {
-        String plain = Ansi.OFF.string(any).replace("%n", "\n").replace("%%", "%");
-        return plain.replace("\\", "\\\\").replace("-", "\\-").replaceAll("(?m)^([.'])", "\\\\&$1");
+        return plain(any).replace("\\", "\\\\").replace("-", "\\-").replaceAll("(?m)^([.'])", "\\\\&$1");
     }
 }
