@@ -29,8 +29,8 @@ final class ExecutionClientConnections implements AutoCloseable {
         try {
             this.upstream = peers.upstream().map(url -> parts.add(new EthereumNodeClient(url, peers.proxy())));
             this.relay = peers.relay().map(url -> Relay.Node.at(url.toString(), relayAt(url)));
-            this.headers =
-                    peers.headers().map(url -> new TrustedExecutionClient(parts.add(new ReconnectingClient(url, peers.proxy()))));
+            this.headers = peers.headers()
+                    .map(url -> new TrustedExecutionClient(parts.add(new ReconnectingClient(url, peers.proxy()))));
         } catch (RuntimeException e) {
             parts.close();
             throw e;

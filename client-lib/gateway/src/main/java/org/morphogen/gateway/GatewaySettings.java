@@ -63,8 +63,8 @@ public record GatewaySettings(
             Optional<URI> headers,
             Optional<ConsensusSettings> consensus,
             ExecutionClientProxy proxy) {
-        public static final Peers NONE =
-                new Peers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), ExecutionClientProxy.NONE);
+        public static final Peers NONE = new Peers(
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), ExecutionClientProxy.NONE);
 
         /** Omits the URLs, which may hold passwords. */
         @Override

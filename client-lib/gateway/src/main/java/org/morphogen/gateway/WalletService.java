@@ -51,7 +51,8 @@ final class WalletService implements AutoCloseable {
     private final WalletNode node;
 
     /** Starts the EVM and the light client. Unless the chain is known, the parties must have answered. */
-    WalletService(Parties parties, ExecutionClientConnections nodes, Continuity continuity) throws InterruptedException {
+    WalletService(Parties parties, ExecutionClientConnections nodes, Continuity continuity)
+            throws InterruptedException {
         this.settings = continuity.settings;
         this.parties = parties;
         ChainId chainId = continuity.chainId(parties);

@@ -30,7 +30,8 @@ class ObserversTest {
     @Test
     void withoutProtectionsEachLeakHasItsRemedy() {
         Map<String, Overview.Observer> rows = rows(
-                new GatewaySettings.Peers(KEYED, Optional.empty(), Optional.empty(), Optional.empty(), ExecutionClientProxy.NONE),
+                new GatewaySettings.Peers(
+                        KEYED, Optional.empty(), Optional.empty(), Optional.empty(), ExecutionClientProxy.NONE),
                 Optional.empty(),
                 "0.0.0.0");
 

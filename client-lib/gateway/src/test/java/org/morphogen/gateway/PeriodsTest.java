@@ -105,8 +105,9 @@ class PeriodsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void underCoverOrWithoutAProxyConnectionsDoNotDependOnUse(boolean hasCover) throws InterruptedException {
-        try (Periods periods =
-                hasCover ? start(PROXY, Optional.of(Duration.ofSeconds(6))) : start(ExecutionClientProxy.NONE, Optional.empty())) {
+        try (Periods periods = hasCover
+                ? start(PROXY, Optional.of(Duration.ofSeconds(6)))
+                : start(ExecutionClientProxy.NONE, Optional.empty())) {
             skip(Duration.ofMinutes(11));
             periods.endIfIdle();
 

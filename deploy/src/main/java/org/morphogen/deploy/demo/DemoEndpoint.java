@@ -51,7 +51,8 @@ final class DemoEndpoint implements AutoCloseable {
                 GatewaySettings.forTestChain(
                                 listen,
                                 chain.wallet().map(DemoWallet::chainId).orElse(1L),
-                                new GatewaySettings.Peers(node, node, node, Optional.empty(), ExecutionClientProxy.NONE),
+                                new GatewaySettings.Peers(
+                                        node, node, node, Optional.empty(), ExecutionClientProxy.NONE),
                                 plan.launcher(),
                                 plan.folder().resolve("gateway"))
                         .withPublicContracts(contractsOf(chain)));

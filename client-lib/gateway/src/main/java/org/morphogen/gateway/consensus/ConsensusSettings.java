@@ -23,7 +23,8 @@ public record ConsensusSettings(URI url, Optional<Bytes32> checkpoint, Optional<
      *
      * @throws MorphogenException SETTINGS_INVALID if the chain is unknown, or the checkpoint is too old
      */
-    public LightClient start(long chainId, ExecutionClientProxy proxy, Path folder, Duration maxAge) throws InterruptedException {
+    public LightClient start(long chainId, ExecutionClientProxy proxy, Path folder, Duration maxAge)
+            throws InterruptedException {
         BeaconChain chain =
                 config.map(file -> BeaconChain.load(chainId, file)).orElseGet(() -> BeaconChain.of(chainId));
         Duration timeout = proxy.stretched(url, LightClientSettings.DEFAULT_TIMEOUT);

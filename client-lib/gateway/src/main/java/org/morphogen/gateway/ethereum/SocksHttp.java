@@ -97,7 +97,8 @@ final class SocksHttp implements HttpTransport {
         }
         boolean isAway = cause instanceof ConnectException || cause instanceof NoRouteToHostException;
         return new NoTunnelException(
-                isAway ? proxy.isAway() : proxy.didNotConnect(ExecutionClientProxy.endpointOf(request.target()), cause), cause);
+                isAway ? proxy.isAway() : proxy.didNotConnect(ExecutionClientProxy.endpointOf(request.target()), cause),
+                cause);
     }
 
     @Override

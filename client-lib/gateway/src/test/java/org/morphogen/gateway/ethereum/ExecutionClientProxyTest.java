@@ -105,7 +105,8 @@ class ExecutionClientProxyTest {
 
     @Test
     void withoutTheProxyNothingIsSent() {
-        ExecutionClientProxy away = new ExecutionClientProxy(Optional.of(SocksProxy.parse("socks5h://127.0.0.1:1")), Set.of());
+        ExecutionClientProxy away =
+                new ExecutionClientProxy(Optional.of(SocksProxy.parse("socks5h://127.0.0.1:1")), Set.of());
         assertThatThrownBy(() -> call(url("127.0.0.1", 200), away))
                 .hasMessageContaining("the proxy socks5h://127.0.0.1:1 cannot be reached");
         assertThat(headerNames).isEmpty();
@@ -127,7 +128,8 @@ class ExecutionClientProxyTest {
 
     @Test
     void anOnionServiceNeedsTheProxy() {
-        assertThatThrownBy(() -> call(url("node.onion", 200), ExecutionClientProxy.NONE)).hasMessageContaining("only Tor reaches");
+        assertThatThrownBy(() -> call(url("node.onion", 200), ExecutionClientProxy.NONE))
+                .hasMessageContaining("only Tor reaches");
     }
 
     @Test
