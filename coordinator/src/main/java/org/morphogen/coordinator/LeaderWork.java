@@ -2,12 +2,12 @@ package org.morphogen.coordinator;
 
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
+import org.morphogen.coordinator.cluster.leadership.LeaderElection;
+import org.morphogen.coordinator.cluster.leadership.LeaderTerm;
+import org.morphogen.coordinator.cluster.leadership.LeadershipListener;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.leader.GenerationControl;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
-import org.morphogen.coordinator.leadership.LeaderElection;
-import org.morphogen.coordinator.leadership.LeaderTerm;
-import org.morphogen.coordinator.leadership.LeadershipListener;
 import org.morphogen.coordinator.round.RoundContext;
 import org.morphogen.coordinator.round.RoundControl;
 import org.morphogen.failure.MorphogenException;

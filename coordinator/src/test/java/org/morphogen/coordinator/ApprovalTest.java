@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.membership.Admission;
+import org.morphogen.coordinator.cluster.membership.Admission;
 import org.morphogen.protocol.v1.ApproveRequest;
 import org.morphogen.protocol.v1.DrainRequest;
 import org.morphogen.protocol.v1.NodeInfo;

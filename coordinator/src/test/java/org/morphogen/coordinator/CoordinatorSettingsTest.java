@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.membership.Admission;
+import org.morphogen.coordinator.cluster.membership.Admission;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.settings.SettingsFile;
 

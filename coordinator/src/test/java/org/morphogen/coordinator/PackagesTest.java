@@ -28,10 +28,10 @@ class PackagesTest {
     void adminCommandsDoNotDependOnTheServer() {
         noClasses()
                 .that()
-                .resideInAPackage("org.morphogen.coordinator.cli.admin..")
+                .resideInAPackage("org.morphogen.coordinator.admin.cli.admin..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("org.morphogen.coordinator..")
-                        .and(resideOutsideOfPackage("org.morphogen.coordinator.cli..")))
+                        .and(resideOutsideOfPackage("org.morphogen.coordinator.admin.cli..")))
                 .check(CLASSES);
     }
 

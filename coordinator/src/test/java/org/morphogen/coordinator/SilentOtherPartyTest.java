@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.morphogen.coordinator.otherparty.OtherPartySettings;
-import org.morphogen.coordinator.otherparty.OtherPartyWatch;
+import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
+import org.morphogen.coordinator.cluster.otherparty.OtherPartyWatch;
 import org.morphogen.transport.TrustSettings;
 import org.slf4j.LoggerFactory;
 

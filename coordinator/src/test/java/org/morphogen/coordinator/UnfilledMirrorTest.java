@@ -8,10 +8,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.generation.publication.PublishOptions;
 import org.morphogen.coordinator.generation.publication.PublishStrategy;
-import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** A leader is elected before its mirror is filled, so it sees no node although all are running. */

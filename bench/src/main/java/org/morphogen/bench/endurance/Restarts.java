@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.morphogen.bench.follow.PreparedChain;
 import org.morphogen.bench.measure.FileSizes;
-import org.morphogen.coordinator.cli.admin.AdminClient;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;

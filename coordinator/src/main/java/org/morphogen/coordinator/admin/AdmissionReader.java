@@ -1,12 +1,12 @@
 package org.morphogen.coordinator.admin;
 
 import java.util.stream.Collectors;
+import org.morphogen.coordinator.cluster.membership.Admission;
+import org.morphogen.coordinator.cluster.membership.NodeAdmission;
+import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.generation.records.GoalRecord;
-import org.morphogen.coordinator.membership.Admission;
-import org.morphogen.coordinator.membership.NodeAdmission;
-import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.coordinator.placement.ReplicaRecord;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.RecordCodec;
 

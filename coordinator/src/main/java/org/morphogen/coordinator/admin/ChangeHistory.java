@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
-import org.morphogen.coordinator.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.RecordCodec;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package org.morphogen.coordinator.admin;
 
 import java.util.List;
-import org.morphogen.coordinator.placement.Forecast;
-import org.morphogen.coordinator.placement.SizedChunk;
+import org.morphogen.coordinator.cluster.placement.Forecast;
+import org.morphogen.coordinator.cluster.placement.SizedChunk;
 import org.morphogen.protocol.v1.PlanResponse;
 import org.morphogen.protocol.v1.PlannedCopy;
 import org.morphogen.protocol.v1.PlannedStep;

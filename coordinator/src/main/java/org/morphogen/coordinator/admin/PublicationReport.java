@@ -2,12 +2,12 @@ package org.morphogen.coordinator.admin;
 
 import java.util.Map;
 import java.util.Optional;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.generation.records.EpochRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.WindowRecord;
-import org.morphogen.coordinator.membership.NodeObservation;
-import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.coordinator.placement.ReplicaRecord;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.PublishProgress.Phase;
 import org.morphogen.protocol.v1.StagedGeneration;

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.morphogen.coordinator.epoch.ChainFollowerStatus;
+import org.morphogen.coordinator.following.epoch.ChainFollowerStatus;
 
 /** How far the leader has come in applying new blocks, for each generation. For the leader's thread only. */
 public final class ChainFollowerStatuses {

@@ -1,10 +1,10 @@
 package org.morphogen.coordinator.generation;
 
-import org.morphogen.coordinator.leadership.LeaderFinder;
-import org.morphogen.coordinator.membership.Membership;
-import org.morphogen.coordinator.membership.NodeWatch;
-import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.coordinator.view.ServedView;
+import org.morphogen.coordinator.cluster.leadership.LeaderFinder;
+import org.morphogen.coordinator.cluster.membership.Membership;
+import org.morphogen.coordinator.cluster.membership.NodeWatch;
+import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.generation.view.ServedView;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 /**

@@ -3,8 +3,8 @@ package org.morphogen.coordinator.round;
 import java.time.InstantSource;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
-import org.morphogen.coordinator.membership.KnownNodes;
-import org.morphogen.coordinator.membership.NodeObservation;
+import org.morphogen.coordinator.cluster.membership.KnownNodes;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 /**

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestParty;
 import org.morphogen.coordinator.TestZooKeeper;
-import org.morphogen.coordinator.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 @Tag("slow")

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.coordinator.probe.ProbeSettings;
+import org.morphogen.coordinator.health.probe.ProbeSettings;
 import org.morphogen.deploy.check.Finding.Level;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.NodeSettings;

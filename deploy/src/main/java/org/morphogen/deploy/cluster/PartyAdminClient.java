@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.morphogen.coordinator.cli.admin.AdminClient;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.AbandonRequest;
 import org.morphogen.protocol.v1.AdminServiceGrpc;

@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
-import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.failure.FailureReason;

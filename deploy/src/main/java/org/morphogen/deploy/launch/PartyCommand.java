@@ -1,7 +1,7 @@
 package org.morphogen.deploy.launch;
 
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.deploy.party.Party;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.coordinator.backup.Backups;
+import org.morphogen.coordinator.upkeep.backup.Backups;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.settings.FormerReading;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.settings.SettingsDocumentation;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
-import org.morphogen.coordinator.cli.TextTable;
+import org.morphogen.coordinator.admin.cli.TextTable;
 import org.morphogen.gateway.ethereum.AccountProof;
 
 /**

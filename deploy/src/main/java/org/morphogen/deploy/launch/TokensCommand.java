@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.tokens.BalanceMapping;
-import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.tokens.BalanceSearch;
 import org.morphogen.gateway.tokens.NamedToken;

@@ -2,7 +2,7 @@ package org.morphogen.deploy.launch;
 
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;

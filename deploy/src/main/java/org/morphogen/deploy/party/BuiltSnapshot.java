@@ -8,8 +8,8 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.building.state.ExportSurvey;
+import org.morphogen.coordinator.cluster.placement.Forecast;
 import org.morphogen.coordinator.feed.live.StateLookup;
-import org.morphogen.coordinator.placement.Forecast;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 

@@ -3,7 +3,7 @@ package org.morphogen.deploy.party;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.UUID;
-import org.morphogen.coordinator.cli.admin.AdminClient;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PruneRequest;

@@ -2,7 +2,7 @@ package org.morphogen.deploy.party;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.epoch.StallReason;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 

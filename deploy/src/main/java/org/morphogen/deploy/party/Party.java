@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.deploy.party.PrivatePorts.Port;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;

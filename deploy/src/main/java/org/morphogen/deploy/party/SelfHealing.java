@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.SynchronousQueue;
-import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.ServedGeneration;

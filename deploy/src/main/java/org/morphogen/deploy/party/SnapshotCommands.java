@@ -5,7 +5,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.lifecycle.MonotonicClock;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.join.JoinClient;
+import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.deploy.certificates.CertificatesCommand;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.join.JoinToken;
+import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Seeds;

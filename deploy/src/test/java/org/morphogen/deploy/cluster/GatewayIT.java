@@ -38,7 +38,7 @@ import org.morphogen.client.proof.ProofRoot;
 import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
-import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.demo.Liar;
 import org.morphogen.deploy.ethereum.Anvil;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
-import org.morphogen.coordinator.cli.admin.AdminCommand;
+import org.morphogen.coordinator.admin.cli.admin.AdminCommand;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ServedGeneration;

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.cli.admin.AdminClient;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.failure.MorphogenException;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.morphogen.coordinator.epoch.StallReason;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.server.web.WebSocketSettings;

@@ -3,19 +3,19 @@ package org.morphogen.coordinator.generation.leader;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.blocks.ChangeLists;
-import org.morphogen.coordinator.epoch.ChainFollowerStatus;
-import org.morphogen.coordinator.epoch.EpochRecordStore;
-import org.morphogen.coordinator.epoch.FollowedGeneration;
-import org.morphogen.coordinator.epoch.TableLoad;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.coordinator.following.blocks.ChangeLists;
+import org.morphogen.coordinator.following.epoch.ChainFollowerStatus;
+import org.morphogen.coordinator.following.epoch.EpochRecordStore;
+import org.morphogen.coordinator.following.epoch.FollowedGeneration;
+import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
 import org.morphogen.coordinator.generation.records.EpochRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
 import org.morphogen.coordinator.generation.records.GenerationStore;
-import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.coordinator.view.CodeLimit;
+import org.morphogen.coordinator.generation.view.CodeLimit;
 import org.morphogen.epoch.Epoch;
 
 /**

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.coordinator.leadership.LeadershipLostException;
+import org.morphogen.coordinator.cluster.leadership.LeadershipLostException;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.grpc.LogContext;

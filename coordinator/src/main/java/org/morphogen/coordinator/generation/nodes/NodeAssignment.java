@@ -1,10 +1,10 @@
 package org.morphogen.coordinator.generation.nodes;
 
 import java.util.List;
+import org.morphogen.coordinator.cluster.membership.MissingChunks;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
+import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
-import org.morphogen.coordinator.membership.MissingChunks;
-import org.morphogen.coordinator.placement.ReplicaRecord;
-import org.morphogen.coordinator.placement.ShardRecord;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.HeldShard;

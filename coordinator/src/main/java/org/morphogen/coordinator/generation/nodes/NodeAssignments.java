@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
+import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
 import org.morphogen.coordinator.generation.records.GenerationStore;
-import org.morphogen.coordinator.membership.NodeObservation;
-import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.coordinator.placement.ReplicaRecord;
-import org.morphogen.coordinator.placement.ShardRecord;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.protocol.v1.GenerationStatus;
 

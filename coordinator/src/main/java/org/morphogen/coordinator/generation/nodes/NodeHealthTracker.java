@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.placement.PlannedNode;
+import org.morphogen.coordinator.cluster.placement.PlannedNode.Standing;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
 import org.morphogen.coordinator.generation.LeaderTimings;
-import org.morphogen.coordinator.membership.NodeObservation;
-import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.coordinator.placement.PlannedNode;
-import org.morphogen.coordinator.placement.PlannedNode.Standing;
-import org.morphogen.coordinator.placement.ReplicaRecord;
 
 /**
  * Remembers which nodes have been away, failed to load their chunks, or took in no blocks, and for how long. So a node that restarts is not replaced. A

@@ -3,9 +3,9 @@ package org.morphogen.coordinator.generation.nodes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.morphogen.coordinator.membership.NodeAdmission;
-import org.morphogen.coordinator.membership.NodeObservation;
-import org.morphogen.coordinator.placement.ShardRecord;
+import org.morphogen.coordinator.cluster.membership.NodeAdmission;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
+import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.failure.FailureReason;
 
 /**

@@ -3,11 +3,11 @@ package org.morphogen.coordinator.generation.nodes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.records.GenerationStore;
 import org.morphogen.coordinator.generation.records.PartyRecords;
 import org.morphogen.coordinator.generation.retirement.CommonSnapshots;
-import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.protocol.v1.ClusterView;
 
 /** Puts together what the leader knows of its party at this moment. Used on the leader's thread. */

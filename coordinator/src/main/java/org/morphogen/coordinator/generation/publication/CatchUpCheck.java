@@ -5,14 +5,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.morphogen.coordinator.epoch.ChainFollowerStatus;
-import org.morphogen.coordinator.epoch.HeadPosition;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
+import org.morphogen.coordinator.cluster.placement.ShardRecord;
+import org.morphogen.coordinator.following.epoch.ChainFollowerStatus;
+import org.morphogen.coordinator.following.epoch.HeadPosition;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.records.EpochRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
-import org.morphogen.coordinator.placement.ReplicaRecord;
-import org.morphogen.coordinator.placement.ShardRecord;
 
 /**
  * Decides when a new generation, which catches up with the chain, may replace the served one: when it has reached the

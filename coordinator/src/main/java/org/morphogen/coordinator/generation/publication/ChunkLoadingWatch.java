@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import org.morphogen.coordinator.cluster.membership.MissingChunks;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.generation.nodes.NodeAssignment;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
-import org.morphogen.coordinator.membership.MissingChunks;
-import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.settings.ByteSize;
 

@@ -3,7 +3,7 @@ package org.morphogen.coordinator.generation.publication;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.coordinator.epoch.NextBlock;
+import org.morphogen.coordinator.following.epoch.NextBlock;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.Manifest;

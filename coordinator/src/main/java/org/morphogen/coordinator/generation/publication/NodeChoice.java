@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.placement.Placement;
+import org.morphogen.coordinator.cluster.placement.ShardRecord;
+import org.morphogen.coordinator.cluster.placement.SizedChunk;
 import org.morphogen.coordinator.generation.nodes.CandidateNodes;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
-import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.coordinator.placement.Placement;
-import org.morphogen.coordinator.placement.ShardRecord;
-import org.morphogen.coordinator.placement.SizedChunk;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 

@@ -1,10 +1,10 @@
 package org.morphogen.coordinator.generation.publication;
 
 import java.util.List;
+import org.morphogen.coordinator.cluster.placement.SizedChunk;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
-import org.morphogen.coordinator.placement.SizedChunk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

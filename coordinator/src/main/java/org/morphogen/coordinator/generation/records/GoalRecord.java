@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.Set;
 import java.util.TreeSet;
-import org.morphogen.coordinator.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.RecordCodec;
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.membership.ClusterRecord;
-import org.morphogen.coordinator.membership.NodeObservation;
-import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.membership.ClusterRecord;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.GenerationStatus;
 

@@ -1,7 +1,7 @@
 package org.morphogen.coordinator.generation.records;
 
 import java.util.List;
-import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.server.cluster.ClusterId;
 
 /**

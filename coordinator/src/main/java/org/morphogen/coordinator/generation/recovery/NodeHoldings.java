@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.morphogen.coordinator.membership.KnownNodes;
+import org.morphogen.coordinator.cluster.membership.KnownNodes;
 import org.morphogen.protocol.v1.NodeInventory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

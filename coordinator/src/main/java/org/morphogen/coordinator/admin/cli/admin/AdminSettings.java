@@ -1,0 +1,25 @@
+package org.morphogen.coordinator.admin.cli.admin;
+
+import java.util.List;
+import org.morphogen.settings.Setting;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.TlsSettings;
+
+/**
+ * What {@code morphogen admin} needs to reach a party, so that it need not be typed each time.
+ *
+ * @param coordinators the party's coordinators, at least one
+ * @param tls the administrator's certificate, and whom to believe
+ */
+public record AdminSettings(
+        @Setting("Coordinators of the party; each is tried in turn.")
+        List<Endpoint> coordinators,
+
+        TlsSettings tls) {
+    public AdminSettings {
+        coordinators = List.copyOf(coordinators);
+        if (coordinators.isEmpty()) {
+            throw new IllegalArgumentException("coordinators: name at least one");
+        }
+    }
+}

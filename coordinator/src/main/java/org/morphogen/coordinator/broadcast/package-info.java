@@ -1,5 +1,0 @@
-/** Sends a value that changes now and then to many callers, to each as fast as it reads. */
-@NullMarked
-package org.morphogen.coordinator.broadcast;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The admin commands, and the client with which they call coordinators. */
-@NullMarked
-package org.morphogen.coordinator.cli.admin;
-
-import org.jspecify.annotations.NullMarked;

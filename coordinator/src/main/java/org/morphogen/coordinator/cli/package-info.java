@@ -1,5 +1,0 @@
-/** The command {@code morphogen snapshot}, and what all commands share: output, exit codes and failure messages. */
-@NullMarked
-package org.morphogen.coordinator.cli;
-
-import org.jspecify.annotations.NullMarked;

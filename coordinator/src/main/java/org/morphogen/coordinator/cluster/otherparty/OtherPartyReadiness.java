@@ -1,0 +1,12 @@
+package org.morphogen.coordinator.cluster.otherparty;
+
+/** What the other party says of switching to a snapshot. */
+public enum OtherPartyReadiness {
+    READY,
+    /** It does not have the snapshot yet. */
+    NOT_READY,
+    /** None of its coordinators answers. */
+    AWAY,
+    /** It is not named, or its release switches only on its operator's command. */
+    MANUAL
+}

@@ -1,0 +1,218 @@
+package org.morphogen.coordinator.cluster.otherparty;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.morphogen.coordinator.cluster.membership.QueryCall;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FailureCodec;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.AnswerRows;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.GetReadinessRequest;
+import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.protocol.v1.RenewalServiceGrpc;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.Limits;
+import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.PartyHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the other party's cluster view periodically, as clients do, and keeps the last answer for a limited time. The
+ * other party's coordinators are called in turn, one call at a time, each with a deadline. Thread-safe.
+ */
+public final class OtherPartyWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(OtherPartyWatch.class);
+
+    /**
+     * Largest cluster view in bytes that is accepted from the other party. A valid one fits into a znode, so it is
+     * smaller.
+     */
+    private static final int MAX_VIEW_BYTES = 1 << 20;
+
+    private static final Duration QUERY_DEADLINE = Duration.ofSeconds(30);
+
+    private static final String NOT_ASKED = "It has not been asked yet.";
+
+    private final int party;
+    private final Optional<OtherPartySettings> settings;
+    private final PartyDialer dialer;
+    private final Duration timeout;
+    private final MonotonicClock clock;
+    private volatile Answer last;
+    private volatile OtherPartyReach reach;
+    /** The view of each coordinator that answered when it was last asked. */
+    private final Map<Endpoint, ClusterView> answering = new HashMap<>();
+
+    private int calls;
+    /** Calls in a row that failed. The party is silent once each of its coordinators has failed. */
+    private int failures;
+
+    /**
+     * The other party's last cluster view and the time when it was received. {@code problem} is the failure of the
+     * newest call; empty if that succeeded.
+     */
+    private record Answer(Optional<ClusterView> view, long nanos, String problem) {}
+
+    /**
+     * Creates a watch that knows nothing before the first {@link #poll}. Fails with SETTINGS_INVALID if the other party's
+     * coordinators cannot be called with these settings.
+     *
+     * @param party number of this party, not of the other one
+     * @param settings how to reach the other party's coordinators; if empty, no calls are made
+     * @param timeout how long the last answer counts without a new one
+     */
+    public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, Duration timeout, MonotonicClock clock) {
+        this.party = party;
+        this.settings = settings;
+        this.dialer = settings.map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
+        this.timeout = timeout;
+        this.clock = clock;
+        this.last = new Answer(Optional.empty(), clock.nanos(), NOT_ASKED);
+        this.reach = settings.isPresent() ? new OtherPartyReach(true, List.of(), "") : OtherPartyReach.NOT_NAMED;
+        settings.ifPresent(named -> named.coordinators().forEach(this::requireUsable));
+    }
+
+    /** Asks the next of the other party's coordinators. One thread calls this. */
+    public void poll() {
+        settings.ifPresent(this::ask);
+    }
+
+    /** Returns what clients find there now; {@link #view} bridges a short silence instead. */
+    public OtherPartyReach reach() {
+        return reach;
+    }
+
+    public OtherPartyView view() {
+        if (settings.isEmpty()) {
+            return new OtherPartyView.NotNamed();
+        }
+        Answer now = last;
+        boolean recent = clock.nanos() - now.nanos() < timeout.toNanos();
+        return now.view()
+                .filter(_ -> recent)
+                .<OtherPartyView>map(OtherPartyView.Known::new)
+                .orElseGet(() -> new OtherPartyView.Unreachable(now.problem()));
+    }
+
+    /**
+     * Sends a query to one of the other party's nodes, as clients do, and waits for the answer. Fails with the reason
+     * why there is none.
+     *
+     * @param node host:port from the other party's view
+     */
+    public AnswerRows query(String node, QueryRequest request) {
+        ManagedChannel channel = dialer.channel(Endpoint.parse(node), Thread::startVirtualThread);
+        try {
+            return QueryCall.send(
+                            "Node " + node + " of party " + (1 - party),
+                            channel,
+                            request,
+                            dialer.route().stretched(QUERY_DEADLINE))
+                    .join();
+        } catch (CompletionException e) {
+            throw FailureCodec.fromStatus(
+                    "Node " + node, Optional.ofNullable(e.getCause()).orElse(e));
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Asks every coordinator now, since only the leader knows. */
+    public OtherPartyReadiness readiness(Bytes32 snapshot) {
+        boolean manual = settings.isEmpty();
+        OtherPartyReadiness otherwise = OtherPartyReadiness.AWAY;
+        for (Endpoint coordinator :
+                settings.map(OtherPartySettings::coordinators).orElse(List.of())) {
+            ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
+            try {
+                if (RenewalServiceGrpc.newBlockingStub(channel)
+                        .withInterceptors(PartyHeader.expecting(1 - party))
+                        .withDeadlineAfter(dialer.route().stretched(Limits.UNARY_DEADLINE))
+                        .getReadiness(GetReadinessRequest.newBuilder()
+                                .setSnapshotDigest(DeltaCodec.bytes(snapshot))
+                                .build())
+                        .getReady()) {
+                    return OtherPartyReadiness.READY;
+                }
+                otherwise = OtherPartyReadiness.NOT_READY;
+            } catch (StatusRuntimeException e) {
+                manual |= e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+        return manual ? OtherPartyReadiness.MANUAL : otherwise;
+    }
+
+    private void requireUsable(Endpoint coordinator) {
+        try {
+            dialer.channel(coordinator, Thread::startVirtualThread).shutdownNow();
+        } catch (MorphogenException e) {
+            throw e.reason()
+                    .because("otherParty: " + e.getMessage())
+                    .with(e.facts())
+                    .causedBy(e);
+        }
+    }
+
+    private void ask(OtherPartySettings named) {
+        Endpoint coordinator =
+                named.coordinators().get(calls++ % named.coordinators().size());
+        try {
+            ClusterView view = read(coordinator);
+            if (last.view().isEmpty() || failures >= named.coordinators().size()) {
+                LOG.info("Party {} answers at {}", 1 - party, coordinator);
+            }
+            failures = 0;
+            answering.put(coordinator, view);
+            last = new Answer(Optional.of(view), clock.nanos(), "");
+        } catch (RuntimeException e) {
+            String problem =
+                    FailureCodec.fromStatus("Coordinator " + coordinator, e).getMessage();
+            if (++failures == named.coordinators().size()) {
+                LOG.warn("Party {} does not answer. {}", 1 - party, problem);
+            }
+            last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
+            answering.remove(coordinator);
+        }
+        List<ClusterView> views = answering.values().stream()
+                .sorted(Comparator.comparingLong(ClusterView::getVersion).reversed())
+                .toList();
+        reach = new OtherPartyReach(
+                true, views, failures >= named.coordinators().size() ? last.problem() : "");
+    }
+
+    /** Asks one coordinator for its view now. Fails with a MorphogenException, or with the status of the call. */
+    public ClusterView read(Endpoint coordinator) {
+        ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
+        try {
+            ClusterView view = ClusterViewServiceGrpc.newBlockingStub(channel)
+                    .withMaxInboundMessageSize(MAX_VIEW_BYTES)
+                    .withDeadlineAfter(dialer.route().stretched(Limits.UNARY_DEADLINE))
+                    .get(GetViewRequest.getDefaultInstance());
+            if (view.getParty() != 1 - party) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because("otherParty.coordinators: " + coordinator + " is not of party " + (1 - party) + ".")
+                        .with("endpoint", coordinator.toString());
+            }
+            return view;
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Compares the rows of a party's replicas, and those of both parties, by lookups of random rows. */
-@NullMarked
-package org.morphogen.coordinator.comparison;
-
-import org.jspecify.annotations.NullMarked;

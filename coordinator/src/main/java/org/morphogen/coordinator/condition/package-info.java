@@ -1,5 +1,0 @@
-/** The party's condition: its problems, when they began, and what its operator should do. */
-@NullMarked
-package org.morphogen.coordinator.condition;
-
-import org.jspecify.annotations.NullMarked;

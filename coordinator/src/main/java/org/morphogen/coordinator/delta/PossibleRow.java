@@ -1,8 +1,0 @@
-package org.morphogen.coordinator.delta;
-
-/**
- * A row that may have an item.
- *
- * @param tag the item's tag; {@link org.morphogen.row.RowTag#NONE} stands for whatever the row has
- */
-public record PossibleRow(RowPlace place, long tag) {}

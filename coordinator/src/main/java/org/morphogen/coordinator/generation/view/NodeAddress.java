@@ -1,0 +1,11 @@
+package org.morphogen.coordinator.generation.view;
+
+/**
+ * Where clients reach a node.
+ *
+ * @param endpoint host:port for gRPC
+ * @param webEndpoint host:port for web pages; empty if they do not reach it
+ * @param lanes whether it takes queries with lanes
+ * @param folds whether it takes queries with folds
+ */
+public record NodeAddress(String endpoint, String webEndpoint, boolean lanes, boolean folds) {}

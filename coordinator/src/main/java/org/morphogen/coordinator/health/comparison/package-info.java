@@ -1,0 +1,5 @@
+/** Compares the rows of a party's replicas, and those of both parties, by lookups of random rows. */
+@NullMarked
+package org.morphogen.coordinator.health.comparison;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package org.morphogen.coordinator.health.condition;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a party has to come back with, so that advice names nothing else.
+ *
+ * @param backup the newest one
+ * @param snapshot the served generation's, if this coordinator's disk has it, unless the block after it cannot be read
+ * @param healAfter how long a node is away before others take over its rows
+ */
+public record Fallbacks(Optional<Copy> backup, Optional<Copy> snapshot, boolean followsChain, Duration healAfter) {
+    public static final Fallbacks NONE = new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ZERO);
+
+    /** The state at a block, under a name that commands take. */
+    public record Copy(String name, long block, Duration age) {}
+
+    /** Returns the cheapest way to get rows again when no node has them: the copy with the least to catch up. */
+    String wayBack() {
+        if (snapshot.filter(
+                        own -> backup.isEmpty() || own.block() >= backup.get().block())
+                .isPresent()) {
+            return "run 'morphogen admin publish %s --again' (that snapshot is of block %d)."
+                    .formatted(
+                            snapshot.orElseThrow().name(),
+                            snapshot.orElseThrow().block());
+        }
+        return restore()
+                .orElse(
+                        "have the other party run 'morphogen admin save', take that snapshot with 'morphogen snapshot"
+                                + " fetch', and publish it: this coordinator has neither a backup nor a snapshot that can catch up.");
+    }
+
+    Optional<String> restore() {
+        return backup.map(newest -> "run 'morphogen admin restore' (newest backup: block %d, %s old)."
+                .formatted(newest.block(), roughly(newest.age())));
+    }
+
+    private static String roughly(Duration age) {
+        if (age.toHours() >= 48) {
+            return age.toDays() + " days";
+        }
+        return age.toMinutes() >= 120 ? age.toHours() + " hours" : Math.max(0, age.toMinutes()) + " min";
+    }
+}

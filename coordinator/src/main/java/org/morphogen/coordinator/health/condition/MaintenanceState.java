@@ -1,0 +1,44 @@
+package org.morphogen.coordinator.health.condition;
+
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.coordinator.feed.probe.AnnouncedFork;
+import org.morphogen.coordinator.following.epoch.TableLoad;
+import org.morphogen.coordinator.health.comparison.Difference;
+import org.morphogen.protocol.v1.PartyWarning;
+import org.morphogen.protocol.v1.RenewalStatus;
+
+/**
+ * How far a coordinator is with what it does for its party beside blocks.
+ *
+ * @param renewal the next generation
+ * @param backupProblem what is wrong with the backups; empty if nothing is
+ * @param differences rows that differ although they should be equal; only the leader knows
+ * @param load how full the served tables were found last
+ * @param unknownFork a fork that an execution client announces and this release does not know
+ * @param warnings what the execution clients do not supply for wallets
+ * @param fallbacks what the party could come back with
+ */
+public record MaintenanceState(
+        RenewalStatus renewal,
+        String backupProblem,
+        List<Difference> differences,
+        Optional<TableLoad> load,
+        Optional<AnnouncedFork> unknownFork,
+        List<PartyWarning> warnings,
+        Fallbacks fallbacks) {
+    /** Nothing is due, and nothing is wrong. */
+    public static final MaintenanceState NONE = new MaintenanceState(
+            RenewalStatus.getDefaultInstance(),
+            "",
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Fallbacks.NONE);
+
+    public MaintenanceState {
+        differences = List.copyOf(differences);
+        warnings = List.copyOf(warnings);
+    }
+}

@@ -1,0 +1,282 @@
+package org.morphogen.coordinator.health.condition;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.cluster.membership.NodeObservation;
+import org.morphogen.protocol.v1.GenerationStatus;
+import org.morphogen.protocol.v1.NodeStatus;
+import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.Problem.Kind;
+import org.morphogen.protocol.v1.RenewalStatus;
+
+/**
+ * Finds the problems of a party. A new kind of problem needs a value of {@link Kind}, a method here, its place in
+ * {@link #CHECKS}, and an entry in docs/operating/troubleshooting.md. Stateless.
+ */
+final class ProblemChecks {
+    /** All checks, for the gravest problems first: operators read the problems in this order. */
+    private static final List<Function<ObservedParty, Stream<Problem>>> CHECKS = List.of(
+            ProblemChecks::generation,
+            party -> ShardCheck.problems(party, Kind.SHARD_DOWN),
+            ProbeChecks::access,
+            party -> new OtherPartyCheck(party).problem().stream(),
+            party -> new OtherPartyCheck(party).oldBlock().stream(),
+            ProbeChecks::ports,
+            ProblemChecks::zooKeeper,
+            RecordChecks::lost,
+            ProblemChecks::differences,
+            ProbeChecks::seals,
+            ProblemChecks::leader,
+            ProblemChecks::head,
+            ProblemChecks::lag,
+            ProblemChecks::overflow,
+            TableFillingCheck::problems,
+            ProblemChecks::fork,
+            ProblemChecks::renewal,
+            ProblemChecks::backups,
+            party -> ShardCheck.problems(party, Kind.REPLICAS_MISSING),
+            ProblemChecks::missingNodes,
+            ProblemChecks::failingNodes,
+            ProblemChecks::nodesKeptOut,
+            RecordChecks::nodesOfOtherClusters,
+            RecordChecks::unrecorded);
+
+    /**
+     * Number of blocks that the party may be behind, about one minute of Ethereum's blocks. One or two blocks are
+     * always being processed.
+     */
+    static final long MAX_BLOCKS_BEHIND = 5;
+
+    /** Problems that make wallets' lookups fail. */
+    private static final Set<Kind> FATAL = Set.of(
+            Kind.SHARD_DOWN, Kind.NO_COMMON_BLOCK, Kind.OTHER_PARTY_AWAY, Kind.NO_CLIENT_ACCESS, Kind.BLOCK_TOO_OLD);
+
+    private ProblemChecks() {}
+
+    /** Returns all problems; {@link ProblemHistory} adds their start times. */
+    static List<Problem> problems(ObservedParty party) {
+        return CHECKS.stream().flatMap(check -> check.apply(party)).toList();
+    }
+
+    /** Returns the state of a party that has these problems. */
+    static PartyCondition.State state(List<Problem> problems) {
+        Set<Kind> kinds = problems.stream().map(Problem::getKind).collect(Collectors.toSet());
+        if (kinds.isEmpty()) {
+            return PartyCondition.State.SERVING;
+        }
+        if (kinds.contains(Kind.NO_GENERATION)) {
+            return PartyCondition.State.NOTHING_PUBLISHED;
+        }
+        return kinds.stream().anyMatch(FATAL::contains) ? PartyCondition.State.DOWN : PartyCondition.State.DEGRADED;
+    }
+
+    /** Creates a problem without a start time. */
+    static Problem problem(Kind kind, String subject, String description, String advice) {
+        return Problem.newBuilder()
+                .setKind(kind)
+                .setSubject(subject)
+                .setDescription(description)
+                .setAdvice(advice)
+                .build();
+    }
+
+    private static Stream<Problem> generation(ObservedParty party) {
+        if (!party.view().hasServing() && party.maintenance().renewal().getPhase() == RenewalStatus.Phase.PUBLISHING) {
+            return Stream.of(problem(
+                    Kind.NO_GENERATION,
+                    "",
+                    "The party has paused to load its next generation.",
+                    "This needs only time."));
+        }
+        return party.view().hasServing()
+                ? Stream.empty()
+                : Stream.of(problem(
+                        Kind.NO_GENERATION,
+                        "",
+                        "Nothing has been published, so there is nothing to look up.",
+                        firstGeneration(party)));
+    }
+
+    private static String firstGeneration(ObservedParty party) {
+        Optional<String> restore = party.maintenance().fallbacks().restore();
+        if (party.nodes().isEmpty()) {
+            return "Start the nodes. If they hold rows from before, this command then shows how to serve them again;"
+                    + " otherwise " + restore.orElse("publish a snapshot with 'morphogen admin publish'.");
+        }
+        if (party.recordsContradiction().isPresent() && party.lossWithoutNodes().isEmpty()) {
+            return "Nodes hold rows from before: see RECORDS_LOST.";
+        }
+        return restore.map(command -> "To serve what the party had, " + command)
+                .orElse("Publish a snapshot with 'morphogen admin publish'.");
+    }
+
+    private static Stream<Problem> zooKeeper(ObservedParty party) {
+        return party.zooKeeperConnected()
+                ? Stream.empty()
+                : Stream.of(problem(
+                        Kind.ZOOKEEPER_AWAY,
+                        party.coordinatorId(),
+                        "Coordinator " + party.coordinatorId()
+                                + " has no connection to ZooKeeper: it cannot know which coordinator leads,"
+                                + " nor whether the view that it sends to clients is still current.",
+                        "Start ZooKeeper, or repair the network between them. If other coordinators reach it, this"
+                                + " one is cut off."));
+    }
+
+    private static Stream<Problem> differences(ObservedParty party) {
+        return party.maintenance().differences().stream()
+                .map(found -> problem(Kind.ROWS_DIFFER, found.subject(), found.description(), found.advice()));
+    }
+
+    private static Stream<Problem> leader(ObservedParty party) {
+        return !party.zooKeeperConnected() || party.leader().isPresent()
+                ? Stream.empty()
+                : Stream.of(problem(
+                        Kind.NO_LEADER,
+                        "",
+                        "No coordinator leads: nothing can be published, and no new block is taken in.",
+                        "Another coordinator takes over within seconds. If none does, read the coordinators' logs."));
+    }
+
+    private static Stream<Problem> head(ObservedParty party) {
+        return party.stalled().isEmpty()
+                ? Stream.empty()
+                : Stream.of(problem(
+                                Kind.HEAD_STALLED,
+                                "",
+                                "This party's head is block "
+                                        + party.headBlock()
+                                        + ", and no newer one is taken in. "
+                                        + party.stalled(),
+                                "See 'When the head stalls' in docs/operating/troubleshooting.md for each reason.")
+                        .toBuilder()
+                        .setSince(party.view().getServing().getHeadSince())
+                        .build());
+    }
+
+    private static Stream<Problem> lag(ObservedParty party) {
+        long behind = party.blocksBehind().orElse(0);
+        return party.stalled().isEmpty() && behind > MAX_BLOCKS_BEHIND
+                ? Stream.of(problem(
+                        Kind.HEAD_BEHIND,
+                        "",
+                        "This party's head is block %d, and the execution client has %d blocks more."
+                                .formatted(party.headBlock(), behind),
+                        "After a publication, or when nodes were down, check again in a minute. If the number does"
+                                + " not fall, read the leader's log."))
+                : Stream.empty();
+    }
+
+    private static Stream<Problem> overflow(ObservedParty party) {
+        return party.overflowUsed()
+                ? Stream.of(problem(
+                        Kind.OVERFLOW_USED,
+                        "",
+                        "A table is crowded: some keys have found no row. Clients still find them, in a list that all"
+                                + " of them fetch for each block.",
+                        "Run 'morphogen admin renew' at both parties soon: the next generation has other hash seeds and more"
+                                + " room. When the list has 1 MiB, no newer block is taken in."))
+                : Stream.empty();
+    }
+
+    private static Stream<Problem> fork(ObservedParty party) {
+        return party.maintenance().unknownFork().stream()
+                .map(fork -> problem(
+                        Kind.FORK_UNKNOWN, "", fork.warning(), "Upgrade Morphogen before that time, at both parties."));
+    }
+
+    private static Stream<Problem> renewal(ObservedParty party) {
+        RenewalStatus renewal = party.maintenance().renewal();
+        if (renewal.getProblem().isEmpty()) {
+            return Stream.empty();
+        }
+        boolean isDue = renewal.getPhase() != RenewalStatus.Phase.WAITING;
+        String due = isDue
+                ? "The next generation, from block %d, is due, and coordinator %s cannot make it. "
+                        .formatted(renewal.getBlock(), party.coordinatorId())
+                : "";
+        return Stream.of(problem(
+                Kind.RENEWAL_FAILED,
+                party.coordinatorId(),
+                due + renewal.getProblem(),
+                (party.view().hasServing() ? "The generation before is served meanwhile. " : "")
+                        + (isDue ? "It is tried again within an hour. " : "")
+                        + "See 'Renew generations' in docs/operating/snapshots.md."));
+    }
+
+    private static Stream<Problem> backups(ObservedParty party) {
+        String problem = party.maintenance().backupProblem();
+        return problem.isEmpty()
+                ? Stream.empty()
+                : Stream.of(problem(
+                        Kind.BACKUP_FAILED,
+                        party.coordinatorId(),
+                        problem,
+                        "Earlier backups stay. Coordinator " + party.coordinatorId() + " tries again every minute."));
+    }
+
+    private static Stream<Problem> missingNodes(ObservedParty party) {
+        return party.view().getServing().getShardsList().stream()
+                .flatMap(shard -> shard.getReplicasList().stream())
+                .filter(replica -> !party.nodes().containsKey(replica.getNodeId()))
+                .map(replica -> problem(
+                        Kind.NODE_MISSING,
+                        replica.getNodeId(),
+                        "Node " + replica.getNodeId()
+                                + " should hold rows and is not registered in ZooKeeper; it was at "
+                                + replica.getEndpoint() + ".",
+                        "Start it again, or start another node with its nodeId."))
+                // A node can be a replica of several shards.
+                .distinct();
+    }
+
+    private static Stream<Problem> failingNodes(ObservedParty party) {
+        return party.nodes().values().stream()
+                .sorted(NodeObservation.BY_ID)
+                .filter(node -> !isMisnamed(party, node))
+                .flatMap(ProblemChecks::failing);
+    }
+
+    /** Whether a node does not count as answering because of its certificate, which is a problem of its own. */
+    private static boolean isMisnamed(ObservedParty party, NodeObservation node) {
+        return node.isUnreachable()
+                && party.admission()
+                        .obstacle(node)
+                        .filter(problem -> problem.getKind() == Kind.NODE_MISNAMED)
+                        .isPresent();
+    }
+
+    private static Stream<Problem> nodesKeptOut(ObservedParty party) {
+        return party.nodes().values().stream()
+                .sorted(NodeObservation.BY_ID)
+                .flatMap(node -> party.admission().obstacle(node).stream());
+    }
+
+    private static Stream<Problem> failing(NodeObservation node) {
+        String id = node.registration().nodeId();
+        if (node.isUnreachable()) {
+            return Stream.of(problem(
+                    Kind.NODE_UNREACHABLE,
+                    id,
+                    "Node " + id + " is registered and does not answer. " + node.problem(),
+                    "Check whether its process hangs, and whether coordinators can reach "
+                            + node.registration().endpoint() + "."));
+        }
+        return node.status().filter(status -> status.getState() == NodeStatus.State.DEGRADED).stream()
+                .map(status -> problem(
+                        Kind.NODE_DEGRADED,
+                        id,
+                        "Node " + id + " has a problem. "
+                                + status.getGenerationsList().stream()
+                                        .map(GenerationStatus::getProblem)
+                                        .filter(problem -> !problem.isEmpty())
+                                        .findFirst()
+                                        .orElse("Its log has the details."),
+                        "Follow the description of the problem; restart the node if its engine has failed."));
+    }
+}

@@ -1,0 +1,77 @@
+package org.morphogen.coordinator.health.condition;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.morphogen.coordinator.following.epoch.StallReason;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.Problem.Kind;
+
+/**
+ * Turns advice for clusters into advice for {@code morphogen party}, which starts and repairs its servers itself.
+ *
+ * @param adminSettings the file that the operator's commands must name
+ */
+public record SupervisedAdvice(Path adminSettings) {
+    private static final String RESTARTS =
+            "The party restarts a server that ends or hangs. If this lasts, its output says why.";
+
+    /** "Its" introduces a command of the other party's operator. */
+    private static final Pattern OWN_COMMAND = Pattern.compile("(?<!its )'morphogen admin ");
+
+    public PartyCondition applyTo(PartyCondition condition, ClusterView view) {
+        boolean rowsLost = view.getServing().getStalled().equals(StallReason.ROWS_LOST.sentence());
+        boolean lacksBlocks = view.getServing().getStalled().equals(StallReason.NO_BLOCKS.sentence());
+        PartyCondition.Builder result = condition.toBuilder();
+        for (Problem.Builder problem : result.getProblemsBuilderList()) {
+            if (rowsLost && problem.getKind() == Kind.HEAD_STALLED) {
+                problem.setDescription("No block is taken in, because the node has lost rows.");
+            }
+            if (lacksBlocks && problem.getKind() == Kind.HEAD_STALLED) {
+                problem.setDescription(problem.getDescription().replace(", or publish a snapshot of a newer block", ""))
+                        .setAdvice(
+                                "See that the execution client runs. If the blocks are gone for good, the party joins the other one again by itself.");
+            }
+            problem.setDescription(withSettings(problem.getDescription()))
+                    .setAdvice(withSettings(advice(problem.getKind(), rowsLost).orElse(problem.getAdvice())));
+        }
+        result.getWarningsBuilderList().forEach(warning -> warning.setAdvice(withSettings(warning.getAdvice())));
+        return result.build();
+    }
+
+    private static Optional<String> advice(Kind kind, boolean rowsLost) {
+        if (rowsLost
+                && Set.of(Kind.SHARD_DOWN, Kind.HEAD_STALLED, Kind.NODE_DEGRADED)
+                        .contains(kind)) {
+            return Optional.of(
+                    "The party loads its snapshot again, or else joins the other party. If it needs you, its output says so.");
+        }
+        return Optional.ofNullable(Map.of(
+                        Kind.ZOOKEEPER_AWAY,
+                        RESTARTS,
+                        Kind.NODE_MISSING,
+                        RESTARTS,
+                        Kind.NODE_UNREACHABLE,
+                        RESTARTS,
+                        Kind.NO_LEADER,
+                        "The coordinator leads again within a minute of reaching ZooKeeper.",
+                        Kind.SHARD_DOWN,
+                        "A node that starts, loads or catches up needs only time. Any other cause is listed below.",
+                        Kind.RECORDS_LOST,
+                        "The party rebuilds the records once its node has loaded its rows.",
+                        Kind.NO_GENERATION,
+                        "The party publishes its snapshot by itself. If it needs you, its output says so.")
+                .get(kind));
+    }
+
+    private String withSettings(String text) {
+        String file = adminSettings.toString();
+        String word = file.matches("[\\w./-]+") ? file : '"' + file + '"';
+        return OWN_COMMAND.matcher(text).replaceAll("$0--config " + Matcher.quoteReplacement(word) + " ");
+    }
+}

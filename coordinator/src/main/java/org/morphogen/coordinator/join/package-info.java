@@ -1,5 +1,0 @@
-/** Both sides of the fetch by which a new party gets the generation that the first one serves. */
-@NullMarked
-package org.morphogen.coordinator.join;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A read-only copy of the party's znodes that stays available while ZooKeeper is unreachable. */
-@NullMarked
-package org.morphogen.coordinator.mirror;
-
-import org.jspecify.annotations.NullMarked;

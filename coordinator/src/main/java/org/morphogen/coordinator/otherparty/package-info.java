@@ -1,5 +1,0 @@
-/** Reads the other party's cluster view, which is public. */
-@NullMarked
-package org.morphogen.coordinator.otherparty;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Saves what a party serves as a snapshot, which can be kept, given away, or published again. */
-@NullMarked
-package org.morphogen.coordinator.saving;
-
-import org.jspecify.annotations.NullMarked;

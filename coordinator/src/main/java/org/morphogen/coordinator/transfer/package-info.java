@@ -1,5 +1,0 @@
-/** Serves snapshot files to nodes and clients. */
-@NullMarked
-package org.morphogen.coordinator.transfer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,143 @@
+package org.morphogen.coordinator.upkeep.join;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.morphogen.coordinator.cluster.transfer.CoordinatorSource;
+import org.morphogen.coordinator.fetch.SnapshotSource;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FailureCodec;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.DescribeJoinRequest;
+import org.morphogen.protocol.v1.JoinDescription;
+import org.morphogen.protocol.v1.JoinPreparation;
+import org.morphogen.protocol.v1.JoinServiceGrpc;
+import org.morphogen.protocol.v1.PairRequest;
+import org.morphogen.protocol.v1.PrepareJoinRequest;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.GrpcChannels;
+import org.morphogen.transport.Limits;
+import org.morphogen.transport.TrustSettings;
+
+/**
+ * Calls the party that is being joined. Only a failure with the reason UNAVAILABLE can pass by itself: the party is
+ * away, busy, or serves nothing yet. Thread-safe.
+ */
+public final class JoinClient implements AutoCloseable {
+    private final Endpoint party;
+    private final ManagedChannel channel;
+    private final JoinServiceGrpc.JoinServiceBlockingStub stub;
+    private final Path tokenFile;
+
+    /** Reads the token, and connects when first used; fails with SETTINGS_INVALID. */
+    public JoinClient(Endpoint party, TrustSettings trust, Path tokenFile) {
+        ClientInterceptor token = JoinToken.sending(tokenFile);
+        this.party = party;
+        this.tokenFile = tokenFile;
+        this.channel = GrpcChannels.channel(party, trust, Thread::startVirtualThread);
+        this.stub = JoinServiceGrpc.newBlockingStub(channel).withInterceptors(token);
+    }
+
+    /**
+     * Asks what joining would take. The party saves nothing for it.
+     *
+     * @throws MorphogenException UNAVAILABLE; NOT_ALLOWED for a wrong token; SETTINGS_INVALID for a certificate that is
+     *     not trusted, or a party that permits no join; PARTY_MISBEHAVES
+     */
+    public JoinOffer describe() {
+        return call(service -> {
+            JoinDescription answer = service.describe(DescribeJoinRequest.getDefaultInstance());
+            return new JoinOffer(
+                    answer.getParty(),
+                    answer.getMatrixBytes(),
+                    DeltaCodec.read(answer.getSettled()).block());
+        });
+    }
+
+    /** Hands the token in this file to the party, so that it can join back. Fails like {@link #describe}. */
+    public void pair(Path ownToken) {
+        String token = JoinToken.read("joinToken", ownToken);
+        var _ = call(service ->
+                service.pair(PairRequest.newBuilder().setJoinToken(token).build()));
+    }
+
+    JoinPreparation prepare(Optional<Bytes32> begun) {
+        return call(service -> {
+            JoinPreparation answer = service.prepare(PrepareJoinRequest.newBuilder()
+                    .setBegunDigest(begun.map(DeltaCodec::bytes).orElse(ByteString.EMPTY))
+                    .build());
+            if (!answer.getSnapshotDigest().isEmpty()) {
+                var _ = DeltaCodec.bytes32("snapshot_digest", answer.getSnapshotDigest());
+            }
+            return answer;
+        });
+    }
+
+    SnapshotSource source(Bytes32 snapshot) {
+        return new CoordinatorSource(
+                party, snapshot, (request, deadline) -> within(deadline).fetch(request));
+    }
+
+    private JoinServiceGrpc.JoinServiceBlockingStub within(Duration deadline) {
+        // Callers pause between attempts themselves, and gRPC's own pause grows to two minutes.
+        channel.resetConnectBackoff();
+        return stub.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private <T> T call(Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {
+        try {
+            return call.apply(within(Limits.UNARY_DEADLINE));
+        } catch (StatusRuntimeException e) {
+            throw explained(FailureCodec.fromStatus(party.toString(), e));
+        } catch (IllegalArgumentException e) {
+            throw FailureReason.PARTY_MISBEHAVES
+                    .because(party + " gives an impossible answer: " + e.getMessage() + ".")
+                    .causedBy(e);
+        }
+    }
+
+    private MorphogenException explained(MorphogenException failure) {
+        FailureReason reason = failure.reason();
+        String message = String.valueOf(failure.getMessage());
+        if (Throwables.getCausalChain(failure).stream().anyMatch(CertificateException.class::isInstance)) {
+            return FailureReason.SETTINGS_INVALID
+                    .because(message)
+                    .advising(
+                            "The token was not sent. Check the party's name, and ask its operator about the certificate.")
+                    .causedBy(failure);
+        }
+        if (reason == FailureReason.NOT_ALLOWED) {
+            return failure.advising("Ask its operator for the current join token, and save it in " + tokenFile + ".");
+        }
+        if (reason == FailureReason.CAPACITY_LACKING) {
+            return failure.advising("Ask its operator to make room; then give the same command again.");
+        }
+        if (reason == FailureReason.RELEASE_TOO_OLD) {
+            return FailureReason.SETTINGS_INVALID
+                    .because(party + " permits no join, or is no party.")
+                    .advising("Check the name. Its operator needs a release after 0.5.0, and the setting joinToken.")
+                    .causedBy(failure);
+        }
+        return reason.isRetryableAtAnotherReplica()
+                ? FailureReason.UNAVAILABLE
+                        .because(message)
+                        .advising("Check the name, and try again once that party serves.")
+                        .causedBy(failure)
+                : failure;
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+}

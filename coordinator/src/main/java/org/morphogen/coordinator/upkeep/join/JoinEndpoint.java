@@ -1,0 +1,109 @@
+package org.morphogen.coordinator.upkeep.join;
+
+import io.grpc.BindableService;
+import io.grpc.stub.StreamObserver;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.morphogen.coordinator.cluster.transfer.FilePieces;
+import org.morphogen.coordinator.cluster.transfer.SnapshotEndpoint;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.protocol.v1.DescribeJoinRequest;
+import org.morphogen.protocol.v1.FetchRequest;
+import org.morphogen.protocol.v1.FilePiece;
+import org.morphogen.protocol.v1.JoinDescription;
+import org.morphogen.protocol.v1.JoinPreparation;
+import org.morphogen.protocol.v1.JoinServiceGrpc;
+import org.morphogen.protocol.v1.PairRequest;
+import org.morphogen.protocol.v1.PairResponse;
+import org.morphogen.protocol.v1.PrepareJoinRequest;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.fairness.Peer;
+import org.morphogen.server.fairness.Uplink;
+import org.morphogen.server.grpc.OpenCall;
+import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.server.grpc.StreamSender;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.settings.ByteSize;
+import org.morphogen.snapshot.SnapshotDirectory;
+
+/**
+ * Answers a party that joins. Transfers take their turns with all other callers of the port, and have limits of their
+ * own besides, which leave processor and disk to wallets. Thread-safe.
+ */
+public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
+    static final int MAX_TRANSFERS = 4;
+
+    /** Bytes a second for all transfers together: half of a gigabit line. */
+    private static final ByteSize MAX_RATE = new ByteSize(60 << 20);
+
+    private final int party;
+    private final JoinSnapshots snapshots;
+    private final Path receivedToken;
+    private final Runnable onPrepare;
+    private final FairShares transfers = new FairShares(MAX_TRANSFERS, FairShares.Victim.IDLEST);
+    private final Uplink line = new Uplink(Optional.of(MAX_RATE), Optional.empty(), MonotonicClock.SYSTEM);
+
+    private JoinEndpoint(int party, JoinSnapshots snapshots, Path receivedToken, Runnable onPrepare) {
+        this.receivedToken = receivedToken;
+        this.onPrepare = onPrepare;
+        this.party = party;
+        this.snapshots = snapshots;
+    }
+
+    /** Returns the service for callers with the file's token; fails with SETTINGS_INVALID if it has none. */
+    public static BindableService guarded(
+            int party, JoinSnapshots snapshots, Path tokenFile, Path receivedToken, Runnable onPrepare) {
+        return JoinToken.guarding(new JoinEndpoint(party, snapshots, receivedToken, onPrepare), tokenFile);
+    }
+
+    @Override
+    public void describe(DescribeJoinRequest request, StreamObserver<JoinDescription> reply) {
+        JoinRules now = snapshots.currentRules();
+        reply.onNext(JoinDescription.newBuilder()
+                .setParty(party)
+                .setMatrixBytes(now.matrixBytes())
+                .setSettled(now.settled())
+                .build());
+        reply.onCompleted();
+    }
+
+    @Override
+    public void prepare(PrepareJoinRequest request, StreamObserver<JoinPreparation> reply) {
+        onPrepare.run();
+        reply.onNext(snapshots.prepare(Optional.of(request.getBegunDigest())
+                .filter(digest -> !digest.isEmpty())
+                .map(DeltaCodec::snapshotDigest)));
+        reply.onCompleted();
+    }
+
+    @Override
+    public void pair(PairRequest request, StreamObserver<PairResponse> reply) {
+        JoinToken.store(request.getJoinToken(), receivedToken);
+        reply.onNext(PairResponse.getDefaultInstance());
+        reply.onCompleted();
+    }
+
+    @Override
+    public void fetch(FetchRequest request, StreamObserver<FilePiece> reply) {
+        SnapshotDirectory snapshot = snapshots.find(DeltaCodec.snapshotDigest(request.getSnapshotDigest()));
+        FairShares.Share place = OpenCall.takePlace(
+                transfers, Refusal.FILE, "This party is sending as many files as it may. Try again later.");
+        try {
+            FilePieces pieces = SnapshotEndpoint.publicPieces(snapshot, request);
+            StreamSender.start(reply, paced(pieces, Peer.current()), pieces::close, place::close);
+        } catch (RuntimeException e) {
+            place.close();
+            throw e;
+        }
+    }
+
+    private StreamSender.Source<FilePiece> paced(FilePieces pieces, Peer peer) {
+        return sender -> {
+            while (pieces.hasNext()) {
+                FilePiece piece = pieces.next();
+                line.await(peer, piece.getData().size());
+                sender.send(piece);
+            }
+        };
+    }
+}

@@ -1,0 +1,108 @@
+package org.morphogen.coordinator.upkeep.join;
+
+import io.grpc.BindableService;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.DurableFile;
+import org.morphogen.settings.TextFile;
+import org.morphogen.transport.ReloadingFiles;
+
+/** The secret that permits a join. It has a header of its own, so no other service ever accepts it. */
+public final class JoinToken {
+    private static final Metadata.Key<String> HEADER =
+            Metadata.Key.of("morphogen-join-token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String SETTING = "joinToken";
+    private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/=:-]{16,256}");
+
+    /** What mail, chat and a shell's echo leave around a token: quotes, spaces and invisible characters. */
+    private static final Pattern PADDING = Pattern.compile("[\\p{Z}\\p{C}\\p{Pi}\\p{Pf}\"'`]");
+
+    private JoinToken() {}
+
+    /** Fails with SETTINGS_INVALID unless a coordinator can use this file. */
+    public static void check(Path file) {
+        var _ = read(SETTING, file);
+    }
+
+    /** Returns the file's only token. No failure quotes the file's content. */
+    static String read(String setting, Path file) {
+        List<String> lines;
+        try {
+            lines = TextFile.read(file, 1)
+                    .lines()
+                    .map(line -> PADDING.matcher(line).replaceAll(" ").strip())
+                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                    .toList();
+        } catch (IOException e) {
+            String why = e instanceof AccessDeniedException ? "this user may not read it" : e.getMessage();
+            throw FailureReason.SETTINGS_INVALID
+                    .because(setting + ": " + file + " cannot be read: " + why + ".")
+                    .causedBy(e);
+        }
+        if (lines.size() != 1 || !TOKEN.matcher(lines.getFirst()).matches()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(setting + ": " + file
+                            + (lines.isEmpty() ? " is empty." : " holds more or less than a token."))
+                    .advising("Save the join token alone, as one line of plain text in UTF-8. It has 16 to 256"
+                            + " letters, digits or characters of ._~+/=:-");
+        }
+        return lines.getFirst();
+    }
+
+    /** Returns where a coordinator keeps the token that the other party has handed over. */
+    public static Path receivedIn(Path snapshots) {
+        return snapshots.resolve(".other-join-token");
+    }
+
+    /** Stores a token in a file that only this user can read. */
+    static synchronized void store(String token, Path file) {
+        if (!TOKEN.matcher(token).matches()) {
+            throw FailureReason.REQUEST_INVALID.because("join_token: is no token.");
+        }
+        try {
+            DurableFile.writePrivate(file, token + "\n");
+        } catch (IOException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("The party cannot store the token.")
+                    .causedBy(e);
+        }
+    }
+
+    static ClientInterceptor sending(Path file) {
+        Metadata headers = new Metadata();
+        headers.put(HEADER, read("token-file", file));
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
+    }
+
+    /** Returns the service, which then refuses calls without the token. The file is read again when it changes. */
+    static BindableService guarding(BindableService service, Path file) {
+        ReloadingFiles<String> token = new ReloadingFiles<>(List.of(file), () -> read(SETTING, file));
+        ServerInterceptor check = new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                String sent = Objects.requireNonNullElse(headers.get(HEADER), "");
+                if (!MessageDigest.isEqual(
+                        sent.getBytes(StandardCharsets.UTF_8), token.get().getBytes(StandardCharsets.UTF_8))) {
+                    throw FailureReason.NOT_ALLOWED.because("This is not the party's join token.");
+                }
+                return next.startCall(call, headers);
+            }
+        };
+        return () -> ServerInterceptors.intercept(service, check);
+    }
+}

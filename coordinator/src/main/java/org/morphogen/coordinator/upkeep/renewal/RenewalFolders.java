@@ -1,0 +1,93 @@
+package org.morphogen.coordinator.upkeep.renewal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.SnapshotDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The folders that renewals make among a coordinator's snapshots, and the copies that other coordinators take. Each is as
+ * large as a snapshot, so it goes when it is over. What administrators put there stays.
+ *
+ * @param directory the coordinator's snapshot directory
+ */
+record RenewalFolders(Path directory) {
+    private static final Logger LOG = LoggerFactory.getLogger(RenewalFolders.class);
+    private static final Pattern OWN =
+            Pattern.compile("(\\.copied|\\.saved|renewed)-([0-9]{1,18})(-[0-9a-f]+)?(\\.unfinished|\\.fetching)?");
+
+    /** Whether a folder's name is one that renewals give. */
+    static boolean isOwn(Path folder) {
+        return OWN.matcher(String.valueOf(folder.getFileName())).matches();
+    }
+
+    /** Returns the folder for what the party served at a block that others may still replace. */
+    Path copied(long block) {
+        return directory.resolve(".copied-" + block);
+    }
+
+    /** Returns the folder for what the party served at a block that stays. */
+    Path saved(long block) {
+        return directory.resolve(".saved-" + block);
+    }
+
+    /** Returns the folder for the snapshot that is built from it. */
+    Path next(long block) {
+        return directory.resolve("renewed-" + block);
+    }
+
+    /** Returns the snapshot of the latest renewal that has been built. */
+    Optional<SnapshotDirectory> newest() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.map(folder -> OWN.matcher(String.valueOf(folder.getFileName())))
+                    .filter(Matcher::matches)
+                    .map(own -> Long.parseLong(own.group(2)))
+                    .filter(block -> Files.exists(next(block)))
+                    .max(Comparator.naturalOrder())
+                    .map(block -> SnapshotDirectory.open(next(block)));
+        }
+    }
+
+    /** Whether something of a block's renewal is here. */
+    boolean hasBegun(long block) {
+        return Stream.of(copied(block), saved(block), next(block)).anyMatch(Files::exists);
+    }
+
+    /**
+     * Deletes what other renewals than the one that is due have begun, and snapshots that are over.
+     *
+     * @param due the block of the renewal that is due; 0 if none is
+     * @param isOver whether the party has retired a snapshot or passed it over
+     */
+    void tidy(long due, Predicate<SnapshotDirectory> isOver) throws IOException {
+        List<Path> folders;
+        try (Stream<Path> all = Files.list(directory)) {
+            folders = all.toList();
+        }
+        for (Path folder : folders) {
+            Matcher own = OWN.matcher(String.valueOf(folder.getFileName()));
+            if (own.matches()) {
+                boolean hasManifest = own.group(1).equals("renewed") && !".unfinished".equals(own.group(4));
+                if (hasManifest ? isOver(folder, isOver) : Long.parseLong(own.group(2)) != due) {
+                    LOG.info("Deleting {}, which is over", folder);
+                    WorkFolder.remove(folder);
+                }
+            }
+        }
+    }
+
+    private static boolean isOver(Path snapshot, Predicate<SnapshotDirectory> isOver) {
+        return Files.exists(snapshot.resolve(Manifest.FILE)) && isOver.test(SnapshotDirectory.open(snapshot));
+    }
+}

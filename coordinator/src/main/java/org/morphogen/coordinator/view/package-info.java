@@ -1,5 +1,0 @@
-/** The cluster view, from which clients learn what the party serves and on which nodes. */
-@NullMarked
-package org.morphogen.coordinator.view;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,27 @@
+package org.morphogen.coordinator.generation.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.morphogen.protocol.v1.ClusterView;
+
+class ViewDifferenceTest {
+    @Test
+    void viewsAreSentAsInTheVectors() throws IOException {
+        JsonNode vectors =
+                new ObjectMapper().readTree(new File("../proto/src/test/resources/vectors/view-differences.json"));
+        ClusterView sent = ClusterView.getDefaultInstance();
+        for (JsonNode step : vectors.required("stream")) {
+            ClusterView whole = ClusterView.parseFrom(step.path("whole").binaryValue());
+
+            assertThat(ViewDifference.between(sent, whole))
+                    .as(step.path("name").asText())
+                    .isEqualTo(ClusterView.parseFrom(step.path("message").binaryValue()));
+            sent = whole;
+        }
+    }
+}

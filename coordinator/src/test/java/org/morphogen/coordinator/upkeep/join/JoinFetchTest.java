@@ -1,0 +1,249 @@
+package org.morphogen.coordinator.upkeep.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.TestSnapshots;
+import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.fetch.SnapshotFetch;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.TlsSettings;
+import org.morphogen.transport.TrustSettings;
+
+/** Both sides of a join, over a socket. */
+@Tag("slow")
+class JoinFetchTest {
+    @TempDir
+    Path folder;
+
+    private final ClosingStack parts = new ClosingStack(_ -> {});
+    private final List<String> notices = new ArrayList<>();
+    private final AtomicInteger files = new AtomicInteger();
+    private volatile IntConsumer beforeFile = _ -> {};
+    private FirstParty party;
+    private JoinSnapshots snapshots;
+    private Path token;
+    private Endpoint endpoint;
+    private JoinClient client;
+
+    @BeforeEach
+    void start() throws IOException {
+        party = new FirstParty(folder);
+        snapshots = party.start();
+        token = Files.writeString(folder.resolve("token"), "0123456789abcdef");
+        ServerInterceptor counting = new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                if (!call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+                    beforeFile.accept(files.incrementAndGet());
+                }
+                return next.startCall(call, headers);
+            }
+        };
+        BindableService service = JoinEndpoint.guarded(1, snapshots, token, JoinToken.receivedIn(folder), () -> {});
+        serve(List.of(() -> ServerInterceptors.intercept(service, counting)));
+    }
+
+    private void serve(List<BindableService> services) throws IOException {
+        Server server = GrpcServers.server(
+                        new Endpoint("127.0.0.1", 0), TlsSettings.NONE, services, List.of(), Thread::startVirtualThread)
+                .start();
+        parts.add(server, Server::shutdownNow);
+        endpoint = new Endpoint("127.0.0.1", server.getPort());
+        client = parts.add(new JoinClient(endpoint, TrustSettings.NONE, token));
+    }
+
+    @AfterEach
+    void stop() {
+        parts.close();
+    }
+
+    /** Whatever the fetch waits for happens as soon as it says so. */
+    private SnapshotDirectory fetch() throws InterruptedException {
+        Consumer<String> waiting = notice -> {
+            notices.add(notice);
+            party.serves = true;
+            snapshots.step();
+        };
+        SnapshotDirectory fetched = new JoinFetch(
+                        client, folder.resolve("out"), BuildListener.SILENT, waiting, Duration.ofMillis(1))
+                .run(1);
+        fetched.verify(SnapshotDirectory.Progress.SILENT);
+        return fetched;
+    }
+
+    private void atFifthFile(Runnable event) {
+        beforeFile = file -> {
+            if (file == 5) {
+                event.run();
+            }
+        };
+    }
+
+    private static void assertFails(ThrowingCallable call, FailureReason reason, String... words) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(MorphogenException.class, failure -> {
+            assertThat(failure.explain()).contains(words);
+            assertThat(failure.reason()).isEqualTo(reason);
+        });
+    }
+
+    @Test
+    void onlyWhoHasTheTokenCanHandOverItsOwn() throws IOException {
+        Path own = Files.writeString(folder.resolve("own"), "fedcba9876543210");
+        Path received = JoinToken.receivedIn(folder);
+        try (JoinClient stranger = new JoinClient(endpoint, TrustSettings.NONE, own)) {
+            assertFails(() -> stranger.pair(own), FailureReason.NOT_ALLOWED, "token");
+        }
+        assertThat(received).doesNotExist();
+        client.pair(own);
+        assertThat(received).hasContent("fedcba9876543210");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(received)))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void describingSavesNothingAndFetchingWaitsForTheSave() throws InterruptedException {
+        party.head = 100_000;
+        JoinOffer offer = client.describe();
+        snapshots.step();
+        assertThat(party.saves).hasValue(0);
+
+        SnapshotDirectory fetched = fetch();
+
+        assertThat(offer)
+                .isEqualTo(new JoinOffer(
+                        1, TestSnapshots.bytes(), fetched.manifest().block()));
+        assertThat(fetched.first().digest()).isEqualTo(party.published.digest());
+        assertThat(notices).startsWith("The other party is saving its rows.");
+    }
+
+    @Test
+    void anOutageIsRiddenOutWithTheSameSnapshot() throws InterruptedException {
+        atFifthFile(() -> {
+            party.serves = false;
+            party.advance(JoinRules.MAX_RECENT_BLOCKS + 1);
+        });
+
+        assertThat(fetch().digest()).isEqualTo(party.published.digest());
+        assertThat(notices).anyMatch(notice -> notice.contains("serves nothing yet"));
+    }
+
+    @Test
+    void aSecondRunKeepsWhatTheFirstHasFetched() throws InterruptedException, IOException {
+        Path last = party.published.path("accounts/way-2/chunk-00002.rows");
+        Path aside = Files.move(last, folder.resolve("aside"));
+        assertFails(this::fetch, FailureReason.SNAPSHOT_INVALID, "missing on the coordinator's disk");
+
+        Files.move(aside, last);
+        Files.delete(party.published.path("accounts/way-0/chunk-00000.rows"));
+
+        assertThat(fetch().digest()).isEqualTo(party.published.digest());
+    }
+
+    @Test
+    void aRenewalMakesTheFetchStartOver() throws InterruptedException {
+        party.advance(10);
+        atFifthFile(party::renew);
+
+        assertThat(fetch().manifest().block().number()).isEqualTo(party.head);
+        assertThat(notices.getLast()).contains("Starting over");
+    }
+
+    @Test
+    void chunksWithoutTheirManifestAreNotKept() throws IOException, InterruptedException {
+        Files.delete(TestSnapshots.write(folder, "out.fetching", 5).path(Manifest.FILE));
+
+        assertThat(fetch().digest()).isEqualTo(party.published.digest());
+    }
+
+    @Test
+    void everyCallNeedsTheToken() throws IOException {
+        Path wrong = Files.writeString(folder.resolve("wrong"), "0123456789abcdeF");
+        client = parts.add(new JoinClient(endpoint, TrustSettings.NONE, wrong));
+
+        assertFails(client::describe, FailureReason.NOT_ALLOWED, "not the party's join token", "save it in " + wrong);
+        assertFails(this::fetch, FailureReason.NOT_ALLOWED, "join token");
+        assertFails(() -> read(party.published, Manifest.FILE), FailureReason.NOT_ALLOWED, "join token");
+    }
+
+    private void read(SnapshotDirectory snapshot, String file) throws IOException {
+        try (InputStream in = client.source(snapshot.digest()).open(file, 0)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    @Test
+    void theTokenOpensNoOtherFile() {
+        SnapshotDirectory other = TestSnapshots.write(folder, "other", 5);
+
+        assertFails(() -> read(other, Manifest.FILE), FailureReason.SNAPSHOT_UNKNOWN, "offered");
+        assertFails(() -> read(party.published, "../token"), FailureReason.SNAPSHOT_UNKNOWN, "no file of that name");
+    }
+
+    @Test
+    void eachRefusalHasItsRemedy() throws IOException {
+        party.head = 100_000;
+        party.freeBytes = TestSnapshots.bytes();
+        assertFails(this::fetch, FailureReason.CAPACITY_LACKING, "its disk lacks", "Ask its operator to make room");
+
+        party.serves = false;
+        assertFails(client::describe, FailureReason.UNAVAILABLE, "serves nothing yet");
+
+        serve(List.of());
+        assertFails(client::describe, FailureReason.SETTINGS_INVALID, "permits no join", "joinToken");
+    }
+
+    @Test
+    void aPartyCannotSendMoreThanItOffered() {
+        Bytes32 digest = party.published.digest();
+        SnapshotFetch fetch = new SnapshotFetch(client.source(digest), folder.resolve("out"), Duration.ofMillis(1));
+
+        assertFails(
+                () -> fetch.runOffered(digest, 100, 1, BuildListener.SILENT),
+                FailureReason.PARTY_MISBEHAVES,
+                "100 were offered");
+        assertThat(files).hasValue(1);
+    }
+
+    @Test
+    void aPartyThatNeverSendsItsOfferIsGivenUp() {
+        beforeFile = _ -> {
+            throw FailureReason.SNAPSHOT_UNKNOWN.because("Not this one.");
+        };
+
+        assertFails(this::fetch, FailureReason.SNAPSHOT_UNKNOWN, "keeps offering what it does not send");
+    }
+}

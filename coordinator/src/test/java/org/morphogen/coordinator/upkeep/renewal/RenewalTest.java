@@ -1,0 +1,256 @@
+package org.morphogen.coordinator.upkeep.renewal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.coordinator.building.SnapshotBlock;
+import org.morphogen.coordinator.building.SnapshotBuilder;
+import org.morphogen.coordinator.building.SnapshotPlan;
+import org.morphogen.coordinator.building.StatePlan;
+import org.morphogen.coordinator.building.cuckoo.LoadFactor;
+import org.morphogen.coordinator.building.input.TableInput;
+import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.coordinator.cluster.otherparty.OtherPartyReadiness;
+import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
+import org.morphogen.coordinator.following.epoch.TableLoad;
+import org.morphogen.coordinator.upkeep.saving.SnapshotSaver;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.SnapshotDirectory;
+
+/** What becomes of the copy of a block, after which the next generation is built from it. */
+class RenewalTest {
+    private static final int RENEW_BLOCKS = 1000;
+    private static final int DUE = 1500;
+    private static final long SETTLED_AFTER = 16;
+    /** Five minutes on the renewal's clock. */
+    private static final int MAX_STEPS = 1200;
+
+    @TempDir
+    Path folder;
+
+    private SnapshotDirectory served;
+    private Windows chain;
+    private volatile ServedGeneration serving = ServedGeneration.getDefaultInstance();
+    private Renewal renewal;
+    private long nanos;
+    private long freeBytes = Long.MAX_VALUE;
+
+    @BeforeEach
+    void copyTheBlock() throws IOException {
+        Path export = Files.write(
+                folder.resolve("export"), SyntheticState.random(5, 50, 100).export());
+        served = build(export, "now", 500);
+        chain = new Windows(build(export, ".copied-" + DUE, DUE).manifest().block());
+        SnapshotLibrary library = new SnapshotLibrary(snapshots());
+        renewal = new Renewal(
+                new RenewalContext(
+                        "c1",
+                        () -> Optional.of(
+                                ClusterView.newBuilder().setServing(serving).build()),
+                        _ -> false,
+                        () -> 0,
+                        _ -> Optional.empty(),
+                        true,
+                        SETTLED_AFTER,
+                        true,
+                        library,
+                        new SnapshotSaver(0, () -> 1, _ -> Optional.empty(), library, folder.resolve("work")),
+                        new Switchover(
+                                _ -> OtherPartyReadiness.MANUAL,
+                                _ -> Optional.empty(),
+                                Duration.ofDays(2),
+                                () -> nanos),
+                        () -> FailureReason.NOT_LEADER.because("Nobody leads."),
+                        Optional::empty),
+                snapshots(),
+                () -> freeBytes,
+                () -> nanos);
+    }
+
+    private Path snapshots() {
+        return folder.resolve("snapshots");
+    }
+
+    private SnapshotDirectory build(Path export, String name, long block) {
+        return SnapshotBuilder.build(
+                        new SnapshotPlan(
+                                new SnapshotBlock.WithRootOfState(block, Bytes32.parse("ab".repeat(32))),
+                                Optional.of(new StatePlan(
+                                        TableInput.file(export), Optional.empty(), Optional.empty(), true)),
+                                List.of(),
+                                Optional.empty(),
+                                LoadFactor.DEFAULT,
+                                OptionalInt.of(256),
+                                RENEW_BLOCKS),
+                        snapshots().resolve(name),
+                        BuildListener.SILENT)
+                .snapshot();
+    }
+
+    @AfterEach
+    void stop() {
+        renewal.close();
+    }
+
+    private void serve(ServedGeneration window) {
+        serving = window.toBuilder()
+                .setSnapshotDigest(DeltaCodec.bytes(served.digest()))
+                .build();
+    }
+
+    private void stepUntil(String what, BooleanSupplier condition) {
+        for (int step = 0; step < MAX_STEPS && !condition.getAsBoolean(); step++) {
+            nanos += Renewal.INTERVAL.toNanos();
+            renewal.tryStep();
+        }
+        assertThat(condition.getAsBoolean()).as(what).isTrue();
+    }
+
+    @Test
+    void itIsBuiltFromOnceNoOtherBlockCanTakeItsPlace() {
+        serve(chain.from(DUE - 40, DUE + 5));
+        stepUntil("the renewal to wait", () -> renewal.status().getStep().contains("blocks after it"));
+        assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();
+
+        serve(chain.from(DUE - 29, DUE + SETTLED_AFTER));
+        stepUntil("the next snapshot", () -> Files.exists(snapshots().resolve("renewed-" + DUE)));
+        stepUntil("the copy to go", () -> Files.notExists(snapshots().resolve(".saved-" + DUE)));
+        assertThat(snapshots().resolve(".copied-" + DUE)).doesNotExist();
+    }
+
+    @Test
+    void aFullTableIsNeverReportedWithoutTheRenewalThatItCauses() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(560, 600));
+        renewal.tryStep();
+
+        assertThat(renewal.statusAfter(Optional.empty()).getBlock()).isEqualTo(DUE);
+        assertThat(renewal.statusAfter(Optional.of(new TableLoad(600, "code", 930, 600, true)))
+                        .getBlock())
+                .isEqualTo(700);
+        assertThat(renewal.statusAfter(Optional.of(new TableLoad(600, "code", 930, 600, false)))
+                        .getBlock())
+                .isEqualTo(DUE);
+    }
+
+    @Test
+    void noCopyBeginsThatCannotFitOnTheDisk() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(DUE - 40, DUE));
+        freeBytes = served.manifest().matrixBytes() - 1;
+
+        renewal.tryStep();
+
+        assertThat(renewal.status().getProblem()).contains("disk lacks", "admin prune");
+        assertThat(folder.resolve("work")).doesNotExist();
+
+        freeBytes++;
+        stepUntil("the copy to be tried", () -> !renewal.status().getProblem().contains("disk lacks"));
+    }
+
+    @Test
+    void itGoesIfAnotherBlockHasTakenItsPlace() {
+        serve(new Windows(new BlockInfo(DUE, Bytes32.ZERO, Bytes32.ZERO)).from(DUE - 40, DUE + SETTLED_AFTER));
+        stepUntil("the copy to go", () -> Files.notExists(snapshots().resolve(".copied-" + DUE)));
+        // No node runs here, so the block that took its place cannot be copied.
+        stepUntil("a problem", () -> !renewal.status().getProblem().isEmpty());
+        assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();
+    }
+
+    @Test
+    void itGoesIfNobodyKnowsWhatBecameOfTheBlock() {
+        serve(chain.from(DUE + 100, DUE + 163));
+        stepUntil("a problem", () -> renewal.status().getProblem().contains("The next one is at block 2500."));
+        assertThat(renewal.status().getBlock()).isEqualTo(DUE + RENEW_BLOCKS);
+        assertThat(renewal.statusAfter(Optional.empty())).isEqualTo(renewal.status());
+        assertThat(snapshots().resolve(".copied-" + DUE)).doesNotExist();
+        assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();
+    }
+
+    /** Each call stands for a new start of the coordinator. */
+    private OptionalLong dueAfter(TableLoad... recorded) {
+        return new NextSnapshot(served.manifest())
+                .block(
+                        0,
+                        true,
+                        history()
+                                .complete(
+                                        served.digest(),
+                                        served.manifest(),
+                                        Stream.of(recorded).findFirst()));
+    }
+
+    private LoadHistory history() {
+        return new LoadHistory(folder.resolve("loads"));
+    }
+
+    @Test
+    void aRenewalByLoadStaysDueWhenTheRecordsAreLost() {
+        assertThat(dueAfter(new TableLoad(600, "code", 930, 600, true))).hasValue(700);
+
+        assertThat(dueAfter()).hasValue(700);
+        assertThat(dueAfter(new TableLoad(700, "code", 700, 0, false)))
+                .as("another sample")
+                .hasValue(700);
+        assertThat(dueAfter(new TableLoad(800, "code", 930, 800, true))).hasValue(700);
+        assertThat(history().complete(Bytes32.ZERO, served.manifest(), Optional.empty()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, 700", "700, 800", "800, 1500"})
+    void theFirstCheckAfterALossCountsUnlessOneWasMissed(long first, long due) {
+        assertThat(dueAfter(new TableLoad(600, "code", 700, 0, true))).hasValue(DUE);
+
+        assertThat(dueAfter(new TableLoad(first, "code", 930, first, false))).hasValue(due);
+        assertThat(dueAfter(new TableLoad(first + 100, "code", 930, first, false)))
+                .hasValue(due);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {600, 700})
+    void aReorgTakesAFindingBack(long nextSeen) {
+        assertThat(dueAfter(new TableLoad(600, "code", 930, 600, true))).hasValue(700);
+
+        assertThat(dueAfter(new TableLoad(nextSeen, "code", 700, 0, true))).hasValue(DUE);
+    }
+
+    @Test
+    void theForecastFollowsTheMeasuredGrowth() {
+        LoadLimit limit = LoadLimit.of(served.manifest()).getFirst();
+        dueAfter(new TableLoad(600, limit.table(), limit.perMille() - 90, 0, true));
+        dueAfter(new TableLoad(700, limit.table(), limit.perMille() - 80, 0, true));
+        assertThat(history().expectedRenewal(served.digest(), served.manifest()))
+                .as("within a sample's noise")
+                .isEmpty();
+
+        dueAfter(new TableLoad(800, limit.table(), limit.perMille() - 60, 0, true));
+
+        assertThat(history().expectedRenewal(served.digest(), served.manifest()))
+                .contains(1200L);
+    }
+}
