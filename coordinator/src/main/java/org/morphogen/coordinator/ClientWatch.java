@@ -19,8 +19,8 @@ import org.morphogen.coordinator.health.probe.ClientCalls;
 import org.morphogen.coordinator.health.probe.ProbeResults;
 import org.morphogen.coordinator.health.probe.Prober;
 import org.morphogen.protocol.v1.ClusterView;
-import org.morphogen.server.lifecycle.ClosingStack;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.transport.PartyDialer;
 
 /** What a coordinator does to see both parties as clients do: it reads the other's view, probes, and dates their block. Thread-safe. */

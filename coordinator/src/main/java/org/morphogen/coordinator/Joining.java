@@ -15,9 +15,9 @@ import org.morphogen.coordinator.upkeep.join.JoinSnapshots;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
-import org.morphogen.server.lifecycle.ClosingStack;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /** The coordinator's part in a join: it gathers what decides the offer, and runs the saves. Thread-safe. */

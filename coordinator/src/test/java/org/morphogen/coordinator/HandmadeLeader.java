@@ -28,7 +28,7 @@ import org.morphogen.coordinator.generation.leader.GenerationControl;
 import org.morphogen.coordinator.generation.view.CodeLimit;
 import org.morphogen.coordinator.generation.view.ServedView;
 import org.morphogen.fixture.Waits;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.transport.TlsSettings;
 

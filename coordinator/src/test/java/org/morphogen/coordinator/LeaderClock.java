@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 
 /**
  * The clock of the coordinators in a test. On it a timeout is longer than any test, so a busy machine lets none expire. A

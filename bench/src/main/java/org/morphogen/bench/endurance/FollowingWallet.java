@@ -11,8 +11,8 @@ import org.morphogen.bench.wallet.Ask;
 import org.morphogen.bench.wallet.WalletConnection;
 import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.LocalCluster;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.transport.Endpoint;
 
 /** A gateway on its defaults, and an open wallet that polls it and now and then reads a balance that has just changed. */

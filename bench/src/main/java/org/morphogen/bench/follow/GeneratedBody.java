@@ -10,7 +10,7 @@ import org.morphogen.coordinator.feed.block.HeaderRlp;
 import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
-import org.morphogen.server.ethereum.ListTrie;
+import org.morphogen.runtime.ethereum.ListTrie;
 
 /**
  * A raw block and its receipts in hex, of about the size of mainnet's and as compressible. Only the header and

@@ -28,7 +28,7 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.WatchViewRequest;
-import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;

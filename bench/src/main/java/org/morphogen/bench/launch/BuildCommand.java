@@ -17,7 +17,7 @@ import org.morphogen.bench.building.MainnetLikeState;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.SnapshotDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import org.morphogen.bench.crowd.CrowdBench;
 import org.morphogen.bench.crowd.Trial;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

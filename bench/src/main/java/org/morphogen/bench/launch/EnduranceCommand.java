@@ -15,7 +15,7 @@ import org.morphogen.bench.endurance.SamplePlot;
 import org.morphogen.bench.endurance.Scenario;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

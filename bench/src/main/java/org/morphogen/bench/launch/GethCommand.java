@@ -12,7 +12,7 @@ import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

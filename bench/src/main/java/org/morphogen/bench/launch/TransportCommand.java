@@ -10,7 +10,7 @@ import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.transport.TransportBench;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

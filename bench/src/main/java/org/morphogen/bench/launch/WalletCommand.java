@@ -15,7 +15,7 @@ import org.morphogen.bench.wallet.Line;
 import org.morphogen.bench.wallet.WalletBench;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -18,7 +18,7 @@ import org.morphogen.bench.wallet.TransactionFile;
 import org.morphogen.bench.wallet.WavePlot;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import picocli.CommandLine.Option;
 
 /** The part of {@code morphogen bench wallet} that replays real transactions. */

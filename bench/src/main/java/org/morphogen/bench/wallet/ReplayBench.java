@@ -22,7 +22,7 @@ import org.morphogen.bench.wallet.RecordedTransaction.Account;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.rpc.Hex;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 
 /**
  * Has new gateways with the default list estimate real transactions at two parties of real processes. Before each, a block

@@ -6,7 +6,7 @@ import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.SignedHeads;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /** What a wallet keeps in memory through all its {@link Periods}. Thread-safe. */
 final class Continuity implements AutoCloseable {

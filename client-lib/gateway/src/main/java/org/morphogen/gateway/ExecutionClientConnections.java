@@ -8,7 +8,7 @@ import org.morphogen.gateway.ethereum.ReconnectingClient;
 import org.morphogen.gateway.head.TrustedExecutionClient;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.history.Relay;
-import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

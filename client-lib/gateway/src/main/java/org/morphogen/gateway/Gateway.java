@@ -43,8 +43,8 @@ import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.rpc.RpcCounts;
 import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.gateway.state.StateDiffOutcome;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.metrics.Release;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
 /**

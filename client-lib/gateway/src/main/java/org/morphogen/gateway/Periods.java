@@ -10,8 +10,8 @@ import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 
 /**
  * Behind a proxy and without cover traffic, gives each period of use an identity of its own. Otherwise a party could add

@@ -52,7 +52,7 @@ import org.morphogen.gateway.state.StateFiles;
 import org.morphogen.gateway.state.StoredValues;
 import org.morphogen.gateway.state.SuspectContracts;
 import org.morphogen.gateway.state.WarmUpRunner;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -31,7 +31,7 @@ import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.state.Remembered;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.SocksProxy;
 

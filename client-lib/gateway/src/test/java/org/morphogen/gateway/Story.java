@@ -49,7 +49,7 @@ import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.state.CoverStream;
 import org.morphogen.gateway.state.Remembered;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

@@ -22,7 +22,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
-import org.morphogen.server.ethereum.HeaderFields;
+import org.morphogen.runtime.ethereum.HeaderFields;
 import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.ChangeList;
 

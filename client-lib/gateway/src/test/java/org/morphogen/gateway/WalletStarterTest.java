@@ -27,7 +27,7 @@ import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.state.Remembered;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 
 /** A gateway that starts before its parties. */

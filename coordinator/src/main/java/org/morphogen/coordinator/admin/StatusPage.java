@@ -23,9 +23,9 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
+import org.morphogen.runtime.metrics.Release;
 import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
-import org.morphogen.server.metrics.Release;
 import org.morphogen.settings.ByteSize;
 
 /**

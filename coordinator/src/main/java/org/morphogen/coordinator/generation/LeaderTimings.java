@@ -1,7 +1,7 @@
 package org.morphogen.coordinator.generation;
 
 import java.time.Duration;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * Intervals and timeouts of a coordinator, above all of the leader.

@@ -24,7 +24,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.jose4j.lang.JoseException;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.transport.PemFiles;
 import org.shredzone.acme4j.toolbox.AcmeUtils;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package org.morphogen.deploy.demo;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

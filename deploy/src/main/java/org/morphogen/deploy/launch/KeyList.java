@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.text.BadText;
-import org.morphogen.server.text.CsvColumns;
-import org.morphogen.server.text.CsvHeader;
-import org.morphogen.server.text.CsvTable;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.BadText;
+import org.morphogen.runtime.text.CsvColumns;
+import org.morphogen.runtime.text.CsvHeader;
+import org.morphogen.runtime.text.CsvTable;
+import org.morphogen.runtime.text.TextReader;
 
 /** Reads the keys that a user wants to look up: one in each line, or a column of a CSV table. */
 enum KeyList {

@@ -4,9 +4,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.morphogen.server.text.BadText;
-import org.morphogen.server.text.CsvHeader;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.BadText;
+import org.morphogen.runtime.text.CsvHeader;
+import org.morphogen.runtime.text.TextReader;
 
 /**
  * Reads the rows under a header of exactly {@code key,value}. Scripts rely on that form: a value is the rest of its line,

@@ -26,7 +26,7 @@ import org.morphogen.coordinator.admin.cli.OutputFormat;
 import org.morphogen.coordinator.admin.cli.TextTable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.round.RoundPlan;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.TextReader;
 import org.morphogen.settings.SettingsFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -15,11 +15,11 @@ import org.morphogen.client.round.PlainKey;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.round.RoundPlan;
-import org.morphogen.server.text.BadText;
-import org.morphogen.server.text.CsvColumns;
-import org.morphogen.server.text.CsvHeader;
-import org.morphogen.server.text.CsvTable;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.BadText;
+import org.morphogen.runtime.text.CsvColumns;
+import org.morphogen.runtime.text.CsvHeader;
+import org.morphogen.runtime.text.CsvTable;
+import org.morphogen.runtime.text.TextReader;
 
 /** The pairs in a publisher's CSV file. Secret. */
 final class RoundInput {

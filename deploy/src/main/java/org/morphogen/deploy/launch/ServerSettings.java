@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.upkeep.backup.Backups;
 import org.morphogen.node.NodeSettings;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.FormerReading;
 import org.morphogen.settings.SettingsFile;
 import org.slf4j.Logger;

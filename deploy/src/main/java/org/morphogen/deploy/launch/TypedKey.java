@@ -10,7 +10,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.row.Account32;
 import org.morphogen.row.RowSchema;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.TextReader;
 
 /**
  * A key as a user gave it. Secret: a failure names its place, never the key.

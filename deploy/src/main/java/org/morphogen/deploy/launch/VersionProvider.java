@@ -1,6 +1,6 @@
 package org.morphogen.deploy.launch;
 
-import org.morphogen.server.metrics.Release;
+import org.morphogen.runtime.metrics.Release;
 import picocli.CommandLine.IVersionProvider;
 
 /** The versions of the program and of Java. */

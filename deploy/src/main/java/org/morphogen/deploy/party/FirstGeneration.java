@@ -8,8 +8,8 @@ import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PruneRequest;
 import org.morphogen.protocol.v1.PublishRequest;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
 
 /** Does for the first snapshot what an administrator would: publishes it, and deletes it after a renewal. For one thread. */
 final class FirstGeneration {

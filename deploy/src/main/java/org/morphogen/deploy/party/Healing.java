@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Backoff;
 
 /** Chooses the remedy for a {@link Loss}, the cheapest first, and paces the attempts. One thread takes steps; any may ask. */

@@ -15,7 +15,7 @@ import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinOffer;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Backoff;
 import org.morphogen.transport.PartyName;

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.SpareCopy;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.SpareCopy;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.transport.Backoff;
 import org.shredzone.acme4j.toolbox.JSON;
 

@@ -22,13 +22,13 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.GpuRoom;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.protocol.v1.PartyStatus;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.lifecycle.ClosingStack;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
-import org.morphogen.server.metrics.Health;
-import org.morphogen.server.metrics.MonitoringServer;
-import org.morphogen.server.metrics.ProcessMetrics;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
+import org.morphogen.runtime.metrics.Health;
+import org.morphogen.runtime.metrics.MonitoringServer;
+import org.morphogen.runtime.metrics.ProcessMetrics;
 import org.morphogen.settings.SettingsFile;
 
 /**

@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.node.NodeSettings;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 

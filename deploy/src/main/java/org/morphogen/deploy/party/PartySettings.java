@@ -18,7 +18,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.NodeSettings;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 

@@ -17,7 +17,7 @@ import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StatusRequest;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.transport.Backoff;
 
 /** Follows the status of a running party, and takes the steps that it calls for. For one thread. */

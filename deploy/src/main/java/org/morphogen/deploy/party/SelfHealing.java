@@ -11,10 +11,10 @@ import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.lifecycle.ClosingStack;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 
 /** Runs {@link Healing} and the exchange of tokens beside a party's servers. Thread-safe. */
 final class SelfHealing implements AutoCloseable {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /** Runs {@code morphogen snapshot} in a process of its own, which returns its large heap when it ends. */
 record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.morphogen.coordinator.admin.cli.ExitCode;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Backoff;
 
 /** Runs a server, and starts it again whenever it ends or hangs. Thread-safe. */

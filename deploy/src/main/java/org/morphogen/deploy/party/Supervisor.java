@@ -22,8 +22,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.cluster.ChildProcess;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 
 /** Runs {@code morphogen} commands as child processes, and stops them all. Thread-safe. */
 final class Supervisor implements AutoCloseable {

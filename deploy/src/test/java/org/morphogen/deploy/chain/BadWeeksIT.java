@@ -29,9 +29,9 @@ import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.lifecycle.ClosingStack;
-import org.morphogen.server.metrics.Release;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.metrics.Release;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.Manifest;
 

@@ -10,7 +10,7 @@ import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.following.epoch.ChainStepListener;
 import org.morphogen.coordinator.generation.LeaderTimings;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.settings.SettingsFile;
 
 /**

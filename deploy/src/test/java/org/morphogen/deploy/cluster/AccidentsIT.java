@@ -30,8 +30,8 @@ import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Seeds;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 
 /** After each accident, nobody gives a command but the party's own. The time to heal is printed, and never asserted. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)

@@ -31,10 +31,10 @@ import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.lifecycle.ClosingStack;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.transport.Endpoint;
 
 /**

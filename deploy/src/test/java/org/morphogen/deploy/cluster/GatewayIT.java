@@ -53,7 +53,7 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.tokens.BalanceSearch;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;

@@ -37,8 +37,8 @@ import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Tier;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.transport.Endpoint;
 
 /** Runs {@code morphogen party} on loopback, with a real geth whose state is exported as the manual says. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.deploy.genesis.RecordedBlocks;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 
 /** What parties serve is saved and backed up, and one party alone goes on from a backup after it has lost everything. */

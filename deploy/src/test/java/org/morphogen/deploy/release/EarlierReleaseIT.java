@@ -56,7 +56,7 @@ import org.morphogen.fixture.Tier;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.QueryRequest;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.snapshot.BlockInfo;

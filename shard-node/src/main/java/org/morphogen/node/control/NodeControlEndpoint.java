@@ -46,8 +46,8 @@ import org.morphogen.protocol.v1.RenewChunkResponse;
 import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
 import org.morphogen.round.RoundId;
+import org.morphogen.runtime.metrics.Release;
 import org.morphogen.server.cluster.ClusterId;
-import org.morphogen.server.metrics.Release;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
 

@@ -11,7 +11,7 @@ import org.morphogen.dpf.SubtreeKey;
 import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.BatchSums;
 import org.morphogen.node.engine.SegmentKeyBatch;
-import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 
 /**
  * Scans segments on one GPU, one at a time, with a stream and buffers of its own. Keys go to the GPU and sums come

@@ -1,7 +1,7 @@
 package org.morphogen.node.cuda;
 
 import java.lang.foreign.MemorySegment;
-import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 
 /**
  * A buffer for copying rows to a GPU and back: pinned host memory, GPU memory of the same size, and a stream. It has

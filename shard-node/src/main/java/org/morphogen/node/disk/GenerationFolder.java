@@ -13,8 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.Manifest;
 

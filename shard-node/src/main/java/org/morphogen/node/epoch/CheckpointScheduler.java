@@ -15,7 +15,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.disk.GenerationFolder;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.memory.ChunkLease;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.ChunkId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

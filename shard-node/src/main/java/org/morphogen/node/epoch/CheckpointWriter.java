@@ -10,7 +10,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.GenerationFolder;
 import org.morphogen.node.disk.ParityEncoder;
 import org.morphogen.node.disk.UnfinishedFile;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.ChunkDigest;
 
 /**

@@ -20,7 +20,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.protocol.v1.DeltaLogRecord;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.ChunkId;
 
 /**

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.node.disk.StorageFailures;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 
 /**
  * The overflow of one epoch on disk, because a shortened delta log no longer says how it came about. The file has the

@@ -21,7 +21,7 @@ import org.morphogen.node.handover.ChunkCopier;
 import org.morphogen.node.memory.ChunkMemory;
 import org.morphogen.node.pull.ChunkDownloader;
 import org.morphogen.node.pull.SnapshotSources;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.ChunkId;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.disk.StorageFailures;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 
 /** Reads and writes a small file that has one Java record as JSON. Its content survives crashes. Thread-safe. */
 final class JsonRecordFile<T extends Record> {

@@ -10,7 +10,7 @@ import org.morphogen.node.disk.GenerationFolder;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.pull.SmallFileDownloader;
 import org.morphogen.node.pull.SnapshotSources;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
 

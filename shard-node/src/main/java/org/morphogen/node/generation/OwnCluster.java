@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.disk.DataDirectory;
+import org.morphogen.runtime.disk.SpareCopy;
 import org.morphogen.server.cluster.ClusterId;
-import org.morphogen.server.disk.SpareCopy;
 
 /**
  * The cluster that this node's rows belong to, kept on disk. A node without rows joins the first cluster that assigns

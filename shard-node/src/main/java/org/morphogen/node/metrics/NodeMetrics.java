@@ -20,7 +20,7 @@ import org.morphogen.node.epoch.EpochStats;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.query.PlainReads;
-import org.morphogen.server.metrics.Latency;
+import org.morphogen.runtime.metrics.Latency;
 
 /** The metrics of one node. Thread-safe. */
 public final class NodeMetrics {

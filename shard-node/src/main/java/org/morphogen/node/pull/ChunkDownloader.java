@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.disk.UnfinishedFile;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkDigest;
 import org.morphogen.snapshot.ChunkId;

@@ -8,13 +8,13 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.carousel.ScanRequest;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.WayKeys;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.fairness.RateLimit;
 import org.morphogen.server.fairness.RecentDemand;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
-import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
  * Limits how many queries this node holds at once, waiting ones included. When it is full, callers that have

@@ -18,9 +18,9 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundTablePart;
 import org.morphogen.protocol.v1.RoundTableRequest;
 import org.morphogen.round.RoundId;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.grpc.StreamSender;
-import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
  * The gRPC service that answers queries. It is open to any client; whatever a client sends, it can harm only its own

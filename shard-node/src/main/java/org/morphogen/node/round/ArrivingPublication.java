@@ -13,7 +13,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.round.RoundPlan;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 
 /** A publication that is being received. It counts once {@link #finish} has returned. Not thread-safe. */
 public final class ArrivingPublication implements AutoCloseable {

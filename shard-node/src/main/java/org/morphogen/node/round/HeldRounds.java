@@ -24,7 +24,7 @@ import org.morphogen.protocol.v1.HoldRoundResponse;
 import org.morphogen.protocol.v1.RoundPublication;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundTable;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

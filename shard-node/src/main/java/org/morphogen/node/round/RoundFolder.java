@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.round.RoundId;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 
 /** The folder of one round: a file for each publication, named by its SHA-256, and {@code ends}, when it may be removed. */
 record RoundFolder(Path path) {

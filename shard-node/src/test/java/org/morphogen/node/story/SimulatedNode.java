@@ -30,7 +30,7 @@ import org.morphogen.node.memory.HostMemory;
 import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.memory.RowMemory;
 import org.morphogen.node.shake.Schedule;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.ChunkId;
 

@@ -12,7 +12,7 @@ import org.morphogen.client.proof.BlobSchedule;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.gateway.rpc.Hex;
-import org.morphogen.server.ethereum.HeaderFields;
+import org.morphogen.runtime.ethereum.HeaderFields;
 
 /**
  * Computes a block's blob base fee from its excessBlobGas and the blob schedule (EIP-4844, EIP-7892). Headers do not

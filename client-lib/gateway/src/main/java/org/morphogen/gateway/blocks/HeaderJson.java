@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.rlp.RlpReader;
-import org.morphogen.server.ethereum.HeaderFields;
+import org.morphogen.runtime.ethereum.HeaderFields;
 
 /** Converts between a header and its JSON. */
 public final class HeaderJson {

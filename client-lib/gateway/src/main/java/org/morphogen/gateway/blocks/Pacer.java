@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * An adaptive rate limiter and priority queue for calls to the upstream. After a rate-limit error all calls pause, then

@@ -19,7 +19,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpReader;
-import org.morphogen.server.ethereum.ListTrie;
+import org.morphogen.runtime.ethereum.ListTrie;
 
 /** A block whose transactions and withdrawals are those that its header commits to. Immutable. */
 public final class VerifiedBlock {

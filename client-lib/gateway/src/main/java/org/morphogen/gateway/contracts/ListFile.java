@@ -10,8 +10,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.text.BadText;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.BadText;
+import org.morphogen.runtime.text.TextReader;
 
 /** Reads a token list from a file or a pipe. */
 final class ListFile {

@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
-import org.morphogen.server.text.BadText;
-import org.morphogen.server.text.CsvHeader;
-import org.morphogen.server.text.CsvTable;
+import org.morphogen.runtime.text.BadText;
+import org.morphogen.runtime.text.CsvHeader;
+import org.morphogen.runtime.text.CsvTable;
 
 /**
  * Parses a CSV token list with an address column and an optional chain id column.

@@ -15,8 +15,8 @@ import org.morphogen.gateway.disk.OwnFiles;
 import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.gateway.npm.Npm;
 import org.morphogen.hash.Sha256;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
 
 /** Locates the EVM's JavaScript bundle. A release ships it; a source checkout builds it with npm. */
 public final class EvmBundle {

@@ -17,7 +17,7 @@ import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

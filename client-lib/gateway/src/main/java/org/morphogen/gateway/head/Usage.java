@@ -3,7 +3,7 @@ package org.morphogen.gateway.head;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * Tracks whether the wallet is in use: for ten minutes after a JSON-RPC request, and then up to a block whose number is

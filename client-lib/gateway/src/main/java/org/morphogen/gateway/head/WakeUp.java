@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * Lets requests wait for the network after the machine has slept. A wallet refreshes as soon as the lid opens, when the

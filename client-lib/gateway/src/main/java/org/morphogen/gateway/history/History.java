@@ -11,7 +11,7 @@ import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

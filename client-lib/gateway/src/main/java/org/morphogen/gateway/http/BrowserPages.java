@@ -12,8 +12,8 @@ import org.eclipse.jetty.util.UrlEncoded;
 import org.morphogen.gateway.dashboard.Dashboard;
 import org.morphogen.gateway.disk.UrlSecret;
 import org.morphogen.gateway.rpc.Cancellation;
-import org.morphogen.server.metrics.Health;
-import org.morphogen.server.metrics.MonitoringPage;
+import org.morphogen.runtime.metrics.Health;
+import org.morphogen.runtime.metrics.MonitoringPage;
 
 /** Serves the dashboard and its forms, the health probes, and the Prometheus metrics. Thread-safe. */
 public final class BrowserPages {

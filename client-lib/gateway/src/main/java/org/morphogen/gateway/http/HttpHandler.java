@@ -15,7 +15,7 @@ import org.morphogen.gateway.dashboard.Dashboard;
 import org.morphogen.gateway.http.AccessPolicy.Caller;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.JsonRpc;
-import org.morphogen.server.metrics.MonitoringPage;
+import org.morphogen.runtime.metrics.MonitoringPage;
 
 /**
  * Answers the HTTP requests that an {@link AccessPolicy} admits. RPC calls must have a JSON content type, so a browser

@@ -15,7 +15,7 @@ import org.morphogen.gateway.history.LogFilter;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * The JSON-RPC filter methods, such as eth_newFilter. This is the last handler, so it rejects any other method.

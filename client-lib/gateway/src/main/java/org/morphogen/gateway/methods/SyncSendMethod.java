@@ -10,7 +10,7 @@ import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * Answers eth_sendRawTransactionSync (EIP-7966). The relay gets an ordinary eth_sendRawTransaction, and the receipt comes

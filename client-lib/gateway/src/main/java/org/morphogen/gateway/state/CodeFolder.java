@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -14,7 +14,7 @@ import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.RlpException;
-import org.morphogen.server.ethereum.HeaderFields;
+import org.morphogen.runtime.ethereum.HeaderFields;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

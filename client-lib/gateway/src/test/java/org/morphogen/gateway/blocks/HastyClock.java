@@ -2,7 +2,7 @@ package org.morphogen.gateway.blocks;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /** A clock that only sleeping moves, and at once. */
 public final class HastyClock implements MonotonicClock {

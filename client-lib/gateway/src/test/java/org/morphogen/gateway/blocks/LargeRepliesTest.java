@@ -41,7 +41,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
-import org.morphogen.server.ethereum.ListTrie;
+import org.morphogen.runtime.ethereum.ListTrie;
 
 /**
  * A process with a small heap asks an execution client whose replies would fill it. The process would end with the

@@ -30,7 +30,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
-import org.morphogen.server.ethereum.HeaderFields;
+import org.morphogen.runtime.ethereum.HeaderFields;
 
 /**
  * Gives real blocks of mainnet to the gateway's verifier and to the provider's. They are not in this repository:

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.coordinator.building.journal.BuildJournal;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.WorkFolder;
-import org.morphogen.server.disk.WriteLock;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.disk.WriteLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -22,7 +22,7 @@ import org.morphogen.coordinator.building.table.TableNeeds;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.morphogen.server.disk.DurableFile;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 
 /** Keeps snapshots in a folder, such as one of another machine that is mounted here. */

@@ -32,7 +32,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
 import org.morphogen.snapshot.SavedEpoch;

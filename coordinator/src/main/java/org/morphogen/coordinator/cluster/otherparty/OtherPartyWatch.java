@@ -23,7 +23,7 @@ import org.morphogen.protocol.v1.GetReadinessRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.RenewalServiceGrpc;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PartyDialer;

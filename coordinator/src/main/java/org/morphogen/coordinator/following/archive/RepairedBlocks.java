@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.feed.recording.CompressedBlock;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

@@ -16,7 +16,7 @@ import org.morphogen.coordinator.feed.block.HeaderRlp;
 import org.morphogen.coordinator.feed.block.RawBlock;
 import org.morphogen.coordinator.feed.probe.BlockSupply;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

@@ -17,7 +17,7 @@ import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.feed.block.RawBlock;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Limits;
 import org.slf4j.Logger;

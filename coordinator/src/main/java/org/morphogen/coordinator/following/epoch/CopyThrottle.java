@@ -2,7 +2,7 @@ package org.morphogen.coordinator.following.epoch;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * Slows a catch-up to the chain's own pace while a renewal copies the rows of one block. Nodes keep all later deltas in

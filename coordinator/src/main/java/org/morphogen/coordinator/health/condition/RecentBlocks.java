@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.morphogen.coordinator.following.epoch.ChainStepListener;
-import org.morphogen.server.metrics.Latency;
+import org.morphogen.runtime.metrics.Latency;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The last {@value #MAX_BLOCKS} blocks that this coordinator has taken in as the leader, and how long each took. Thread-safe. */

@@ -23,7 +23,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.ServedGeneration;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.Manifest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

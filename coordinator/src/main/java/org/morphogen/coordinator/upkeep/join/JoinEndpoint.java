@@ -16,13 +16,13 @@ import org.morphogen.protocol.v1.JoinServiceGrpc;
 import org.morphogen.protocol.v1.PairRequest;
 import org.morphogen.protocol.v1.PairResponse;
 import org.morphogen.protocol.v1.PrepareJoinRequest;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.fairness.Uplink;
 import org.morphogen.server.grpc.OpenCall;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.server.grpc.StreamSender;
-import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.SnapshotDirectory;
 

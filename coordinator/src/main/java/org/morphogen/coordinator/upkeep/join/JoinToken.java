@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.DurableFile;
+import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.TextFile;
 import org.morphogen.transport.ReloadingFiles;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.disk.ChecksummedFile;
+import org.morphogen.runtime.disk.ChecksummedFile;
 import org.morphogen.snapshot.Manifest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

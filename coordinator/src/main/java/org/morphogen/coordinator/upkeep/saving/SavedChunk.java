@@ -10,7 +10,7 @@ import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.CopyPart;
-import org.morphogen.server.disk.NewFile;
+import org.morphogen.runtime.disk.NewFile;
 import org.morphogen.snapshot.ChunkDigest;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.TableManifest;

@@ -15,7 +15,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.SaveProgress;
 import org.morphogen.protocol.v1.ServedGeneration;
-import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.ManifestFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

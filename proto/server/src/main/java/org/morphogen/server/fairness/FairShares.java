@@ -13,7 +13,7 @@ import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * A limited resource that a server's clients hold, such as connections or places in a queue. Anybody may take what is free.

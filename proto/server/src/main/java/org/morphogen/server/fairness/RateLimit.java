@@ -3,7 +3,7 @@ package org.morphogen.server.fairness;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * A ceiling on what each caller uses in a second, as a token bucket that holds a minute's worth. A caller that is not in debt may

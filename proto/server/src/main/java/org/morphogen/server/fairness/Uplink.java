@@ -2,7 +2,7 @@ package org.morphogen.server.fairness;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.settings.ByteSize;
 
 /**

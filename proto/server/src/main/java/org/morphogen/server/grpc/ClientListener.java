@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.server.fairness.Uplink;
-import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 
 /** A server for clients alone, on a port of its own and with a certificate of its own. */

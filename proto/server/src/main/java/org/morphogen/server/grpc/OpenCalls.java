@@ -19,10 +19,10 @@ import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundServiceGrpc;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
-import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.server.lifecycle.PeriodicTask;
 import org.morphogen.transport.Limits;
 
 /**

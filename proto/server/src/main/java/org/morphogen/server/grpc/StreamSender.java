@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

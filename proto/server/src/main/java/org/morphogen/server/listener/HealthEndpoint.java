@@ -5,7 +5,7 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
-import org.morphogen.server.metrics.Health;
+import org.morphogen.runtime.metrics.Health;
 
 /** Answers gRPC's own question for health, which load balancers ask, as {@code /readyz} does. Thread-safe. */
 public final class HealthEndpoint extends HealthGrpc.HealthImplBase {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 class StreamSenderTest {
     private static final MonotonicClock STILL = () -> 0;

@@ -14,8 +14,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
-import org.morphogen.server.ethereum.HeaderFields;
-import org.morphogen.server.ethereum.ListTrie;
+import org.morphogen.runtime.ethereum.HeaderFields;
+import org.morphogen.runtime.ethereum.ListTrie;
 
 /** The RLP of a block's header, whose hash is the block's. */
 public final class HeaderRlp {

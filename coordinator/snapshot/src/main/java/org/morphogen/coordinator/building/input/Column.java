@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
-import org.morphogen.server.text.FieldNames;
+import org.morphogen.runtime.text.FieldNames;
 
 /** A column of a table's input, such as the balance in a list of accounts. */
 public enum Column {

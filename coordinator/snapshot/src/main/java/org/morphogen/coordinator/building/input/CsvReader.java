@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.morphogen.server.text.CsvColumns;
-import org.morphogen.server.text.CsvTable;
+import org.morphogen.runtime.text.CsvColumns;
+import org.morphogen.runtime.text.CsvTable;
 
 /** Reads a table's input as CSV. A header names the columns, in any order. */
 record CsvReader() implements TableEntryReader {

@@ -13,7 +13,7 @@ import java.util.Locale;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.server.text.FieldNames;
+import org.morphogen.runtime.text.FieldNames;
 import org.morphogen.transport.http.PrintableText;
 
 /**

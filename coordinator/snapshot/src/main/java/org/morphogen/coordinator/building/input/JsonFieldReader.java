@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.TextReader;
 
 /** Reads the fields of input entries from JSON. */
 final class JsonFieldReader {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.TextReader;
 import org.morphogen.transport.http.PrintableText;
 
 /**

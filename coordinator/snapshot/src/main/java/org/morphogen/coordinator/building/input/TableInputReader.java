@@ -15,7 +15,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.row.RowSchema;
-import org.morphogen.server.text.BadText;
+import org.morphogen.runtime.text.BadText;
 
 /** Reads the input of a table from CSV or JSON lines: checks every entry and writes it to a file with records. */
 public final class TableInputReader {

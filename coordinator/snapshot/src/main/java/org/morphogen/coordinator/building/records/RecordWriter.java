@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.morphogen.server.disk.NewFile;
+import org.morphogen.runtime.disk.NewFile;
 
 /**
  * Writes records to a new file, in blocks of {@value #BLOCK_BYTES} bytes and more. A block is: number of records, bytes

@@ -13,7 +13,7 @@ import org.morphogen.row.BinsN;
 import org.morphogen.row.RowSchema;
 import org.morphogen.row.RowTag;
 import org.morphogen.row.Seal;
-import org.morphogen.server.disk.NewFile;
+import org.morphogen.runtime.disk.NewFile;
 import org.morphogen.snapshot.ChunkDigest;
 import org.morphogen.snapshot.ChunkId;
 

@@ -15,7 +15,7 @@ import org.morphogen.addressing.TableAddressing;
 import org.morphogen.coordinator.building.records.RecordFile;
 import org.morphogen.coordinator.building.records.Records;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
-import org.morphogen.server.disk.NewFile;
+import org.morphogen.runtime.disk.NewFile;
 
 /**
  * Brings each record of a table to the bucket that has its row. So rows can be written bucket by bucket, and the disk

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.morphogen.server.text.TextReader;
+import org.morphogen.runtime.text.TextReader;
 
 class CsvReaderTest {
     @Test

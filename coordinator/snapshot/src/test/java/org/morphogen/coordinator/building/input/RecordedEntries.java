@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.morphogen.row.RowSchema;
-import org.morphogen.server.text.BadText;
+import org.morphogen.runtime.text.BadText;
 
 /** Records what a reader finds: entries as {@code line: column=text ...} and errors as {@code line! reason}. */
 final class RecordedEntries implements EntryHandler {

@@ -9,7 +9,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodeList;
 import org.morphogen.protocol.v1.NodesRequest;
-import org.morphogen.server.metrics.Release;
+import org.morphogen.runtime.metrics.Release;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -27,7 +27,7 @@ import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Sha256;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PublishProgress;
-import org.morphogen.server.metrics.Release;
+import org.morphogen.runtime.metrics.Release;
 
 class AdminCommandTest {
     @TempDir

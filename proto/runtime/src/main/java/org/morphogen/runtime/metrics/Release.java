@@ -1,0 +1,26 @@
+package org.morphogen.runtime.metrics;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Objects;
+
+/** The release that this process runs. */
+public final class Release {
+    /** From the jar's manifest, which classes outside a jar lack. */
+    public static final String VERSION =
+            Objects.requireNonNullElse(Release.class.getPackage().getImplementationVersion(), "(unpacked)");
+
+    private Release() {}
+
+    /** Returns for people what another process has stated; earlier releases state nothing. */
+    public static String shown(String stated) {
+        return stated.isEmpty() ? "older" : stated;
+    }
+
+    public static void measure(MeterRegistry registry) {
+        Gauge.builder("morphogen.build.version", () -> 1)
+                .description("1 for the release that this process runs.")
+                .tag("version", VERSION)
+                .register(registry);
+    }
+}

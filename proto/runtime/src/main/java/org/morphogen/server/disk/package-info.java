@@ -1,5 +1,0 @@
-/** Files and folders that survive a crash, and those for work in progress. */
-@NullMarked
-package org.morphogen.server.disk;
-
-import org.jspecify.annotations.NullMarked;
