@@ -10,7 +10,7 @@
 
   <artifactId>coordinator-snapshot</artifactId>
   <name>Morphogen snapshots</name>
-  <description>Builds, verifies, stores and fetches snapshots.</description>
+  <description>Builds, verifies, stores and fetches snapshots; edits tries and places their pieces.</description>
 
   <properties>
     <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
@@ -34,9 +34,25 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../../proto/src/test/resources</directory>
+        <includes>
+          <include>vectors/trie-vectors.json</include>
+        </includes>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

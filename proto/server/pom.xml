@@ -10,7 +10,7 @@
 
   <artifactId>morphogen-server</artifactId>
   <name>Morphogen server library</name>
-  <description>What coordinator and shard node share: listeners, ZooKeeper, their own protocols, DPF expansion, trie editing, placing.</description>
+  <description>What coordinator and shard node share: listeners, ZooKeeper, their own protocols, DPF expansion.</description>
 
   <dependencies>
     <dependency>

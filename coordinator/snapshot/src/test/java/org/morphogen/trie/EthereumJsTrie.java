@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /** A trie of {@code @ethereumjs/mpt}, in a process of its own. */
 final class EthereumJsTrie implements AutoCloseable {
-    private static final Path FOLDER = Path.of("../src/test/javascript");
+    private static final Path FOLDER = Path.of("../../proto/src/test/javascript");
     private static final Pattern ROOT = Pattern.compile("\"root\":\"(\\w+)\"");
     private static final Pattern PROVEN = Pattern.compile("\"(\\w{64})\":(?:null|\"(\\w+)\")");
     private static final HexFormat HEX = HexFormat.of();
