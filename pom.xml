@@ -25,6 +25,7 @@
     <module>coordinator</module>
     <module>client-lib</module>
     <module>client-lib/gateway</module>
+    <module>deploy/party</module>
     <module>deploy</module>
     <module>bench</module>
   </modules>
@@ -200,6 +201,11 @@
       <dependency>
         <groupId>org.morphogen</groupId>
         <artifactId>coordinator-chain</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.morphogen</groupId>
+        <artifactId>party</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>org.morphogen</groupId>
+      <artifactId>party</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.morphogen</groupId>
       <artifactId>morphogen-protocol</artifactId>
       <exclusions>
         <exclusion>
@@ -62,14 +66,6 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.shredzone.acme4j</groupId>
-      <artifactId>acme4j-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry.proto</groupId>
@@ -107,6 +103,7 @@
             <configuration>
               <sources>
                 <source>src/fixtures/java</source>
+                <source>party/src/fixtures/java</source>
                 <source>../coordinator/chain/src/fixtures/java</source>
                 <source>../coordinator/snapshot/src/fixtures/java</source>
               </sources>

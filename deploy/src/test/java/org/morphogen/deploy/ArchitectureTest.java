@@ -144,7 +144,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                     "org.morphogen.transport..",
                     "org.morphogen.server.grpc..",
-                    "org.morphogen.server.ingress..",
+                    "org.morphogen.party.ingress..",
                     "org.morphogen.server.web..")
             .should()
             .dependOnClassesThat()

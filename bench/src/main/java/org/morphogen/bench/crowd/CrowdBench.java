@@ -25,9 +25,9 @@ import org.morphogen.bench.wallet.GatewayBuild;
 import org.morphogen.bench.wallet.Journey;
 import org.morphogen.bench.wallet.MeteredNode;
 import org.morphogen.bench.wallet.WalletBench;
-import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
+import org.morphogen.party.process.ChildProcess;
 import org.morphogen.transport.Endpoint;
 
 /** Records a real gateway's half hour at two parties, stops party 1, and has crowds replay it at party 0. Not thread-safe. */

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.morphogen.bench.measure.LoggedDeltas;
-import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.LocalParty;
+import org.morphogen.party.process.ChildProcess;
 
 /** Collects the samples of a run. Not thread-safe. */
 final class Sampler {

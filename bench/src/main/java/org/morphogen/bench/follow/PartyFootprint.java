@@ -8,8 +8,8 @@ import java.util.StringJoiner;
 import org.morphogen.bench.measure.LoggedDeltas;
 import org.morphogen.bench.measure.ProcessMemory;
 import org.morphogen.bench.measure.Spread;
-import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.LocalParty;
+import org.morphogen.party.process.ChildProcess;
 
 /** What a party that follows blocks takes: memory for its processes, and bytes for each block. Not thread-safe. */
 final class PartyFootprint {

@@ -14,6 +14,7 @@ import org.morphogen.coordinator.health.probe.ProbeSettings;
 import org.morphogen.deploy.check.Finding.Level;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.NodeSettings;
+import org.morphogen.party.certificate.CertificateChain;
 import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.server.listener.ListenerSettings;
 import org.morphogen.server.tls.RecordingTrust;

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.party.process.ChildProcess;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.transport.Endpoint;
 
 /**

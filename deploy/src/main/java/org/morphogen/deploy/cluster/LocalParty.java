@@ -11,6 +11,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.party.process.ChildProcess;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.transport.Endpoint;
 
 /**

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.party.process.ChildProcess;
 import org.morphogen.protocol.v1.AbandonRequest;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.NodeInfo;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.deploy.launch.Launched;
+import org.morphogen.party.certificate.CertificateChain;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.settings.SettingsFile;

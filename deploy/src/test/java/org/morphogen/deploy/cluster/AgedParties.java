@@ -31,6 +31,7 @@ import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.runtime.lifecycle.MonotonicClock;

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.FolderArchive;
+import org.morphogen.party.process.FreePorts;
 
 /**
  * Runs {@code morphogen party} on the folders of two parties of each earlier release: one has built its snapshot, and the

@@ -24,6 +24,7 @@ import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.snapshot.BlockInfo;
 
 /** From Amsterdam on, the pinned geth feeds a party without any of its debug calls. */

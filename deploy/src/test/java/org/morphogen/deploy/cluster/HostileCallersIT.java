@@ -50,6 +50,7 @@ import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.fixture.Seeds;
+import org.morphogen.party.process.ChildProcess;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.FetchRequest;

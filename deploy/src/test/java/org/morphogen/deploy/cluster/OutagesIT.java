@@ -37,6 +37,7 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Waits;
+import org.morphogen.party.process.ChildProcess;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;

@@ -35,6 +35,8 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Tier;
+import org.morphogen.party.process.ChildProcess;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.runtime.disk.WorkFolder;

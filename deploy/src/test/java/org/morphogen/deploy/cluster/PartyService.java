@@ -15,6 +15,8 @@ import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.party.process.ChildProcess;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.transport.Endpoint;

@@ -34,6 +34,7 @@ import org.morphogen.deploy.genesis.Genesis;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.party.process.ChildProcess;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.settings.SettingsFile;
 

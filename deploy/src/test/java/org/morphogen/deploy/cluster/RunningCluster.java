@@ -30,6 +30,7 @@ import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.fixture.Waits;
+import org.morphogen.party.process.ChildProcess;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.settings.ByteSize;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.deploy.launch.Launched;
+import org.morphogen.party.process.FreePorts;
 
 /** Needs 12 GB of memory and 25 GB of disk. */
 @Tag("soak")

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.deploy.acme.Pebble;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.fixture.Waits;
+import org.morphogen.party.acme.Pebble;
 import org.morphogen.transport.Endpoint;
 
 /**

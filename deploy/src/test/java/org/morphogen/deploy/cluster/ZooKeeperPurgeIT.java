@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.transport.Endpoint;
 
 /** ZooKeeper reads its limits once for each JVM, so these servers are processes. */

@@ -9,7 +9,7 @@ import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.deploy.cluster.FreePorts;
+import org.morphogen.party.process.FreePorts;
 import org.morphogen.transport.Endpoint;
 
 class StandaloneZooKeeperTest {

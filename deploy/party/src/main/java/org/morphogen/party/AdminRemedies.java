@@ -1,0 +1,67 @@
+package org.morphogen.party;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.AdoptRequest;
+import org.morphogen.protocol.v1.NodeInfo;
+import org.morphogen.protocol.v1.NodesRequest;
+import org.morphogen.protocol.v1.PublishRequest;
+
+/** Gives the commands that an administrator would. */
+record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implements Healing.LocalRemedies {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<NodeInfo.State> LOADED =
+            Set.of(NodeInfo.State.EMPTY, NodeInfo.State.READY, NodeInfo.State.DEGRADED);
+
+    @Override
+    public boolean hasNodeLoaded() {
+        return isNodeIn(LOADED);
+    }
+
+    boolean isNodeReady() {
+        return isNodeIn(Set.of(NodeInfo.State.READY));
+    }
+
+    Optional<String> engineFault() {
+        return nodes().map(NodeInfo::getFault).filter(fault -> !fault.isEmpty()).findFirst();
+    }
+
+    private boolean isNodeIn(Set<NodeInfo.State> states) {
+        return nodes().anyMatch(node ->
+                states.contains(node.getState()) && node.getFault().isEmpty());
+    }
+
+    private Stream<NodeInfo> nodes() {
+        try {
+            return admin().ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList().stream();
+        } catch (MorphogenException _) {
+            return Stream.empty();
+        }
+    }
+
+    @Override
+    public void adopt() {
+        var _ = admin().askLeader(leader -> leader.adopt(AdoptRequest.getDefaultInstance()));
+        progress.say("ZooKeeper's records have been rebuilt from the node.");
+    }
+
+    @Override
+    public void reload(String snapshot) {
+        PublishRequest request = PublishRequest.newBuilder()
+                .setSnapshot(snapshot)
+                .setAgain(true)
+                .setPause(true)
+                .build();
+        var _ = admin().askLeader(leader -> leader.publish(request).hasNext());
+        progress.say("Loading the party's snapshot '" + snapshot + "'.");
+    }
+
+    private AdminClient admin() {
+        return new AdminClient(coordinator.coordinators(), coordinator.tls(), CALL_TIMEOUT);
+    }
+}

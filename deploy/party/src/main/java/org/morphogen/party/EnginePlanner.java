@@ -1,0 +1,97 @@
+package org.morphogen.party;
+
+import com.google.common.base.Suppliers;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.node.EngineChoice;
+import org.morphogen.node.GpuRoom;
+import org.morphogen.settings.ByteSize;
+
+/** Decides whether a party keeps its rows on GPUs or in main memory. docs/operating/gpus.md has the rules. */
+final class EnginePlanner {
+    private final EngineChoice asked;
+    private final OptionalLong nodeMemory;
+    private final PartyRecord last;
+    private final Capacity host;
+    private final Supplier<GpuRoom> gpus;
+
+    /** What the party may use, and why, in sentences for its operator. */
+    record Plan(Capacity capacity, String reason) {}
+
+    /**
+     * Creates a planner that looks at the GPUs at most once, and only if it may use them.
+     *
+     * @param nodeMemory the node's setting {@code memory}, if the operator has set it
+     * @param host the party's capacity without GPUs
+     */
+    EnginePlanner(
+            EngineChoice asked, OptionalLong nodeMemory, PartyRecord last, Capacity host, Supplier<GpuRoom> gpus) {
+        this.asked = asked;
+        this.nodeMemory = nodeMemory;
+        this.last = last;
+        this.host = host;
+        this.gpus = Suppliers.memoize(gpus::get);
+    }
+
+    /** Plans for a snapshot of this size. Fails with SETTINGS_INVALID if the party must use GPUs, and cannot. */
+    Plan plan(long rows) {
+        if (!last.published() && rows * Capacity.GROWTH > nodeMemory.orElse(Long.MAX_VALUE)) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--set node.memory: a snapshot of about " + text(rows) + " and its growth need more.")
+                    .advising("Raise it, or leave it out.");
+        }
+        if (asked != EngineChoice.AUTO) {
+            String reason = "because node.engine is " + asked.label() + ".";
+            return asked == EngineChoice.CUDA ? onGpus(reason) : onCpu(reason);
+        }
+        if (last.published() && last.gpuBytes() != PartyRecord.NO_ENGINE) {
+            return last.gpuBytes() > 0 ? onGpus("as before.") : onCpu("as before.");
+        }
+        GpuRoom room = gpus.get();
+        if (!room.lack().isEmpty()) {
+            return onCpu("because " + room.lack());
+        }
+        if (last.published()) {
+            // This is how its node chose under 0.6.0.
+            return room.bytes() >= nodeMemory.orElse((last.memoryBytes() > 0 ? last.capacity() : host).rowBytes())
+                    ? onGpus("because all of its node's memory fits there.")
+                    : onCpu(
+                            "because its node has more memory than the GPUs. To move it there, use --set node.engine=cuda.");
+        }
+        long needed = Math.max((long) Math.ceil(rows * Capacity.GROWTH), nodeMemory.orElse(0));
+        return needed <= room.safeBytes()
+                ? onGpus("because the state and its growth fit there.")
+                : onCpu("because it needs " + text(needed) + " for rows, and the GPUs have room for "
+                        + text(room.safeBytes()) + ".");
+    }
+
+    private Plan onCpu(String reason) {
+        return new Plan(host, "The party scans on the CPU, " + reason);
+    }
+
+    private Plan onGpus(String reason) {
+        GpuRoom room = gpus.get();
+        if (!room.lack().isEmpty()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("The party's engine is cuda, but " + room.lack())
+                    .advising(
+                            "A service or a container must be given its GPUs; see docs/operating/gpus.md. To scan in main memory, use --set node.engine=cpu.");
+        }
+        long bytes = nodeMemory.orElse(room.safeBytes());
+        if (bytes > room.bytes()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--set node.memory: the GPUs have room for only " + text(room.bytes()) + ".")
+                    .advising("Leave it out, and the party takes what they have.");
+        }
+        Capacity capacity = new Capacity(host.memoryBytes(), bytes, host.diskBytes());
+        return new Plan(
+                capacity,
+                "The party scans on " + (room.gpus() == 1 ? "the GPU" : room.gpus() + " GPUs") + ", with "
+                        + text(nodeMemory.orElse(capacity.rowBytes())) + " for rows, " + reason);
+    }
+
+    private static String text(long bytes) {
+        return new ByteSize(bytes).display();
+    }
+}

@@ -1,0 +1,290 @@
+package org.morphogen.party;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
+import org.morphogen.coordinator.upkeep.renewal.Renewal;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.SpareCopy;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.disk.WriteLock;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.ManifestCodec;
+import org.shredzone.acme4j.toolbox.JSON;
+
+/** The one folder of a party; docs/operating/first-party.md lists what it holds. */
+record PartyFolder(Path root) {
+    static final String FIRST_SNAPSHOT = "first";
+
+    /** Less than the files of a few blocks. */
+    private static final long MIN_FREE_BYTES = 8 << 20;
+
+    /** What the coordinator keeps of generations beside their snapshots. The block archive does not depend on them. */
+    private static final Pattern OF_GENERATIONS = Pattern.compile("first|\\.(last-view|load|join|change-lists)-.*");
+
+    private static final int TOKEN_BYTES = 32;
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+
+    PartyFolder {
+        root = root.toAbsolutePath().normalize();
+    }
+
+    /** Creates the folder if need be, and keeps other commands out of it until the lock is closed. */
+    WriteLock open() throws IOException {
+        if (!Files.exists(recordFile())) {
+            requireUnused();
+        }
+        Files.createDirectories(root);
+        WriteLock lock;
+        try {
+            lock = WriteLock.take(root.resolve("party.lock"), root);
+        } catch (MorphogenException e) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("Another party runs in " + root + ".")
+                    .advising("Stop it, or give this one its own --folder.")
+                    .causedBy(e);
+        }
+        if (!Files.exists(recordFile())) {
+            write(PartyRecord.NEW);
+        }
+        for (Path folder : List.of(snapshots(), logs(), run())) {
+            Files.createDirectories(folder);
+        }
+        // A coordinator does not start with a damaged token. The other party gets the new one by the exchange.
+        if (Files.isReadable(joinToken()) && !TokenExchange.hasToken(joinToken())) {
+            DurableFile.move(joinToken(), root.resolve("join-token.damaged"));
+        }
+        if (!Files.exists(joinToken())) {
+            byte[] token = new byte[TOKEN_BYTES];
+            new SecureRandom().nextBytes(token);
+            DurableFile.writePrivate(joinToken(), HexFormat.of().formatHex(token) + "\n");
+        }
+        return lock;
+    }
+
+    private void requireUnused() {
+        for (Path own :
+                List.of(snapshots(), node(), zooKeeper(), logs(), run(), adminSettings(), unverified(), scratch())) {
+            if (Files.exists(own)) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because("--folder: " + own + " exists, but 'morphogen party' has not made it.")
+                        .advising("Name a new folder.");
+            }
+        }
+    }
+
+    /** Call it before anything reads the record. */
+    void repairRecord() {
+        SpareCopy.repair(recordFile());
+    }
+
+    PartyRecord read() throws IOException {
+        if (!Files.exists(recordFile())) {
+            return PartyRecord.NEW;
+        }
+        try {
+            ObjectNode stored = JSON.readValue(recordFile().toFile(), ObjectNode.class);
+            stored.putIfAbsent("gpuBytes", stored.numberNode(PartyRecord.NO_ENGINE));
+            return JSON.treeToValue(stored, PartyRecord.class);
+        } catch (JacksonException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because(recordFile() + " is damaged.")
+                    .advising(
+                            "Write it again with this party's number and chain id, as in"
+                                    + " {\"party\": 0, \"joined\": false, \"chain\": \"1\", \"memoryBytes\": 0, \"published\": true}. A party on GPUs then needs --set node.engine=cuda once.")
+                    .causedBy(e);
+        }
+    }
+
+    void write(PartyRecord record) throws IOException {
+        SpareCopy.write(recordFile(), JSON.writeValueAsBytes(record));
+    }
+
+    /** Returns whether the party has its snapshot, so that its number and its chain are settled. */
+    boolean isSetUp() throws IOException {
+        return read().published() || Files.exists(firstSnapshot());
+    }
+
+    /** Returns the bytes of rows in the largest snapshot that can be read; 0 if there is none. */
+    long snapshotBytes() throws IOException {
+        return list(snapshots()).stream()
+                .flatMap(folder -> manifest(folder).stream())
+                .mapToLong(Manifest::matrixBytes)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the bytes of rows in the smallest generation that the node has; 0 if there is none. */
+    long heldBytes() throws IOException {
+        return list(node().resolve("generations")).stream()
+                .flatMap(folder -> manifest(folder).stream())
+                .mapToLong(Manifest::matrixBytes)
+                .min()
+                .orElse(0);
+    }
+
+    /** Deletes what builds and fetches have left, once the party has its snapshot. */
+    void removeUnfinished() throws IOException {
+        WorkFolder.remove(unverified());
+        WorkFolder.remove(snapshots().resolve(FIRST_SNAPSHOT + ".unfinished"));
+    }
+
+    /** Returns the disk that the party can have: what is free, and what it uses already. Call it while no server runs. */
+    long diskBytes() throws IOException {
+        return Files.getFileStore(root).getUsableSpace()
+                + Stream.of(snapshots(), node(), unverified())
+                        .filter(Files::exists)
+                        .mapToLong(folder -> FileUtils.sizeOfDirectory(folder.toFile()))
+                        .sum();
+    }
+
+    /** Whether a disk of the party has next to no room. One that tells no size never counts as full. */
+    boolean isFull() {
+        return Stream.of(root, snapshots(), node(), zooKeeper())
+                .map(Path::toFile)
+                .anyMatch(disk -> disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES);
+    }
+
+    /**
+     * Replaces the servers' data with {@link #rejoined}, if that exists. The snapshot moves last, so the next call finishes
+     * what a crash has interrupted. Snapshots that the operator has saved stay. Call it while no server runs.
+     */
+    void finishRejoin() throws IOException {
+        if (!Files.exists(rejoined())) {
+            return;
+        }
+        // These two may be mount points or links.
+        removeFrom(node(), file -> !file.endsWith("lost+found"));
+        removeFrom(zooKeeper(), file -> !file.endsWith("lost+found"));
+        removeFrom(
+                snapshots(),
+                file -> Renewal.makes(file)
+                        || OF_GENERATIONS
+                                .matcher(String.valueOf(file.getFileName()))
+                                .matches());
+        DurableFile.move(rejoined(), firstSnapshot());
+    }
+
+    /** Whether {@link #finishRejoin} can rename the snapshot, which fails across mounts. */
+    boolean canFinishRejoin() throws IOException {
+        Path trial = Files.write(root.resolve(".rename"), new byte[0]);
+        try {
+            Files.delete(Files.move(trial, snapshots().resolve(".rename"), StandardCopyOption.ATOMIC_MOVE));
+            return true;
+        } catch (AtomicMoveNotSupportedException _) {
+            Files.delete(trial);
+            return false;
+        }
+    }
+
+    private static void removeFrom(Path folder, Predicate<Path> unwanted) throws IOException {
+        for (Path file : list(folder).stream().filter(unwanted).toList()) {
+            WorkFolder.remove(file);
+            DurableFile.syncFolderOf(file);
+        }
+    }
+
+    /** Returns all manifests that the coordinator and the node have, but for damaged ones. */
+    List<Manifest> manifests() throws IOException {
+        return Stream.concat(list(snapshots()).stream(), list(node().resolve("generations")).stream())
+                .flatMap(folder -> manifest(folder).stream())
+                .toList();
+    }
+
+    private static Optional<Manifest> manifest(Path folder) {
+        try {
+            return Optional.of(ManifestCodec.decode(Files.readAllBytes(folder.resolve(Manifest.FILE))));
+        } catch (IOException | MorphogenException _) {
+            // Archives and unfinished builds lie there too.
+            return Optional.empty();
+        }
+    }
+
+    static List<Path> list(Path folder) throws IOException {
+        return Files.isDirectory(folder) ? MoreFiles.listFiles(folder) : List.of();
+    }
+
+    /** Returns where the other party's snapshot lies once it is verified, until it has replaced the servers' data. */
+    Path rejoined() {
+        return root.resolve("rejoined");
+    }
+
+    Path notified() {
+        return root.resolve("notified.json");
+    }
+
+    Path snapshots() {
+        return root.resolve("snapshots");
+    }
+
+    Path firstSnapshot() {
+        return snapshots().resolve(FIRST_SNAPSHOT);
+    }
+
+    /** Returns where a fetched snapshot stays until it is verified, out of the coordinator's sight. */
+    Path unverified() {
+        return root.resolve("unverified");
+    }
+
+    /** Returns a folder that every start deletes. */
+    Path scratch() {
+        return root.resolve("scratch");
+    }
+
+    Path node() {
+        return root.resolve("node");
+    }
+
+    Path zooKeeper() {
+        return root.resolve("zookeeper");
+    }
+
+    Path acme() {
+        return root.resolve("acme");
+    }
+
+    Path logs() {
+        return root.resolve("logs");
+    }
+
+    /** Returns the folder of what every start writes again: settings and process ids. */
+    Path run() {
+        return root.resolve("run");
+    }
+
+    Path adminSettings() {
+        return root.resolve("admin.yaml");
+    }
+
+    Path joinToken() {
+        return root.resolve("join-token");
+    }
+
+    /** Returns the empty file that exists once both parties have served the same block. */
+    Path paired() {
+        return root.resolve("paired");
+    }
+
+    private Path recordFile() {
+        return root.resolve("party.json");
+    }
+}

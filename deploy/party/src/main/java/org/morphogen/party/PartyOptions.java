@@ -1,0 +1,263 @@
+package org.morphogen.party;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.settings.ByteSize;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyName;
+import picocli.CommandLine.Option;
+
+/** The options of {@code morphogen party}. Picocli sets the fields. */
+public final class PartyOptions {
+    private static final Endpoint LOOPBACK = new Endpoint("127.0.0.1", 7400);
+
+    @Option(
+            names = "--folder",
+            paramLabel = "DIR",
+            description = "Where the party keeps everything. Default: ~/morphogen-party.")
+    Path folder = Path.of(System.getenv().getOrDefault("HOME", System.getProperty("user.home")), "morphogen-party");
+
+    @Option(
+            names = "--ethereum-node",
+            paramLabel = "URL",
+            description = "Your execution client; repeat it to name spares. Only a trial on loopback runs without one.")
+    List<String> ethereumNodes = new ArrayList<>();
+
+    @Option(
+            names = "--state",
+            paramLabel = "FILE",
+            description = "For the first party: what 'geth db export snapshot' writes, or a genesis file.")
+    Optional<Path> state = Optional.empty();
+
+    @Option(names = "--other", paramLabel = "NAME", description = "The other party. Default: the one of --join.")
+    private Optional<String> other = Optional.empty();
+
+    @Option(
+            names = "--join",
+            paramLabel = "NAME",
+            description = "For the second party: the first one, whose snapshot is fetched and verified.")
+    private Optional<String> join = Optional.empty();
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "A copy of the other party's file join-token. With it, the parties exchange their tokens.")
+    Optional<Path> tokenFile = Optional.empty();
+
+    @Option(
+            names = "--domain",
+            paramLabel = "NAME",
+            description = "This party's public name, or https://HOST:PORT. Without it, the party serves on loopback.")
+    private Optional<String> domain = Optional.empty();
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description = "The public port. Default: that of --domain on all addresses, or else 127.0.0.1:7400.")
+    private Optional<String> listen = Optional.empty();
+
+    @Option(
+            names = "--trusted-proxy",
+            paramLabel = "NETWORK",
+            description = "A load balancer that names clients with the PROXY protocol; may be repeated.")
+    List<String> proxies = new ArrayList<>();
+
+    @Option(names = "--accept-terms", description = "Accept the certificate authority's terms of service.")
+    boolean acceptsTerms;
+
+    @Option(names = "--email", paramLabel = "ADDRESS", description = "Where the certificate authority may reach you.")
+    Optional<String> email = Optional.empty();
+
+    @Option(
+            names = "--acme-directory",
+            paramLabel = "URL",
+            description = "The certificate authority. Default: MORPHOGEN_ACME_DIRECTORY, or else Let's Encrypt.",
+            defaultValue = "${env:MORPHOGEN_ACME_DIRECTORY}")
+    Optional<URI> acmeDirectory = Optional.empty();
+
+    @Option(
+            names = "--acme-trusted",
+            paramLabel = "FILE",
+            description = "CA of that URL, PEM. Default: MORPHOGEN_ACME_TRUSTED, or else what Java trusts.",
+            defaultValue = "${env:MORPHOGEN_ACME_TRUSTED}")
+    Optional<Path> acmeTrusted = Optional.empty();
+
+    @Option(
+            names = "--certificate",
+            paramLabel = "FILE",
+            description = "Your own certificate chain, PEM, in place of ACME.")
+    Optional<Path> certificate = Optional.empty();
+
+    @Option(names = "--private-key", paramLabel = "FILE", description = "Its key, PEM.")
+    Optional<Path> privateKey = Optional.empty();
+
+    @Option(
+            names = "--memory",
+            paramLabel = "SIZE",
+            description = "Memory for the whole party, such as 64GiB. Default: what is available.")
+    private Optional<String> memory = Optional.empty();
+
+    @Option(
+            names = "--private-ports",
+            paramLabel = "PORT",
+            description = "First of the servers' nine ports on loopback. Default: 7401 with --domain, or else the one"
+                    + " after --listen.")
+    private Optional<Integer> privatePorts = Optional.empty();
+
+    @Option(
+            names = "--set",
+            paramLabel = "SETTING",
+            description =
+                    "A further setting of a server, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
+                            + " may be repeated.")
+    List<String> settings = new ArrayList<>();
+
+    @Option(
+            names = "--write-settings",
+            paramLabel = "DIR",
+            description = "Start nothing; write this party's settings files there, to run it as a cluster.")
+    Optional<Path> writeSettings = Optional.empty();
+
+    @Option(
+            names = "--ingress-only",
+            paramLabel = "FILE",
+            description = "Run only the public port, for servers that you run yourself. FILE is their admin.yaml.")
+    Optional<Path> ingressOnly = Optional.empty();
+
+    @Option(names = "--no-rejoin", description = "Never join the other party again after a loss, and send it no token.")
+    boolean noRejoin;
+
+    @Option(
+            names = "--notify",
+            paramLabel = "URL",
+            description = "A webhook, as of ntfy or Slack, that is told of outages, recoveries and warnings.")
+    private Optional<String> notify = Optional.empty();
+
+    @Option(
+            names = "--notify-file",
+            paramLabel = "FILE",
+            description = "A file with that URL, which other users then cannot see.")
+    private Optional<Path> notifyFile = Optional.empty();
+
+    @Option(
+            names = "--http-listen",
+            paramLabel = "HOST:PORT",
+            description = "Where the supervisor and the ingress serve their metrics. Default: nowhere.")
+    private Optional<String> httpListen = Optional.empty();
+
+    /** Fails with SETTINGS_INVALID if the options contradict each other. */
+    void check() {
+        require(
+                state.isEmpty() || join.isEmpty(),
+                "--state and --join exclude each other.",
+                "One party builds the snapshot with --state, and the other joins it.");
+        require(
+                certificate.isPresent() == privateKey.isPresent(),
+                "--certificate and --private-key go together.",
+                "Give both, or neither for ACME.");
+        require(
+                !other().equals(Optional.of(name())),
+                "The other party has this party's own name.",
+                "Name the other operator's party. For two on one machine, give each its own --listen and --folder.");
+        if (isPublic()) {
+            require(
+                    name().tls(),
+                    "--domain: " + name() + " is not a name for TLS.",
+                    "Write it like pir.example.org, or like https://pir.example.org:8443.");
+            require(
+                    !executionClients().isEmpty() || ingressOnly.isPresent(),
+                    "A public party must follow a chain.",
+                    "Name your execution client with --ethereum-node.");
+        } else {
+            require(
+                    listen().isLoopback() && certificate.isEmpty(),
+                    "Without --domain, a party speaks plain text on loopback.",
+                    "Add --domain with this machine's public name.");
+        }
+        require(
+                notify.isEmpty() || notifyFile.isEmpty(),
+                "--notify and --notify-file exclude each other.",
+                "Give one of them.");
+        require(listen().port() > 0, "--listen: clients cannot find port 0.", "Name a port.");
+    }
+
+    /** Fails with SETTINGS_INVALID if the options would have made another kind of party than the folder has. */
+    void requireSameKind(PartyRecord existing) {
+        String party = "The party in " + folder;
+        String remedy = "Give the command that made it, or name a new --folder to start again.";
+        require(existing.joined() || join.isEmpty(), party + " has built its own snapshot, so it cannot join.", remedy);
+        require(!existing.joined() || state.isEmpty(), party + " has joined another, so it takes no --state.", remedy);
+        require(!existing.chain().isEmpty() || ethereumNodes.isEmpty(), party + " is a trial without a chain.", remedy);
+        require(existing.chain().isEmpty() || !ethereumNodes.isEmpty(), party + " needs its --ethereum-node.", remedy);
+    }
+
+    private static void require(boolean holds, String mistake, String remedy) {
+        if (!holds) {
+            throw FailureReason.SETTINGS_INVALID.because(mistake).advising(remedy);
+        }
+    }
+
+    boolean isPublic() {
+        return domain.isPresent();
+    }
+
+    PartyName name() {
+        return parse("--domain", domain, PartyName::parse).orElseGet(() -> new PartyName(listen(), false));
+    }
+
+    Optional<PartyName> join() {
+        return parse("--join", join, PartyName::parse);
+    }
+
+    Optional<PartyName> other() {
+        return parse("--other", other, PartyName::parse).or(this::join);
+    }
+
+    Endpoint listen() {
+        return parse("--listen", listen, Endpoint::parse)
+                .orElseGet(() ->
+                        isPublic() ? new Endpoint("0.0.0.0", name().endpoint().port()) : LOOPBACK);
+    }
+
+    Optional<Endpoint> httpListen() {
+        return parse("--http-listen", httpListen, Endpoint::parse);
+    }
+
+    Optional<Webhook> webhook() {
+        return notify.map(url -> new Webhook("--notify", url)).or(() -> notifyFile.map(Webhook::in));
+    }
+
+    PrivatePorts ports() {
+        return new PrivatePorts(privatePorts.orElseGet(() -> (isPublic() ? LOOPBACK : listen()).port() + 1));
+    }
+
+    Optional<ByteSize> memory() {
+        return parse("--memory", memory, ByteSize::parse);
+    }
+
+    List<URI> executionClients() {
+        try {
+            return ethereumNodes.stream().map(URI::create).toList();
+        } catch (IllegalArgumentException _) {
+            // The URL may hold a password, so it is not quoted.
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--ethereum-node: must be a URL such as http://127.0.0.1:8545.");
+        }
+    }
+
+    private static <T> Optional<T> parse(String option, Optional<String> text, Function<String, T> parser) {
+        try {
+            return text.map(parser);
+        } catch (IllegalArgumentException | MorphogenException e) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(option + ": " + e.getMessage())
+                    .causedBy(e);
+        }
+    }
+}

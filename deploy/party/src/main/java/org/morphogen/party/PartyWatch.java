@@ -1,0 +1,144 @@
+package org.morphogen.party;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
+import org.morphogen.failure.FactNames;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.AbandonRequest;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.RenewalStatus;
+import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.transport.Backoff;
+
+/** Follows the status of a running party, and takes the steps that it calls for. For one thread. */
+final class PartyWatch {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Every look for an unused snapshot enters the audit log. */
+    private static final Backoff TIDYING = new Backoff(Duration.ofSeconds(5), Duration.ofDays(1));
+
+    private final AdminSettings coordinator;
+    private final PartyFolder folder;
+    private final PartyProgress progress;
+    private final StatusReporter reporter;
+    private final FirstGeneration first;
+    private boolean published;
+    private boolean answered;
+    private boolean diskFull;
+
+    private int tidyings;
+    private long nextTidyNanos = System.nanoTime();
+
+    PartyWatch(AdminSettings coordinator, PartyFolder folder, PartyProgress progress) throws IOException {
+        this.coordinator = coordinator;
+        this.folder = folder;
+        this.progress = progress;
+        this.reporter = new StatusReporter(progress, System::nanoTime);
+        this.first = new FirstGeneration(folder);
+        this.published = folder.read().published();
+    }
+
+    /** Returns the status, if the coordinator answers. Fails only if the first publication has: a party that has served stays up, whatever happens. */
+    Optional<PartyStatus> poll() throws IOException {
+        reportDisk();
+        AdminClient admin = new AdminClient(coordinator.coordinators(), coordinator.tls(), CALL_TIMEOUT);
+        PartyStatus status;
+        try {
+            status = admin.ask(party -> party.status(StatusRequest.getDefaultInstance()));
+        } catch (MorphogenException e) {
+            if (answered) {
+                progress.show("DOWN: the coordinator does not answer.");
+                progress.say("DOWN: COORDINATOR_UNREACHABLE. If it has ended or hangs, its supervisor restarts it. "
+                        + e.getMessage());
+            }
+            answered = false;
+            return Optional.empty();
+        }
+        answered = true;
+        if (published) {
+            tidy(status, admin);
+        } else {
+            publish(status, admin);
+        }
+        // Before that, status would advise the steps that are taken here.
+        if (published || status.hasStaged()) {
+            reporter.report(status, Files.exists(folder.paired()), diskFull);
+        }
+        return Optional.of(status);
+    }
+
+    boolean hasPublished() {
+        return published;
+    }
+
+    private void reportDisk() {
+        if (diskFull != folder.isFull()) {
+            diskFull = !diskFull;
+            progress.say(diskFull ? "warning: " + diskFull(folder) : "The disk has room again.");
+        }
+    }
+
+    static String diskFull(PartyFolder folder) {
+        return "DISK_FULL: The disk of " + folder.root()
+                + " is full. Make room outside that folder, or enlarge the disk; the party then goes on by itself.";
+    }
+
+    private void publish(PartyStatus status, AdminClient admin) throws IOException {
+        try {
+            first.publish(status, admin);
+            published = folder.read().published();
+        } catch (MorphogenException e) {
+            boolean passes =
+                    e.reason().isRetryableAtAnotherCoordinator() || e.reason() == FailureReason.CHANGE_IN_PROGRESS;
+            if (!passes || e.facts().containsKey(FactNames.FAILED_GENERATION)) {
+                throw e;
+            }
+        }
+    }
+
+    private void tidy(PartyStatus status, AdminClient admin) {
+        ClusterView view = status.getView();
+        PartyCondition condition = status.getCondition();
+        try {
+            if (Files.notExists(folder.paired())) {
+                whileUnpaired(status, admin);
+            }
+            if (view.getServing().getGeneration() > 1
+                    && view.getEarlierCount() == 0
+                    && condition.getState() == PartyCondition.State.SERVING
+                    && System.nanoTime() - nextTidyNanos >= 0) {
+                nextTidyNanos = System.nanoTime() + TIDYING.after(++tidyings).toNanos();
+                first.deleteIfUnused(admin);
+            }
+        } catch (IOException | MorphogenException e) {
+            progress.warnOnce("The party cannot tidy up: " + e.getMessage());
+        }
+    }
+
+    /** A coordinator keeps earlier generations for a party that is away. If it has never answered, they make room for the next renewal. */
+    private void whileUnpaired(PartyStatus status, AdminClient admin) throws IOException {
+        PartyCondition condition = status.getCondition();
+        if (condition.hasCommonBlock()) {
+            DurableFile.write(folder.paired(), new byte[0]);
+        } else if (status.getRenewal().getPhase() == RenewalStatus.Phase.SAVING
+                && condition.getProblemsList().stream()
+                        .anyMatch(problem -> problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY)) {
+            for (ServedGeneration earlier : status.getView().getEarlierList()) {
+                var _ = admin.askLeader(leader -> leader.abandon(AbandonRequest.newBuilder()
+                        .setGeneration(earlier.getGeneration())
+                        .setForce(true)
+                        .build()));
+            }
+        }
+    }
+}

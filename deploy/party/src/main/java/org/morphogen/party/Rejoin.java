@@ -1,0 +1,159 @@
+package org.morphogen.party;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.commons.io.FileUtils;
+import org.morphogen.coordinator.upkeep.join.JoinClient;
+import org.morphogen.coordinator.upkeep.join.JoinOffer;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.transport.PartyName;
+
+/**
+ * Replaces a party's data with the other party's snapshot, verified against the own execution client. The servers run
+ * during the fetch, so that the party may still heal otherwise. They stop for the verification, which needs their memory.
+ */
+final class Rejoin implements Healing.LastResort {
+    private static final String GOES_ON = "The party then goes on by itself.";
+
+    private final PartyOptions options;
+    private final SnapshotCommands commands;
+    private final PartyFolder folder;
+    private final PartyServers servers;
+    private final PartyProgress progress;
+    private final Counter rejoins;
+    private final AtomicBoolean fetching = new AtomicBoolean();
+
+    Rejoin(
+            PartyOptions options,
+            SnapshotCommands commands,
+            PartyServers servers,
+            PartyProgress progress,
+            MeterRegistry metrics) {
+        this.options = options;
+        this.commands = commands;
+        this.folder = commands.folder();
+        this.servers = servers;
+        this.progress = progress;
+        this.rejoins = Counter.builder("morphogen.supervisor.rejoins")
+                .description("Attempts to join the other party again.")
+                .register(metrics);
+    }
+
+    @Override
+    public Optional<Healing.Work> plan(Loss loss, long head) throws IOException, InterruptedException {
+        ChainCheck chain = new ChainCheck(options, progress::say);
+        if (loss == Loss.BLOCKS && !chain.isBeyondHistory(head)) {
+            return Optional.empty();
+        }
+        if (options.noRejoin) {
+            throw obstacle("--no-rejoin forbids it.", "Start the party without that option, or restore a backup.");
+        }
+        if (options.executionClients().isEmpty()) {
+            throw obstacle("A trial has no chain to verify a snapshot by.", "Start it again in a new --folder.");
+        }
+        if (!folder.canFinishRejoin()) {
+            throw obstacle(folder.snapshots() + " is mounted apart from its folder.", "Move both onto one disk.");
+        }
+        RejoinRules rules = new RejoinRules(folder.manifests());
+        rules.requireReplaceable();
+        PartyName other =
+                options.other().orElseThrow(() -> obstacle("It does not know that party.", "Start it with --other."));
+        PartyRecord own = folder.read();
+        URI client = chain.inSync(own.chain())
+                .orElseThrow(() ->
+                        obstacle("Its execution client is down or syncing.", "Start it, or let it finish. " + GOES_ON));
+        TokenExchange.Answer<JoinOffer> answer = new TokenExchange(options, folder).call(JoinClient::describe);
+        JoinOffer offer = answer.value();
+        if (offer.party() == own.party()) {
+            throw obstacle(other + " has this party's number.", "Correct --other.");
+        }
+        if (loss.leavesRows() && offer.block().number() <= head) {
+            throw obstacle("That party is no further.", "If it is stuck too, both parties need a new snapshot.");
+        }
+        JoinedSnapshot snapshot = new JoinedSnapshot(other, answer.token(), Optional.of(client), commands, progress);
+        snapshot.requireOnChain(offer.block(), client);
+        requireRoom(offer.matrixBytes(), own);
+        return Optional.of(() -> {
+            progress.say(loss.clause() + ", so the party joins " + other + " again.");
+            rejoins.increment();
+            run(snapshot, rules, loss, head);
+        });
+    }
+
+    private void requireRoom(long matrixBytes, PartyRecord own) throws IOException {
+        if (matrixBytes > own.capacity().rowBytes()) {
+            throw obstacle(
+                    "That party's snapshot exceeds this one's memory.",
+                    "Start it with more "
+                            + (own.capacity().isOnGpu() && matrixBytes > own.gpuBytes() ? "GPU memory." : "--memory."));
+        }
+        long fetched = Files.exists(folder.unverified())
+                ? FileUtils.sizeOfDirectory(folder.unverified().toFile())
+                : 0;
+        RejoinRules.requireDisk(matrixBytes, Files.getFileStore(folder.root()).getUsableSpace() + fetched);
+    }
+
+    private void run(JoinedSnapshot snapshot, RejoinRules rules, Loss loss, long head)
+            throws IOException, InterruptedException {
+        if (!fetch(snapshot)) {
+            progress.say("The party has recovered by itself, and needs no snapshot.");
+            return;
+        }
+        try {
+            Manifest offered = SnapshotDirectory.open(snapshot.fetched()).manifest();
+            rules.requireOwnSchedule(offered);
+            RejoinRules.requireRecent(offered, loss, head);
+            requireRoom(offered.matrixBytes(), folder.read());
+            servers.stop();
+            snapshot.verify().ifPresent(why -> {
+                throw snapshot.refusal(why)
+                        .advising("Tell the other operator. The party keeps its data, and tries again later.");
+            });
+        } catch (MorphogenException e) {
+            // A block that the execution client lacks must not be offered to it for ever either.
+            if (e.reason() == FailureReason.SNAPSHOT_INVALID || e.reason() == FailureReason.SETTINGS_INVALID) {
+                WorkFolder.remove(folder.unverified());
+            }
+            throw e;
+        }
+        DurableFile.move(snapshot.fetched(), folder.rejoined());
+    }
+
+    /** Returns false if the fetch was cancelled. */
+    private boolean fetch(JoinedSnapshot snapshot) throws IOException, InterruptedException {
+        fetching.set(true);
+        try {
+            snapshot.fetch();
+        } catch (IOException | MorphogenException e) {
+            if (fetching.getAndSet(false)) {
+                throw e;
+            }
+        }
+        return fetching.getAndSet(false);
+    }
+
+    boolean isFetching() {
+        return fetching.get();
+    }
+
+    /** Ends a fetch that runs. Any thread may call this. */
+    void cancel() {
+        if (fetching.getAndSet(false)) {
+            commands.stop();
+        }
+    }
+
+    private static MorphogenException obstacle(String cause, String remedy) {
+        return FailureReason.UNAVAILABLE.because(cause).advising(remedy);
+    }
+}

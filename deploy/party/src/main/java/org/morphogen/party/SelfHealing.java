@@ -1,0 +1,137 @@
+package org.morphogen.party;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
+
+/** Runs {@link Healing} and the exchange of tokens beside a party's servers. Thread-safe. */
+final class SelfHealing implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private final PartyOptions options;
+    private final PartyFolder folder;
+    private final PartyServers servers;
+    private final PartyProgress progress;
+    private final AdminRemedies remedies;
+    private final Rejoin rejoin;
+    private final Healing healing;
+    private final ClosingStack tasks = new ClosingStack(_ -> {});
+
+    /** Holds nothing, so that no step acts on a status from before its own remedy. */
+    private final BlockingQueue<Optional<PartyStatus>> statuses = new SynchronousQueue<>();
+
+    SelfHealing(
+            PartyOptions options,
+            SnapshotCommands commands,
+            PartyServers servers,
+            AdminSettings admin,
+            PartyProgress progress,
+            MeterRegistry metrics) {
+        this.options = options;
+        this.folder = commands.folder();
+        this.servers = servers;
+        this.progress = progress;
+        this.rejoin = new Rejoin(options, commands, servers, progress, metrics);
+        this.remedies = new AdminRemedies(admin, progress);
+        this.healing = new Healing(remedies, rejoin, progress::warnOnce, MonotonicClock.SYSTEM);
+    }
+
+    void start() {
+        tasks.add(PeriodicTask.start("healing", MonotonicClock.SYSTEM, INTERVAL, this::step));
+        if (options.other().isPresent() && !options.noRejoin) {
+            TokenExchange exchange = new TokenExchange(options, folder);
+            if (Files.exists(folder.paired()) && exchange.tokens().isEmpty()) {
+                progress.warnOnce(
+                        "The party lacks the other's join token, so it could not rejoin after a loss. It gets that once both run this release,"
+                                + " and either has --token-file with a copy of the other's file join-token.");
+            }
+            tasks.add(PeriodicTask.start(
+                    "tokens", MonotonicClock.SYSTEM, Duration.ZERO, () -> Thread.sleep(exchange.send())));
+        }
+    }
+
+    /** Takes the status of a party that has served, and never waits for a rejoin. */
+    void observe(Optional<PartyStatus> status) {
+        if (status.filter(SelfHealing::isWell).isPresent()) {
+            rejoin.cancel();
+        } else if (rejoin.isFetching()
+                && status.flatMap(Loss::of).equals(Optional.of(Loss.RECORDS))
+                && remedies.isNodeReady()) {
+            // The node had a problem while it loaded, and has overcome it.
+            try {
+                remedies.adopt();
+                rejoin.cancel();
+            } catch (MorphogenException e) {
+                progress.warnOnce(String.valueOf(e.getMessage()));
+            }
+        }
+        var _ = statuses.offer(status.filter(_ -> !folder.isFull()));
+    }
+
+    /** Adds what the coordinator does not know. */
+    PartyHealth complete(PartyHealth health) {
+        return servers.areStopped()
+                ? PartyHealth.down(PartyHealth.Code.REJOINING)
+                : health.with(PartyHealth.Code.CANNOT_HEAL, healing.isBlocked());
+    }
+
+    boolean hasStoppedServers() {
+        return servers.areStopped();
+    }
+
+    private static boolean isWell(PartyStatus status) {
+        ServedGeneration serving = status.getView().getServing();
+        return !status.getLeaderId().isEmpty()
+                && status.getView().hasServing()
+                && Loss.of(status).isEmpty()
+                && serving.getStalled().isEmpty()
+                && status.getCondition().getSilentCount() == 0;
+    }
+
+    private void step() throws InterruptedException {
+        Optional<PartyStatus> status = statuses.take();
+        try {
+            if (status.filter(now -> !isWell(now)).isPresent()) {
+                restartFailedEngine();
+            }
+            healing.step(status);
+            if (servers.areStopped()) {
+                progress.phase("Starting the servers again.");
+                servers.start();
+            } else if (status.filter(now -> isWell(now) && now.getCondition().hasCommonBlock())
+                    .isPresent()) {
+                WorkFolder.remove(folder.unverified());
+            }
+        } catch (IOException e) {
+            progress.warnOnce("The party cannot use its files: " + e + ".");
+        }
+    }
+
+    /** Only a new process can use a GPU again, and it loads the rows from disk. */
+    private void restartFailedEngine() throws InterruptedException {
+        Optional<String> fault = remedies.engineFault();
+        if (fault.isPresent()) {
+            progress.say("warning: The party restarts its node, which reports: " + fault.get());
+            servers.restartNode();
+            // The coordinator may still have the old process's report.
+            Thread.sleep(Healing.CONFIRMATION);
+        }
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}

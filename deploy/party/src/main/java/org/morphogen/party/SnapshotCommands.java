@@ -1,0 +1,42 @@
+package org.morphogen.party;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.coordinator.admin.cli.ExitCode;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+
+/** Runs {@code morphogen snapshot} in a process of its own, which returns its large heap when it ends. */
+record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
+    Supervisor.Exit run(Optional<URI> client, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("snapshot"));
+        command.addAll(List.of(arguments));
+        if (client.isPresent()) {
+            // The URL may hold a password, and every user can read a command line.
+            command.add("@"
+                    + DurableFile.writePrivate(
+                            folder.run().resolve("snapshot.args"), "\"--ethereum-node=" + client.get() + "\"\n"));
+        }
+        // A build may wait for a named pipe for as long as it likes.
+        return arguments[0].equals("build")
+                ? supervisor.run(command)
+                : supervisor.runWatched(command, MonotonicClock.SYSTEM);
+    }
+
+    void stop() {
+        supervisor.stop("snapshot");
+    }
+
+    /** Fails with the command's own message unless it has succeeded. */
+    static void requireDone(String step, Supervisor.Exit exit) {
+        if (exit.code() != ExitCode.OK) {
+            throw (exit.code() == ExitCode.USAGE ? FailureReason.SETTINGS_INVALID : FailureReason.UNAVAILABLE)
+                    .because(step + " has stopped: " + exit.error())
+                    .advising("What is done is kept, and the same command resumes.");
+        }
+    }
+}

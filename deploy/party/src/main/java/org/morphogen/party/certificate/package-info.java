@@ -1,0 +1,5 @@
+/** Inspects the certificates that clients see. */
+@NullMarked
+package org.morphogen.party.certificate;
+
+import org.jspecify.annotations.NullMarked;

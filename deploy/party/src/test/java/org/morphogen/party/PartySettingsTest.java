@@ -1,0 +1,138 @@
+package org.morphogen.party;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.NodeSettings;
+import org.morphogen.server.listener.ListenerSettings;
+import org.morphogen.settings.SettingsFile;
+import org.morphogen.transport.Endpoint;
+import picocli.CommandLine;
+
+class PartySettingsTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void bothServersListenOnLoopbackAndAdvertiseTheOnePort() throws IOException {
+        write("--ethereum-node=http://spare:8545");
+
+        for (ListenerSettings server : List.of(coordinator(), node())) {
+            assertThat(server.party()).isEqualTo(1);
+            assertThat(List.of(
+                            server.listen(),
+                            server.clients().orElseThrow().listen(),
+                            server.web().orElseThrow().listen()))
+                    .allMatch(Endpoint::isLoopback);
+            assertThat(List.of(
+                            server.clients().orElseThrow().advertise(),
+                            server.web().orElseThrow().advertise()))
+                    .containsOnly(Optional.of(new Endpoint("pir.b.example", 443)));
+        }
+        assertThat(coordinator().spareEthereumNodes()).hasSize(1);
+        assertThat(coordinator().otherParty().orElseThrow().blockArchives())
+                .containsExactly(new Endpoint("pir.a.example", 443));
+        assertThat(Files.getPosixFilePermissions(folder.resolve("coordinator.yaml")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void furtherSettingsStayAsTyped() throws IOException {
+        write(
+                "--set=node.zone=no: #010",
+                "--set=coordinator.replicas=2",
+                "--set=coordinator.accessLists=false",
+                "--set=node.web.origins=[https://a.example, https://b.example]");
+
+        assertThat(node().zone()).contains("no: #010");
+        assertThat(node().web().orElseThrow().origins()).containsExactly("https://a.example", "https://b.example");
+        assertThat(coordinator().replicas()).isEqualTo(2);
+        assertThat(coordinator().accessLists()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--set=engine=cuda, node.KEY=VALUE",
+        "--set=node.engin=cuda, engine",
+        "--set=node.clients.listen=0.0.0.0:1, is set already",
+        "--set=node.party.x=1, no such key",
+        "--state=x, exclude each other",
+        "--other=pir.b.example, own name",
+        "--certificate=x, go together"
+    })
+    void mistakesAreNamed(String option, String cause) {
+        assertThatThrownBy(() -> write(option))
+                .isInstanceOf(MorphogenException.class)
+                .hasMessageContaining(cause);
+    }
+
+    @Test
+    void theServiceAndComposeHaveValidOptionsAndAcceptNoTerms() throws IOException {
+        String[] compose = new YAMLMapper()
+                .readTree(Path.of("../compose-party.yaml").toFile())
+                .at("/services/party/command")
+                .valueStream()
+                .skip(1)
+                .map(JsonNode::asText)
+                .toArray(String[]::new);
+
+        for (PartyOptions options : List.of(options(compose), options("@../src/release/examples/party.args"))) {
+            assertThat(options.name().endpoint()).isEqualTo(new Endpoint("pir.a.example", 443));
+            assertThat(options.acceptsTerms).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, '', --join=pir.a.example, cannot join",
+        "true, '', --state=x, takes no --state",
+        "false, '', --ethereum-node=http://geth:8545, trial without a chain",
+        "false, 1, --state=x, needs its --ethereum-node"
+    })
+    void aFolderKeepsItsKindOfParty(boolean joined, String chain, String option, String cause) {
+        assertThatThrownBy(() -> options(option).requireSameKind(new PartyRecord(0, joined, chain, 0, 0, true)))
+                .hasMessageContaining(cause);
+    }
+
+    static PartyOptions options(String... arguments) {
+        PartyOptions options = CommandLine.populateCommand(new PartyOptions(), arguments);
+        options.check();
+        return options;
+    }
+
+    private void write(String... more) throws IOException {
+        PartyOptions options = options(Stream.concat(
+                        Stream.of("--domain=pir.b.example", "--join=pir.a.example", "--ethereum-node=http://geth:8545"),
+                        Stream.of(more))
+                .toArray(String[]::new));
+        new PartySettings(
+                        options,
+                        new PartyFolder(folder),
+                        1,
+                        new Capacity(PartyRecord.NEW.capacity().memoryFor(1 << 30), 0, 0))
+                .write(folder, "A test.");
+    }
+
+    private CoordinatorSettings coordinator() {
+        return SettingsFile.load(folder.resolve("coordinator.yaml"), CoordinatorSettings.class);
+    }
+
+    private NodeSettings node() {
+        return SettingsFile.load(folder.resolve("node.yaml"), NodeSettings.class);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.morphogen.party.acme;
+
+import org.jspecify.annotations.NullMarked;

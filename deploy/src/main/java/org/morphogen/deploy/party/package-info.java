@@ -1,5 +1,0 @@
-/** Runs a whole party as one service: sets it up, supervises its servers, and keeps its public port open. */
-@NullMarked
-package org.morphogen.deploy.party;
-
-import org.jspecify.annotations.NullMarked;

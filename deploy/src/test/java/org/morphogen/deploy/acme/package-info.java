@@ -1,4 +1,0 @@
-@NullMarked
-package org.morphogen.deploy.acme;
-
-import org.jspecify.annotations.NullMarked;
