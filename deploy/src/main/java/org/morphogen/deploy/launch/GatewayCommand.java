@@ -165,7 +165,7 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--folder",
             paramLabel = "DIR",
             description = "Folder for your transactions, cached reads, contract code and checkpoints. Default:"
-                    + " morphogen in XDG_CACHE_HOME, or else ~/.cache/morphogen.")
+                    + " ~/.cache/morphogen.")
     private Path folder = Path.of(System.getProperty("user.home"), ".cache", "morphogen");
 
     @Option(
