@@ -22,6 +22,7 @@ final class ArchitectureTest {
                     "org.morphogen.coordinator..",
                     "org.morphogen.deploy..",
                     "org.morphogen.server..",
+                    "org.morphogen.runtime..",
                     "org.apache..");
 
     @ArchTest

@@ -45,13 +45,15 @@ class ArchitectureTest {
                     "org.morphogen.coordinator..",
                     "org.morphogen.client..",
                     "org.morphogen.server..",
+                    "org.morphogen.runtime..",
                     "org.morphogen.gateway..",
+                    "org.morphogen.party..",
                     "org.morphogen.deploy..");
 
     @ArchTest
     static final ArchRule SERVER_LIBRARY_KNOWS_ONLY_PROTO = noClasses()
             .that()
-            .resideInAPackage("org.morphogen.server..")
+            .resideInAnyPackage("org.morphogen.server..", "org.morphogen.runtime..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -59,7 +61,32 @@ class ArchitectureTest {
                     "org.morphogen.coordinator..",
                     "org.morphogen.client..",
                     "org.morphogen.gateway..",
+                    "org.morphogen.party..",
                     "org.morphogen.deploy..");
+
+    @ArchTest
+    static final ArchRule WALLETS_NEED_NO_SERVER_LIBRARY = noClasses()
+            .that()
+            .resideInAnyPackage("org.morphogen.runtime..", "org.morphogen.gateway..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.morphogen.server..");
+
+    @ArchTest
+    static final ArchRule PARTY_KNOWS_NO_WALLET_AND_NO_DEMO = noClasses()
+            .that()
+            .resideInAPackage("org.morphogen.party..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.morphogen.client..", "org.morphogen.gateway..", "org.morphogen.deploy..");
+
+    @ArchTest
+    static final ArchRule INGRESS_KNOWS_NEITHER_SERVER = noClasses()
+            .that()
+            .resideInAPackage("org.morphogen.party.ingress..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.morphogen.node..", "org.morphogen.coordinator..");
 
     @ArchTest
     static final ArchRule GATEWAY_KNOWS_NO_PARTY_PROCESS = noClasses()
@@ -67,7 +94,11 @@ class ArchitectureTest {
             .resideInAPackage("org.morphogen.gateway..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.morphogen.node..", "org.morphogen.coordinator..", "org.morphogen.deploy..");
+            .resideInAnyPackage(
+                    "org.morphogen.node..",
+                    "org.morphogen.coordinator..",
+                    "org.morphogen.party..",
+                    "org.morphogen.deploy..");
 
     @ArchTest
     static final ArchRule CONTRACT_LISTS_KNOW_ONLY_RPC_OF_THE_GATEWAY = noClasses()
@@ -92,7 +123,11 @@ class ArchitectureTest {
             .resideInAPackage("org.morphogen.node..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.morphogen.coordinator..", "org.morphogen.client..", "org.morphogen.deploy..");
+            .resideInAnyPackage(
+                    "org.morphogen.coordinator..",
+                    "org.morphogen.client..",
+                    "org.morphogen.party..",
+                    "org.morphogen.deploy..");
 
     @ArchTest
     static final ArchRule COORDINATOR_KNOWS_ONLY_PROTO = noClasses()
@@ -100,7 +135,11 @@ class ArchitectureTest {
             .resideInAPackage("org.morphogen.coordinator..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.morphogen.node..", "org.morphogen.client..", "org.morphogen.deploy..");
+            .resideInAnyPackage(
+                    "org.morphogen.node..",
+                    "org.morphogen.client..",
+                    "org.morphogen.party..",
+                    "org.morphogen.deploy..");
 
     @ArchTest
     static final ArchRule CLIENT_KNOWS_ONLY_PROTO_AND_NO_ZOOKEEPER = noClasses()
@@ -111,8 +150,10 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "org.morphogen.node..",
                     "org.morphogen.coordinator..",
+                    "org.morphogen.party..",
                     "org.morphogen.deploy..",
                     "org.morphogen.server..",
+                    "org.morphogen.runtime..",
                     "org.apache.zookeeper..",
                     "org.apache.curator..");
 
@@ -135,6 +176,7 @@ class ArchitectureTest {
                     "org.morphogen.transport..",
                     "org.morphogen.settings..",
                     "org.morphogen.server..",
+                    "org.morphogen.runtime..",
                     "org.morphogen.protocol..",
                     "io.grpc..");
 
