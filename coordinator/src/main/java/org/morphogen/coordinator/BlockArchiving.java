@@ -46,7 +46,7 @@ final class BlockArchiving implements AutoCloseable {
     private final RemoteArchives otherParty;
     private Optional<BlockArchiver> archiver = Optional.empty();
 
-    /** Opens the archive, unless the settings turn it off or name no Ethereum node; fails with STORAGE_FAILED. */
+    /** Opens the archive, unless the settings turn it off or name no execution client; fails with STORAGE_FAILED. */
     BlockArchiving(CoordinatorSettings settings, Membership membership) {
         this.settings = settings;
         this.membership = membership;
@@ -61,7 +61,7 @@ final class BlockArchiving implements AutoCloseable {
     }
 
     /**
-     * Returns where the party's followers find blocks, beside the Ethereum nodes. Fails with SETTINGS_INVALID if the
+     * Returns where the party's followers find blocks, beside the execution clients. Fails with SETTINGS_INVALID if the
      * other party's coordinators cannot be called with these settings.
      */
     BlockSources sources() {
@@ -144,7 +144,8 @@ final class BlockArchiving implements AutoCloseable {
                 settings.keepBlocks().toHours() / HOURS_OF_A_GIGABYTE,
                 settings.snapshots().toFile().getUsableSpace() / 1_000_000_000));
         archiver = archive.flatMap(own -> settings.chain().openNodes().map(nodes -> {
-            // The other coordinators are always asked, so that they do not all make the Ethereum node trace each block.
+            // The other coordinators are always asked, so that they do not all make the execution client trace each
+            // block.
             BlockSources places = new BlockSources(List.of(own, this::fromParty), List.of(), List.of(), own::share);
             return new BlockArchiver(own, places, nodes, Comparators.max(settings.keepBlocks(), LONGEST_WINDOW), pause);
         }));

@@ -41,15 +41,15 @@ import org.morphogen.transport.TlsSettings;
  * @param probe the lookups by which this coordinator finds out what clients get
  * @param maxBlockAge the age from which wallets refuse a block; zero for none
  * @param retiredGenerationGrace how long a generation is still answered after the next one is served
- * @param loadTimeout how long a node that loads a generation may get nothing more of it
+ * @param loadTimeout how long a node that loads a generation may make no progress
  * @param admission which nodes get something to hold
  * @param healAfter how long a node may be away, or take no blocks, before others get its chunks
  * @param quietHours when backups and moves that can wait may begin; at any time if empty
  * @param compareEvery pause between two comparisons of the replicas; zero for never
- * @param ethereumNode address of the Ethereum node that blocks come from; may contain a password
+ * @param ethereumNode address of the execution client that blocks come from; may contain a password
  * @param spareEthereumNodes addresses of others, for when that one fails
  * @param accessLists whether blocks are read from their access lists, where they have one
- * @param blockFile recorded blocks to follow; with an Ethereum node too, for as long as the file has newer blocks
+ * @param blockFile recorded blocks to follow; with an execution client too, for as long as the file has newer blocks
  * @param keepBlocks how long what blocks changed is kept, so that a party that was down can catch up; zero for never
  * @param joinToken file with the token that permits a join
  * @param backups where the party is backed up, if it is
@@ -254,7 +254,7 @@ public record CoordinatorSettings(
         return quietHours.map(hours -> hours.include(Instant.now())).orElse(true);
     }
 
-    /** Returns a text without the address of the Ethereum node, which may contain a password. */
+    /** Returns a text without the address of the execution client, which may contain a password. */
     @Override
     public String toString() {
         return "CoordinatorSettings[" + coordinatorId + " of party " + party + "]";

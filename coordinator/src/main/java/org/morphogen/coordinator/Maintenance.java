@@ -136,7 +136,7 @@ final class Maintenance implements AutoCloseable {
                 this::load,
                 followsChain,
                 settledAfter(),
-                // Without a look at the other party, the old generation could end before that party has the next one.
+                // Without the other party's view, the old generation could end before that party has the next one.
                 // But one that waits for a join must keep to the schedule by which the joining party will renew.
                 followsChain
                         && (settings.otherParty().isPresent()
@@ -208,7 +208,7 @@ final class Maintenance implements AutoCloseable {
         return renewal;
     }
 
-    /** Returns how far all of it is. */
+    /** Returns the state of all maintenance tasks. */
     MaintenanceState state() {
         Optional<TableLoad> load =
                 cluster.view().known().flatMap(view -> load(view.getServing().getGeneration()));

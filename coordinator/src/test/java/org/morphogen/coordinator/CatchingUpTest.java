@@ -427,7 +427,7 @@ class CatchingUpTest {
     }
 
     /**
-     * Makes the Ethereum node refuse traces of the blocks after {@code block}, up to block 40. The served generation
+     * Makes the execution client refuse traces of the blocks after {@code block}, up to block 40. The served generation
      * needs only later ones.
      */
     private void haltAt(long block) {

@@ -131,7 +131,8 @@ public final class TestParty implements AutoCloseable {
     }
 
     /**
-     * Makes coordinators that start from now on follow that Ethereum node, and nodes read the snapshots that they hold.
+     * Makes coordinators that start from now on follow that execution client, and nodes read the snapshots that they
+     * hold.
      */
     public void follow(URI node, int window) {
         ethereumNode = Optional.of(node.toString());

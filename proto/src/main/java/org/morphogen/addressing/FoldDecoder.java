@@ -4,9 +4,10 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Gets rows out of the answers to {@link Folds}. An answer is a polynomial with P bytes as coefficients, and rotating multiplies
- * it by a power of x. Modulo 1 + x + ... + x^(P-1), the answers of a fold are a Vandermonde system, which is solved as by Björck
- * and Pereyra. The number of steps depends on sizes alone.
+ * Gets rows out of the answers to {@link Folds}. An answer is a polynomial with P bytes as coefficients, and rotating
+ * multiplies it by a power of x. Modulo 1 + x + ... + x^(P-1), the answers of a fold are a Vandermonde system, which is
+ * solved as by Björck and Pereyra ("Solution of Vandermonde Systems of Equations", 1970). The number of steps depends
+ * on sizes alone.
  */
 public final class FoldDecoder {
     private FoldDecoder() {}
@@ -61,13 +62,17 @@ public final class FoldDecoder {
         return wrongBits;
     }
 
+    /** Solves in place. On entry, sums[i] is the sum over all rows j of x^(i * rotations[j]) times row j. */
     private static void solve(byte[][] sums, int[] rotations) {
         int last = sums.length - 1;
+        // Forward elimination: each step cancels its row from all later sums, which leaves a triangular system.
         for (int step = 0; step < last; step++) {
             for (int i = last; i > step; i--) {
                 addRotated(sums[i], sums[i - 1], rotations[step]);
             }
         }
+        // Back substitution: divide out the factors x^a + x^b that elimination introduced, and cancel the later
+        // rows from each sum, until sums[i] is row i.
         for (int step = last - 1; step >= 0; step--) {
             for (int i = step + 1; i <= last; i++) {
                 sums[i] = divided(sums[i], rotations[i], rotations[i - step - 1]);

@@ -4,8 +4,8 @@ import org.morphogen.hash.Bytes32;
 
 /**
  * The schema of account rows of 32 bytes: 8 for the tag, 12 for the balance, 6 for the nonce and 6 for the seal. The
- * highest bit of the nonce's bytes says that the account has code. The key is the Keccak-256 hash of the address, because
- * that is all that Ethereum nodes keep of it.
+ * highest bit of the nonce's bytes says that the account has code. The key is the Keccak-256 hash of the address,
+ * because that is all that execution clients keep of it.
  */
 public record Account32() implements RowSchema {
     /** Name of this schema. */

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Leaves of one trie in ascending order of their keys. They lie one behind the other in two arrays, since hundreds of
- * millions pass through here when a trie is built. Not thread-safe.
+ * Leaves of one trie in ascending order of their keys. They are packed in two arrays, since hundreds of millions pass
+ * through here when a trie is built. Not thread-safe.
  */
 public final class Leaves implements Subtrie {
     private static final int KEY_BYTES = Bytes32.LENGTH;

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import org.morphogen.rlp.Rlp;
 
-/** Writes entries of a geth node's database in the format of {@code geth db export}. Not thread-safe. */
+/** Writes entries of geth's database in the format of {@code geth db export}. Not thread-safe. */
 public final class ExportWriter {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final byte[] ADD = Rlp.string(new byte[0]);

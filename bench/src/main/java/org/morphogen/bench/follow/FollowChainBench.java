@@ -314,14 +314,14 @@ public final class FollowChainBench implements AutoCloseable {
      *
      * @param accounts number of accounts that each block changes
      * @param slots number of storage slots that each block changes
-     * @return as the baseline, the time to fetch the same block from the Ethereum node without any processing
+     * @return as the baseline, the time to fetch the same block from the execution client without any processing
      */
     public Iterations blocksToHead(int accounts, int slots, int warmUps, int rounds) throws Exception {
         List<Long> fetchNanos = new ArrayList<>();
         List<Long> headNanos = new ArrayList<>();
         for (int round = -warmUps; round < rounds; round++) {
             GeneratedChain.Block block = chain.next(accounts, slots);
-            // Pauses for a random time, so that blocks arrive at any time between two polls of the Ethereum node.
+            // Pauses for a random time, so that blocks arrive at any time between two polls of the execution client.
             Thread.sleep(random.nextInt(MAX_PAUSE_MILLIS));
             long begin = System.nanoTime();
             awaitHead(ethereum.publish(block));

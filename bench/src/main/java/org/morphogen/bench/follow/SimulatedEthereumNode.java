@@ -22,7 +22,7 @@ import org.morphogen.bench.follow.GeneratedChain.Block;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** A simulated Ethereum node: a JSON-RPC server on loopback that serves made blocks. Thread-safe. */
+/** A simulated execution client: a JSON-RPC server on loopback that serves made blocks. Thread-safe. */
 final class SimulatedEthereumNode implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int STORAGE_CALLS = 23;

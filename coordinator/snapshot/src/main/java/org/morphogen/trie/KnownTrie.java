@@ -16,7 +16,7 @@ import org.morphogen.hash.Bytes32;
  * it, once. Several threads may open pieces at once, but not while others are read.
  */
 final class KnownTrie {
-    /** A prefix hardly ever gets a branch by chance where prefixes of its length weigh this part of the limit. */
+    /** A prefix hardly ever gets a branch by chance if prefixes of its length weigh the limit divided by this. */
     private static final int UNEVENNESS = 3;
 
     private final TrieKind kind;

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What administrators have changed, in ZooKeeper: the newest 500 calls at all coordinators of the party. Writes in the
- * background, so that no change has to wait for its record; what cannot be written stands in the log alone. Thread-safe.
+ * background, so that no change has to wait for its record; what cannot be written appears only in the log.
+ * Thread-safe.
  */
 public final class ChangeHistory implements AutoCloseable {
     private static final int MAX_CHANGES = 500;
@@ -71,7 +72,7 @@ public final class ChangeHistory implements AutoCloseable {
         });
     }
 
-    /** Takes a change back that was refused, since somebody else has to make it. */
+    /** Removes the record of a change that was refused because the leader has to make it. */
     void remove(ChangeRecord change) {
         later(() -> delete(change.name()));
     }

@@ -45,7 +45,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
  * @param coordinatorId id of this coordinator
  * @param connected whether this coordinator has a connection to ZooKeeper
  * @param leads whether this coordinator leads
- * @param newestBlock number of the newest block of the party's Ethereum node; empty if unknown
+ * @param newestBlock number of the newest block of the party's execution client; empty if unknown
  * @param replicas number of replicas of each chunk that the settings ask for
  * @param admissions which nodes may get something
  * @param otherParty reads the other party's cluster view

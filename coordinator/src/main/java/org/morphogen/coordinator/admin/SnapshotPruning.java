@@ -68,7 +68,7 @@ final class SnapshotPruning {
         List<SnapshotDirectory> over = all.stream()
                 .filter(snapshot -> !needed.contains(digest(snapshot)))
                 .filter(snapshot -> !Renewal.makes(snapshot.folder()))
-                // To delete a link would make no room.
+                // Deleting a symbolic link would free no space.
                 .filter(snapshot -> !Files.isSymbolicLink(snapshot.folder()))
                 .sorted(NEWEST_FIRST)
                 .skip(request.getKeep())

@@ -30,7 +30,7 @@ import org.morphogen.server.zookeeper.ClusterPaths;
  * @param replicas number of replicas of each chunk
  * @param admission which nodes may get something
  * @param chain the chain that the party follows, if any
- * @param blocks where the chain's blocks may be, beside the Ethereum nodes
+ * @param blocks where the chain's blocks may be, beside the execution clients
  * @param codeLimit how long code can be on that chain
  * @param changeLists the change lists of its newest blocks
  * @param chainFacts what the execution clients tell of it

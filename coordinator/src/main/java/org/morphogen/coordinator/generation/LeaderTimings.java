@@ -16,8 +16,8 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
  * @param awayTimeout how long a node may be unreachable before a publication replaces it or fails
  * @param problemTimeout how long a node may report a problem before a publication replaces it or fails
  * @param retiredGrace how long an earlier generation is still held after a newer one is served
- * @param loadTimeout how long a node that loads a generation may get nothing more of it, before a publication replaces it
- *     or fails
+ * @param loadTimeout how long a node that loads a generation may make no progress, before a publication replaces it or
+ *     fails
  * @param healAfter how long a node may be away, or take no blocks, before others get its chunks
  * @param formerGrace how long a node keeps chunks that others have taken over, for clients that still ask it
  * @param otherPartyTimeout how long the other party's last view counts without a new one

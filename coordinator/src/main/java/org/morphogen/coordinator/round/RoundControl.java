@@ -138,7 +138,7 @@ public final class RoundControl implements AutoCloseable {
         }
     }
 
-    /** Returns the number of records; fails if they are no records, or too many. */
+    /** Returns the number of records; fails if they are malformed, or too many. */
     private int records(RoundRecord round, long bytes) {
         int recordBytes = RoundRecords.HANDLE_BYTES + round.plan().rowBytes();
         if (bytes % recordBytes != 0) {
@@ -290,7 +290,7 @@ public final class RoundControl implements AutoCloseable {
         Stream.ofNullable(keepers.get(id)).forEach(RoundKeeper::wake);
     }
 
-    /** Stops to look after the rounds. They go on at their nodes. */
+    /** Stops managing the rounds. They continue at their nodes. */
     @Override
     public void close() {
         keepers.values().forEach(RoundKeeper::close);

@@ -157,7 +157,7 @@ final class RoundKeeper implements Runnable {
         }
     }
 
-    /** Notes that what a node does not lack is not lost: its disk may have come back. */
+    /** Clears the lost mark of the publications that a node has: its disk may have come back. */
     private void noteKept(RoundRecord round, HoldRoundResponse response) {
         List<String> lacking = response.getLackingList().stream()
                 .map(sha256 -> Bytes32.of(sha256.toByteArray()).hex())

@@ -19,8 +19,9 @@ import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.PartyName;
 
 /**
- * Replaces a party's data with the other party's snapshot, verified against the own execution client. The servers run
- * during the fetch, so that the party may still heal otherwise. They stop for the verification, which needs their memory.
+ * Replaces a party's data with the other party's snapshot, verified against its own execution client. The servers run
+ * during the fetch, so that the party may still heal otherwise. They stop for the verification, which needs their
+ * memory.
  */
 final class Rejoin implements Healing.LastResort {
     private static final String GOES_ON = "The party then goes on by itself.";

@@ -11,8 +11,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.transport.Endpoint;
 
 /**
- * Chooses and opens the chain that the demo's parties follow: a live Ethereum node or recorded blocks. One thread opens
- * the chain; any thread may close.
+ * Chooses and opens the chain that the demo's parties follow: a live execution client or recorded blocks. One thread
+ * opens the chain; any thread may close.
  */
 final class ChainChoice implements AutoCloseable {
     private static final Duration INSTALL_TIME = Duration.ofSeconds(20);
@@ -25,9 +25,9 @@ final class ChainChoice implements AutoCloseable {
 
     /** Which chain the user wants the demo to follow. */
     enum ChainMode {
-        /** A live Ethereum node if one can be started, otherwise recorded blocks. */
+        /** A live execution client if one can be started, otherwise recorded blocks. */
         AUTO,
-        /** A live Ethereum node; the demo fails if none can be started. */
+        /** A live execution client; the demo fails if none can be started. */
         LIVE,
         /** Blocks that were recorded before. */
         RECORDED;
@@ -42,14 +42,14 @@ final class ChainChoice implements AutoCloseable {
     /**
      * The chain that was opened for the demo.
      *
-     * @param why why no live Ethereum node could be used; empty if one is used or none was wanted
+     * @param why why no live execution client could be used; empty if one is used or none was wanted
      */
     record Chosen(DemoChain chain, String why) {}
 
     /**
      * Prepares the choice; opens nothing yet.
      *
-     * @param anvil path of anvil, the program of the Ethereum node; if empty, npm installs it
+     * @param anvil path of anvil, the execution client; if empty, npm installs it
      * @param geth path of geth, which is tried first
      * @param notice hears why geth is not used after all
      */
@@ -68,10 +68,10 @@ final class ChainChoice implements AutoCloseable {
 
     /**
      * Opens the chain within seconds, even if the network hangs. Fails with UNAVAILABLE if the user insists on a live
-     * Ethereum node and none can be started.
+     * execution client and none can be started.
      *
      * @param folder folder for the chain's files
-     * @param listen supplies the loopback endpoint for a live node
+     * @param listen supplies the loopback endpoint for a live execution client
      */
     Chosen open(Path folder, Supplier<Endpoint> listen) {
         if (mode == ChainMode.RECORDED) {
@@ -95,7 +95,7 @@ final class ChainChoice implements AutoCloseable {
         }
     }
 
-    /** Aborts the installation of an Ethereum node for which {@link #open} waits. */
+    /** Aborts the installation of an execution client for which {@link #open} waits. */
     @Override
     public void close() {
         install.close();

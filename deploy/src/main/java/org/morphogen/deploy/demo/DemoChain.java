@@ -22,11 +22,11 @@ interface DemoChain extends AutoCloseable {
     /** Returns a description of the chain for the demo's output. */
     String description();
 
-    /** Returns the live Ethereum node that makes the blocks, if there is one. */
+    /** Returns the live execution client that makes the blocks, if there is one. */
     Optional<LiveNode> node();
 
     /**
-     * A live Ethereum node.
+     * A live execution client.
      *
      * @param url address of its JSON-RPC interface
      * @param pid id of its process
@@ -53,21 +53,21 @@ interface DemoChain extends AutoCloseable {
     List<String> changed();
 
     /**
-     * Returns an account's balance in wei after a block, as the Ethereum node reports it; empty if the account does not
-     * exist.
+     * Returns an account's balance in wei after a block, as the execution client reports it; empty if the account does
+     * not exist.
      */
     Optional<BigInteger> balance(String address, long block);
 
     /** Returns the token contract, which the first block after {@link #base} creates, and somebody who receives tokens. */
     DemoToken token();
 
-    /** Returns the word in a contract's storage slot after a block, as the Ethereum node reports it. */
+    /** Returns the word in a contract's storage slot after a block, as the execution client reports it. */
     Bytes32 word(String contract, Bytes32 slot, long block);
 
     /** Returns the headers of this chain, against which the demo's client checks proofs. */
     HeaderSource headers();
 
-    /** Fails with UNAVAILABLE if the Ethereum node has stopped making blocks before the chain's last one. */
+    /** Fails with UNAVAILABLE if the execution client has stopped making blocks before the chain's last one. */
     void requireHealthy();
 
     @Override

@@ -75,7 +75,7 @@ final class DemoPrinter {
                 nodesPerParty);
     }
 
-    /** Prints which chain both parties follow, and why it is not a live Ethereum node if the user wanted one. */
+    /** Prints which chain both parties follow, and why it is not a live execution client if the user wanted one. */
     void printChain(ChainChoice.Chosen chosen) {
         String process =
                 chosen.chain().node().map(node -> " (" + node.pid() + ")").orElse("");

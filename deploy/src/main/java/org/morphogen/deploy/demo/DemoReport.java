@@ -37,8 +37,8 @@ record DemoReport(
      * The chain that both parties follow in the demo.
      *
      * @param what description of the chain
-     * @param why why no live Ethereum node could be used; empty if one is used or none was wanted
-     * @param node live node that makes the blocks, if there is one
+     * @param why why no live execution client could be used; empty if one is used or none was wanted
+     * @param node live execution client that makes the blocks, if there is one
      */
     record ChainLine(String what, String why, Optional<LiveNode> node) {}
 
@@ -65,14 +65,14 @@ record DemoReport(
      * An account after a block that the parties applied while lookups ran.
      *
      * @param balanceWei decimal; empty if the account does not exist
-     * @param expected whether the answer matches what the Ethereum node reports
+     * @param expected whether the answer matches what the execution client reports
      */
     record ChangedAccount(String address, long blockNumber, Optional<String> balanceWei, boolean expected) {}
 
     /**
      * How many tokens somebody had after a block, according to a proof.
      *
-     * @param expected whether the answer matches what the Ethereum node reports
+     * @param expected whether the answer matches what the execution client reports
      */
     record TokenBalance(String contract, String holder, long blockNumber, String amount, boolean expected) {}
 

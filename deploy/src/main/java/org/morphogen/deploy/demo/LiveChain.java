@@ -20,10 +20,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/**
- * The demo's chain if it comes from a live Ethereum node. Its blocks pay ether and tokens, also to new
- * accounts.
- */
+/** The demo's chain if it comes from a live execution client. Its blocks pay ether and tokens, also to new accounts. */
 final class LiveChain implements DemoChain {
     private static final int BLOCKS = 12;
     private static final int TRANSFERS = 4;

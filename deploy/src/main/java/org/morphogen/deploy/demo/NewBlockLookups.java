@@ -43,7 +43,7 @@ final class NewBlockLookups {
      * Looks one account up again and again until both parties have applied the chain's last block. Returns the
      * account's balance after each block that was observed. Fails with UNAVAILABLE if the last block does not arrive.
      *
-     * <p>Compares the balances with the Ethereum node only after the last block: while anvil makes a block, it may
+     * <p>Compares the balances with the execution client only after the last block: while anvil makes a block, it may
      * already report the balance after that block for the one before.
      */
     List<ChangedAccount> lookUpWhileBlocksArrive() {

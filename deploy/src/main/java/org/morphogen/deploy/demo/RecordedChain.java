@@ -15,7 +15,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The demo's chain if no live Ethereum node is used: blocks that were recorded before and come with this program.
+ * The demo's chain if no live execution client is used: blocks that were recorded before and come with this program.
  * Immutable.
  */
 final class RecordedChain implements DemoChain {

@@ -15,9 +15,9 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
 
 /**
- * A running process of anvil, Foundry's Ethereum node, that starts from mainnet's genesis state. It makes a block only
- * on request and accepts transactions from any account without a signature. It ends with this JVM, even after a crash.
- * Thread-safe.
+ * A running process of anvil, Foundry's execution client, that starts from mainnet's genesis state. It makes a block
+ * only on request and accepts transactions from any account without a signature. It ends with this JVM, even after a
+ * crash. Thread-safe.
  */
 public final class Anvil implements AutoCloseable {
     private static final int HEX = 16;

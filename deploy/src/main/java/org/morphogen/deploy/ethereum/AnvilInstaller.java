@@ -11,7 +11,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.npm.Npm;
 
 /**
- * Installs a fixed version of anvil, an Ethereum node, with npm. npm downloads it from the registry that it is
+ * Installs a fixed version of anvil, an execution client, with npm. npm downloads it from the registry that it is
  * configured for; this program's package-lock.json contains the expected hashes for all supported platforms. All files
  * are in one folder. One thread installs; any thread may close.
  */

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 
-/** Writes mainnet's genesis state in the format of geth's genesis files, which Ethereum nodes read. */
+/** Writes mainnet's genesis state in the format of geth's genesis files, which execution clients read. */
 public final class GenesisFileWriter {
     private static final String GAS_LIMIT = "0x1c9c380";
     private static final int HEX = 16;

@@ -1,4 +1,4 @@
-/** Runs a real Ethereum node on this machine, which starts from mainnet's genesis state. */
+/** Runs a real execution client on this machine, which starts from mainnet's genesis state. */
 @NullMarked
 package org.morphogen.deploy.ethereum;
 

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import org.morphogen.hash.Bytes32;
 
 /**
- * The balances and storage slots that the recorded blocks change, as the recorded Ethereum node reported them. Immutable.
+ * The balances and storage slots that the recorded blocks change, as the recorded execution client reported them.
+ * Immutable.
  */
 public final class RecordedBalances {
     private static final ObjectMapper JSON = new ObjectMapper();

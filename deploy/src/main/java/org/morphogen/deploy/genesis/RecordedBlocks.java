@@ -18,9 +18,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Blocks on top of mainnet's genesis state, recorded from a real Ethereum node with {@code deploy/genesis/record.mjs}.
- * They contain transfers between genesis accounts and to new accounts. The first one creates a token contract, and each
- * later one pays its holder some tokens.
+ * Blocks on top of mainnet's genesis state, recorded from a real execution client with
+ * {@code deploy/genesis/record.mjs}. They contain transfers between genesis accounts and to new accounts. The first one
+ * creates a token contract, and each later one pays its holder some tokens.
  */
 public final class RecordedBlocks {
     /** The block before the first recorded one; its state is that of mainnet's block 0. */

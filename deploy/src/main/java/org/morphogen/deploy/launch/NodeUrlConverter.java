@@ -5,7 +5,7 @@ import java.net.URISyntaxException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the URL of an Ethereum node. The error does not quote it, since it may contain a key. */
+/** Reads the URL of an execution client. The error does not quote it, since it may contain a key. */
 final class NodeUrlConverter implements ITypeConverter<URI> {
     @Override
     public URI convert(String text) {

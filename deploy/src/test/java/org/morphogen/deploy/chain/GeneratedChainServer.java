@@ -21,7 +21,7 @@ import org.morphogen.row.BasicAccount;
 final class GeneratedChainServer implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** How many blocks an ordinary Ethereum node traces. */
+    /** How many blocks an ordinary execution client traces. */
     static final int TRACEABLE_BLOCKS = 128;
 
     private static final String EMPTY_WORD = "\"result\":\"0x" + "0".repeat(64) + "\"";

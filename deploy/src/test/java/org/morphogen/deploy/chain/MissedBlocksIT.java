@@ -18,7 +18,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.settings.ByteSize;
 
 /**
- * Two parties of real processes miss more blocks than their Ethereum node traces, and come to the head without a new
+ * Two parties of real processes miss more blocks than their execution client traces, and come to the head without a new
  * snapshot: one from its own archive, since its coordinator went on; the other one, which was down altogether, from
  * there.
  */

@@ -18,7 +18,7 @@ import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Two parties follow a live Ethereum node from mainnet's genesis state on; each server is a process.
+ * Two parties follow a live execution client from mainnet's genesis state on; each server is a process.
  * {@code -Dmorphogen.seed} repeats a run, and {@code -Dlive.blocks} sets the number of blocks.
  */
 @Tag("long")

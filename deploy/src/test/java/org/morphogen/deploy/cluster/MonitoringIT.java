@@ -63,7 +63,7 @@ class MonitoringIT {
                 StatusPageViewer viewer = new StatusPageViewer(watched.getFirst());
                 viewer.seesThatAllIsWell();
                 disk.fill();
-                // There is no Ethereum node, and a certificate has ten days left.
+                // There is no execution client, and a certificate has ten days left.
                 awaitAlerts(
                         prometheus,
                         Set.of("MorphogenBlocksStandStill", "MorphogenCertificateEnds", "MorphogenDiskFull"));

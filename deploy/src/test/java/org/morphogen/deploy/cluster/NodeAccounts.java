@@ -32,9 +32,9 @@ record NodeAccounts(Anvil anvil, long block) {
     }
 
     /**
-     * Returns the nodes of the account's proof and of the slots' proofs, as the node lists them. anvil also lists nodes under
-     * 32 bytes, which stand within their parents, and one for a trie without leaves; both are left out, as other Ethereum
-     * nodes do.
+     * Returns the nodes of the account's proof and of the slots' proofs, as the execution client lists them. anvil also
+     * lists nodes under 32 bytes, which stand within their parents, and one for a trie without leaves; both are left
+     * out, as other execution clients do.
      */
     List<List<String>> proofs(String address, List<Bytes32> slots) {
         JsonNode proof = proof(address, slots);

@@ -21,7 +21,7 @@ public final class PartyParts implements AutoCloseable {
     private final LocalParty party;
     private final Deque<Runnable> running = new ArrayDeque<>();
 
-    /** Starts nothing yet. Makes the coordinator follow the chain of this Ethereum node. */
+    /** Starts nothing yet. Makes the coordinator follow the chain of this execution client. */
     public PartyParts(LocalParty party, String ethereumNode) throws IOException {
         this.party = party;
         Files.writeString(

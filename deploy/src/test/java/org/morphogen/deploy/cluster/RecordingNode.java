@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Passes requests on to an Ethereum node, and remembers them. */
+/** Passes requests on to an execution client, and remembers them. */
 final class RecordingNode implements AutoCloseable {
     private final URI node;
     private final HttpServer server;

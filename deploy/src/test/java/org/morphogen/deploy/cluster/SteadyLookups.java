@@ -21,9 +21,9 @@ import org.morphogen.row.BasicAccount;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * Makes blocks, and looks accounts up all the time: one client stays connected, another one connects anew for each account.
- * Answers come with proofs, which the clients check, and are compared with what the Ethereum node says. Whatever fails is noted
- * and stops nothing.
+ * Makes blocks, and looks accounts up all the time: one client stays connected, another one connects anew for each
+ * account. Answers come with proofs, which the clients check, and are compared with what the execution client says.
+ * Whatever fails is noted and stops nothing.
  */
 final class SteadyLookups implements AutoCloseable {
     private static final Duration BLOCK_TIME = Duration.ofMillis(1500);

@@ -47,7 +47,7 @@ class DemoIT {
     @TempDir
     private Path folder = Path.of("");
 
-    /** The demo must also work if npm cannot install an Ethereum node. */
+    /** The demo must also work if npm cannot install an execution client. */
     @Test
     void reportsRightAnswersOfEqualShapeAndEndsItsProcesses() throws Exception {
         TestScript.write(folder.resolve("bin").resolve("npm"), "echo npm error code EOFFLINE; exit 1");

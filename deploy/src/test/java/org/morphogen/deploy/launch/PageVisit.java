@@ -25,7 +25,7 @@ final class PageVisit {
 
     private PageVisit() {}
 
-    /** Returns the Ethereum node for the demo. */
+    /** Returns the execution client for the demo. */
     static Path anvil() {
         return SCRIPTS.resolve("node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil");
     }

@@ -19,7 +19,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Exchanges JSON with an Ethereum node over HTTP, with basic authorization and gzip. A reply is read while it arrives.
+ * Exchanges JSON with an execution client over HTTP, with basic authorization and gzip. A reply is read while it
+ * arrives.
  *
  * <p>An exchange fails with {@link HttpTimeoutException} unless it has ended by the deadline, with {@link
  * ReplyTooLargeException} if the reply has too many bytes before or after decompression, and with whatever its reader throws.

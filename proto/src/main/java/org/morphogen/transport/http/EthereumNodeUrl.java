@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 
 /**
- * The URL of the party's Ethereum node. User, path and query may be secret, so {@link #toString} shows none of them.
+ * The URL of the party's execution client. User, path and query may be secret, so {@link #toString} shows none of them.
  *
  * @param target the URL without the user
  * @param authorization value of the Authorization header, made from user and password
@@ -25,7 +25,7 @@ public record EthereumNodeUrl(URI target, Optional<String> authorization) {
     }
 
     /**
-     * Parses the URL of an Ethereum node. Fails with SETTINGS_INVALID if it is not an http or https URL; the message
+     * Parses the URL of an execution client. Fails with SETTINGS_INVALID if it is not an http or https URL; the message
      * does not contain the URL, which may be secret.
      */
     public static EthereumNodeUrl of(URI url) {

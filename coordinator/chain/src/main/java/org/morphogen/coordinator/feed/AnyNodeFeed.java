@@ -12,7 +12,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Takes blocks from one of several Ethereum nodes, and from the next one when it fails, has had no new block for a
+ * Takes blocks from one of several execution clients, and from the next one when it fails, has had no new block for a
  * while, or reports something wrong. Not thread-safe.
  */
 public final class AnyNodeFeed implements NodeFeed {
@@ -23,7 +23,7 @@ public final class AnyNodeFeed implements NodeFeed {
     private int current;
 
     /**
-     * Creates a feed that begins with the first node.
+     * Creates a feed that begins with the first execution client.
      *
      * @param nodes at least one; closed with this feed
      */
@@ -70,7 +70,7 @@ public final class AnyNodeFeed implements NodeFeed {
         return expect(numbers.size(), ask(node -> node.rawAccessLists(numbers)));
     }
 
-    /** Asks all nodes if need be: one may lag, or have pruned the block. */
+    /** Asks all execution clients if need be: one may lag, or have pruned the block. */
     @Override
     public Optional<ByteString> rawBlock(long number, Bytes32 hash) throws InterruptedException {
         for (int asked = 0; asked < nodes.size(); asked++) {
@@ -85,7 +85,7 @@ public final class AnyNodeFeed implements NodeFeed {
 
     private Map<Bytes32, ByteString> expect(int count, Map<Bytes32, ByteString> found) {
         if (found.size() < count) {
-            // This one may lag.
+            // This execution client may lag, so try the next.
             current++;
         }
         return found;
@@ -96,7 +96,7 @@ public final class AnyNodeFeed implements NodeFeed {
         return ask(BlockFeed::newestBlock);
     }
 
-    /** Asks one node after the other until one answers; fails as the last one did if none does. */
+    /** Asks one execution client after the other until one answers; fails as the last one did if none does. */
     private <T> T ask(Question<T> question) throws InterruptedException {
         for (int failed = 1; ; failed++) {
             try {

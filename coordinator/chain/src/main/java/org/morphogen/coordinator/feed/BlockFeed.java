@@ -25,21 +25,21 @@ public interface BlockFeed extends AutoCloseable {
     FeedStep next(List<BlockInfo> applied, ChangeScope scope, Duration wait) throws InterruptedException;
 
     /**
-     * Returns the number of the newest block of the party's Ethereum node; empty if the blocks come from a file.
+     * Returns the number of the newest block of the party's execution client; empty if the blocks come from a file.
      *
-     * @throws MorphogenException UNAVAILABLE if the node fails
+     * @throws MorphogenException UNAVAILABLE if the client fails
      */
     default OptionalLong newestBlock() throws InterruptedException {
         return OptionalLong.empty();
     }
 
     /**
-     * Tells that what a recent step said of this block does not lead to the block's state root. The next call takes the
+     * Reports that the changes recently returned for this block do not lead to its state root. The next call takes the
      * block from elsewhere, if there are several places, or repairs its trace.
      */
     default void reject(BlockInfo block) {}
 
-    /** Tells that what a recent step said of this block leads to the block's state root, so that it can be kept. */
+    /** Reports that the changes recently returned for this block lead to its state root, so they can be kept. */
     default void confirm(BlockInfo block) {}
 
     /** Closes the feed's connections and files. */

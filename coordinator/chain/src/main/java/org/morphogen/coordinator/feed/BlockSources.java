@@ -5,13 +5,13 @@ import java.util.function.Consumer;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 
 /**
- * Where a feed finds blocks beside the party's Ethereum nodes.
+ * Where a feed finds blocks beside the party's execution clients.
  *
  * @param near always asked first: what this process has
- * @param party asked before the Ethereum nodes while the feed is behind the chain: the party's other coordinators
- * @param otherParty asked last, when the Ethereum nodes fail
- * @param taken receives each block that an Ethereum node has told with its storage slots, so that none is asked for it
- *     again; not before its state root is confirmed, if the caller checks that
+ * @param party asked before the execution clients while the feed is behind the chain: the party's other coordinators
+ * @param otherParty asked last, when the execution clients fail
+ * @param taken receives each block that an execution client has supplied with its storage slots, so that none is asked
+ *     for it again; not before its state root is confirmed, if the caller checks that
  * @param repaired receives the right changes of each block of which a place in {@code near} has wrong ones
  * @param borrowed receives each confirmed block from the first that only the other party had, until the feed has caught up
  */
@@ -22,7 +22,7 @@ public record BlockSources(
         Consumer<BlockChanges> taken,
         Consumer<BlockChanges> repaired,
         Consumer<BlockChanges> borrowed) {
-    /** No other place than the Ethereum nodes. */
+    /** No sources other than the execution clients. */
     public static final BlockSources NONE = new BlockSources(List.of(), List.of(), List.of(), _ -> {});
 
     public BlockSources {

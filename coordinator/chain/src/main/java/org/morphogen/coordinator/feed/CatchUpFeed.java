@@ -16,26 +16,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes each block from the first place that has it: this process, the party's other coordinators, its Ethereum nodes,
- * the other party. So a party can catch up with hours of blocks, although most nodes trace only the newest. The nodes
- * alone decide which blocks are on the chain. Not thread-safe.
+ * Takes each block from the first place that has it: this process, the party's other coordinators, its execution
+ * clients, the other party. So a party can catch up with hours of blocks, although most clients trace only the newest.
+ * The clients alone decide which blocks are on the chain. Not thread-safe.
  */
 public final class CatchUpFeed implements BlockFeed {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpFeed.class);
 
     private final BlockSources sources;
     private final NodeFeed nodes;
-    /** Whether the nodes may have blocks that are too old for them to trace; not once they had no newer block. */
+    /**
+     * Whether the execution clients may have blocks that are too old for them to trace; not once they had no newer
+     * block.
+     */
     private boolean behind = true;
-    /** Whether this catch-up has needed the other party, so that the own archive has a gap. */
+    /** Whether this catch-up has needed the other party, so that this party's archive has a gap. */
     private boolean borrowing;
 
-    /** The place that gave the last block, and what it said; empty if the nodes gave it. */
+    /** The place that gave the last block, and what it said; empty if the execution clients gave it. */
     private Optional<Offer> giver = Optional.empty();
     /** The last steps whose state roots are not checked yet, by block number. A caller that reads ahead has several. */
     private final Map<Long, Unconfirmed> unconfirmed = new HashMap<>();
 
-    /** The last block that was rejected, and who said what of it. A place may learn better. */
+    /** The last block that was rejected, and the changes that each source gave. A source may correct them later. */
     private Optional<BlockInfo> rejected = Optional.empty();
 
     private final Set<Offer> wrong = new HashSet<>();
@@ -106,7 +109,7 @@ public final class CatchUpFeed implements BlockFeed {
                 : e;
     }
 
-    /** @param own whether the places are of this party, so that they are believed while no Ethereum node answers */
+    /** @param own whether the places are of this party, so that they are believed while no execution client answers */
     private Optional<BlockChanges> find(List<BlockSource> places, BlockInfo parent, boolean own)
             throws InterruptedException {
         for (BlockSource place : places) {

@@ -3,16 +3,16 @@ package org.morphogen.coordinator.feed;
 import java.time.Duration;
 
 /**
- * Time and size limits for reading blocks from an Ethereum node.
+ * Time and size limits for reading blocks from an execution client.
  *
- * @param requestTime timeout of a request to the node, the whole reply included
+ * @param requestTime timeout of a request to the client, the whole reply included
  * @param pollInterval time between two requests for a newer block
  * @param replyBytes maximum length of a reply, at least 1024
  * @param aheadBlocks number of blocks that are fetched at a time, 1 to 64; they wait in memory until the caller
  *     requests them
  */
 public record FeedLimits(Duration requestTime, Duration pollInterval, long replyBytes, int aheadBlocks) {
-    /** Limits that suit a node of Ethereum's mainnet. */
+    /** Limits that suit mainnet. */
     public static final FeedLimits DEFAULT =
             new FeedLimits(Duration.ofSeconds(60), Duration.ofMillis(50), 256L << 20, 4);
 

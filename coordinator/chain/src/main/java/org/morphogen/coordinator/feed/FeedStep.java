@@ -19,7 +19,7 @@ public sealed interface FeedStep {
     record TooDeep(String why) implements FeedStep {}
 
     /**
-     * Do nothing, because no newer block came in the time to wait.
+     * Do nothing, because no newer block arrived before the timeout.
      *
      * @param newest timestamp of the newest block, in seconds since 1970; empty if unknown
      */

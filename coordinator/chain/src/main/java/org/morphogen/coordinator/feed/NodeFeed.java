@@ -8,20 +8,21 @@ import java.util.Optional;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** A feed from an Ethereum node, which also knows which blocks are on the chain. */
+/** A feed from an execution client, which also knows which blocks are on the chain. */
 public interface NodeFeed extends BlockFeed {
     /**
-     * Returns the block with this number on the node's chain; empty if there is none yet.
+     * Returns the block with this number on the execution client's chain; empty if there is none yet.
      *
-     * @param wait how long to retry while the node fails
-     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the node still fails after that time
+     * @param wait how long to retry while the client fails
+     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the client still fails after that time
      */
     Optional<BlockInfo> block(long number, Duration wait) throws InterruptedException;
 
     /**
-     * Returns the RLP of the headers with these numbers on the node's chain, by block hash, as far as the node has them.
+     * Returns the RLP of the headers with these numbers on the execution client's chain, by block hash, as far as the
+     * client has them.
      *
-     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the node fails
+     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the client fails
      */
     default Map<Bytes32, ByteString> rawHeaders(List<Long> numbers) throws InterruptedException {
         return Map.of();
@@ -33,9 +34,10 @@ public interface NodeFeed extends BlockFeed {
     }
 
     /**
-     * Returns an RLP list of a block and the list of its receipts; empty unless the node has both on its chain.
+     * Returns an RLP list of a block and the list of its receipts; empty unless the execution client has both on its
+     * chain.
      *
-     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the node fails
+     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the client fails
      */
     default Optional<ByteString> rawBlock(long number, Bytes32 hash) throws InterruptedException {
         return Optional.empty();

@@ -25,7 +25,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** A feed behind the chain asks one place after the other; the Ethereum node traces only its newest four blocks. */
+/** A feed behind the chain asks one place after the other; the execution client traces only its newest four blocks. */
 class CatchUpFeedTest {
     private static final BlockInfo BASE = Chains.info('a', 1);
 

@@ -101,7 +101,7 @@ final class OutputFolder implements AutoCloseable {
         return journal.orElseThrow();
     }
 
-    /** Makes {@link #close} remove everything: going on would lead to nothing. */
+    /** Makes {@link #close} remove everything: resuming would be pointless. */
     void discard() {
         useless = true;
     }

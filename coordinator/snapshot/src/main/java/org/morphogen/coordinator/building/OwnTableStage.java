@@ -15,7 +15,7 @@ import org.morphogen.coordinator.building.state.BuildFiles;
 import org.morphogen.coordinator.building.table.DuplicateKeys;
 import org.morphogen.snapshot.SourceInfo;
 
-/** Reads the input of tables of one's own. Each table that was read is kept if the build stops. */
+/** Reads the input of custom tables. Each table that was read is kept if the build stops. */
 record OwnTableStage(List<TablePlan> tables, BuildFiles files, BuildJournal journal, BuildListener listener) {
     /** Reads all tables, as far as that is not done, and returns what the manifest says of their input. */
     List<SourceInfo> read() throws IOException {

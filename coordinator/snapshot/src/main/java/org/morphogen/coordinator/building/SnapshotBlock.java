@@ -14,12 +14,12 @@ public sealed interface SnapshotBlock {
     /** Number and hash of the block are given; the state root is that of the state. */
     record WithRootOfState(long number, Bytes32 hash) implements SnapshotBlock {}
 
-    /** An Ethereum node tells which block has the state's root. */
+    /** An execution client tells which block has the state's root. */
     record FoundByNode() implements SnapshotBlock {}
 
     /**
-     * Returns the block. Fails with SETTINGS_INVALID if the state is that of another block, or of none that
-     * the node knows.
+     * Returns the block. Fails with SETTINGS_INVALID if the state is that of another block, or of none that the
+     * execution client knows.
      *
      * @param stateRoot root of the state that was read; empty if the snapshot has none
      */

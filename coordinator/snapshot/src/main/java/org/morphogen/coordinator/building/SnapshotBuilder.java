@@ -14,9 +14,10 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /**
- * Builds a snapshot in steps. The input is read once and written to disk as records: the pieces of tries for a whole state,
- * the entries for a table of one's own. Then, table by table, each record finds a row, the records are brought into the order
- * of the rows, and the chunks are written. The same plan gives the same bytes on any machine and with any number of threads.
+ * Builds a snapshot in steps. The input is read once and written to disk as records: the pieces of tries for a whole
+ * state, the entries for a custom table. Then, table by table, each record finds a row, the records are brought into
+ * the order of the rows, and the chunks are written. The same plan gives the same bytes on any machine and with any
+ * number of threads.
  *
  * <p>A build that stops goes on from its last finished step when the same plan is built again.
  */
@@ -61,7 +62,7 @@ public final class SnapshotBuilder {
             boolean fromPipe =
                     plan.state().filter(state -> state.state().isPipe()).isPresent();
             if (e.reason() == FailureReason.REQUEST_INVALID && !fromPipe) {
-                // The input itself must change, so nothing that was made of it is of use.
+                // The input itself must change, so nothing built from it can be reused.
                 folder.discard();
             }
             throw e;

@@ -21,9 +21,9 @@ import org.morphogen.snapshot.Manifest;
  *
  * @param block the block whose state the input contains
  * @param state the whole state of a chain, if the snapshot is to have it
- * @param tables tables of one's own, no two with the same name; kept ordered by name
+ * @param tables custom tables, no two with the same name; kept ordered by name
  * @param seed the seed from which all hash seeds are derived; derived from the block if empty
- * @param load number of keys divided by number of rows, for tables of one's own
+ * @param load number of keys divided by number of rows, for custom tables
  * @param chunkRows most rows in a chunk, a power of two from 128; if empty, as many as fit into 1 GiB
  * @param renewBlocks after how many blocks the parties replace the snapshot by a newer one
  * @param loadCheckBlocks blocks between two checks of whether the tables need a renewal; if empty, the default, or
@@ -106,7 +106,7 @@ public record SnapshotPlan(
                 Manifest.DEFAULT_RENEW_BLOCKS);
     }
 
-    /** Returns the layouts of the tables of one's own. */
+    /** Returns the layouts of the custom tables. */
     List<TableLayout> ownLayouts() {
         return tables.stream()
                 .map(table -> new TableLayout(

@@ -20,9 +20,10 @@ import org.morphogen.trie.TrieBuilder;
  *
  * @param state geth's export of its state, a genesis file, or a snapshot
  * @param code an export with code, if the state has none
- * @param node an Ethereum node that knows the state's block and code, as far as they are missing
+ * @param node an execution client that knows the state's block and code, as far as they are missing
  * @param accounts whether to build the small table of accounts without proofs too
- * @param bytesPerSave about so much of an export is hashed again if the build stops; the result does not depend on it
+ * @param bytesPerSave roughly this much of an export is hashed again if the build stops; the result does not depend on
+ *     it
  * @param sizing the rule by which the tables get their sizes
  */
 public record StatePlan(

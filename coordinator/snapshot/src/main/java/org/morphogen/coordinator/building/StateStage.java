@@ -44,7 +44,7 @@ record StateStage(
         }
     }
 
-    /** Brings the code together unless that is done. */
+    /** Collects the code, unless that is already done. */
     void collectCode(Optional<StateLookup> node) throws IOException {
         if (journal.find("code", Boolean.class).isPresent()) {
             return;

@@ -113,7 +113,7 @@ final class ChunkFetch {
         return done;
     }
 
-    /** Failures of the disk are none of the source, and are not tried again. */
+    /** Disk failures are not the source's fault, and are not retried. */
     private static void write(ByteBuffer rows, FileChannel out, long at) {
         try {
             long end = at + rows.remaining();

@@ -19,7 +19,7 @@ final class Retries {
         this.most = most;
     }
 
-    /** Forgets earlier failures, since something has come. */
+    /** Forgets earlier failures, since data has arrived. */
     void begin() {
         failures = 0;
     }

@@ -69,7 +69,7 @@ record SnapshotAddress(URI folder, Duration timeout) implements SnapshotSource {
         }
     }
 
-    /** Returns 200 or 206. The server is at fault for 500 and more, and busy with these two; both may pass. */
+    /** Returns 200 or 206. Server errors and busy responses may be temporary, so they can be retried. */
     private int status(HttpURLConnection http, String file) throws IOException {
         int status = http.getResponseCode();
         if (status == HttpURLConnection.HTTP_OK || status == HttpURLConnection.HTTP_PARTIAL) {

@@ -150,7 +150,7 @@ public final class SnapshotFetch {
         DurableFile.write(folder.resolve(file), fetched);
     }
 
-    /** Fetches a small file; one that is longer than it may be comes with one byte more than that. */
+    /** Fetches a small file; an oversized one is cut off one byte past the limit. */
     private byte[] fetch(String file, int maxBytes) {
         Retries retries = new Retries(firstPause, FAILURES_AT_FIRST);
         while (true) {

@@ -1,4 +1,4 @@
-/** Takes a snapshot from a web server or a folder, and believes nothing but its digest. */
+/** Takes a snapshot from a web server or a folder, and trusts only its digest. */
 @NullMarked
 package org.morphogen.coordinator.fetch;
 

@@ -52,7 +52,7 @@ final class BuildProgress implements BuildListener, AutoCloseable {
     private final class Shown {
         private String task = "";
         private long taskStart;
-        /** Slots begin within the export, and so does a build that goes on: what is done by then tells no speed. */
+        /** Excluded from the speed: the slots, like a resumed build, start partway through the export. */
         private long doneAtStart;
 
         private long lastLine;

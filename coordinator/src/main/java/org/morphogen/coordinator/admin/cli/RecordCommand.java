@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "With a file that exists, the recording goes on after its last block."
         })
 public final class RecordCommand implements Callable<Integer> {
-    /** The node may be away for so long; the recording then goes on, if the node still can trace the missed blocks. */
+    /** How long the execution client may be down. Recording resumes if it can still trace the missed blocks. */
     private static final Duration BLOCK_TIMEOUT = Duration.ofDays(1);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
@@ -91,7 +91,7 @@ public final class RecordCommand implements Callable<Integer> {
         out.flush();
     }
 
-    /** Tells at once why no blocks come, because the node soon forgets those that are missed. */
+    /** Reports at once why no blocks arrive, because the execution client soon cannot trace the missed ones. */
     private void warn(MorphogenException failure) {
         String warning = "warning: " + failure.getMessage() + " Trying again.";
         if (!warning.equals(lastWarning)) {

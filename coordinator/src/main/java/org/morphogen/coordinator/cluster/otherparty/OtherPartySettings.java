@@ -13,7 +13,7 @@ import org.morphogen.transport.TrustSettings;
  *
  * @param coordinators addresses of any of the other party's coordinators, at least one
  * @param blockArchives those of them whose archives of blocks may be read
- * @param tls whom to believe as these coordinators
+ * @param tls which certificates to trust for these coordinators
  * @param proxy takes all calls to the other party
  */
 public record OtherPartySettings(

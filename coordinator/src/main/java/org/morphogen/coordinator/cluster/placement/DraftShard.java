@@ -73,7 +73,7 @@ final class DraftShard {
         replicas.add(node);
     }
 
-    /** Lets a node that clients may still ask answer no longer. */
+    /** Retires a replica that clients may still query. */
     void release(String node) {
         forget(node);
         former.add(node);

@@ -10,10 +10,11 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Moves chunks so that nodes hold alike, one improvement at a time. Moves little: chunks that stay where they are cost nothing.
+ * Moves chunks to balance the nodes, one improvement at a time. Moves little: chunks that stay where they are cost
+ * nothing.
  */
 final class EvenLoad {
-    /** The fullest node may hold so much more than the emptiest. */
+    /** The fullest node may hold this much more than the emptiest. */
     private static final double UNEVEN = 1.2;
 
     private final AssignmentDraft draft;
@@ -116,7 +117,7 @@ final class EvenLoad {
         return count;
     }
 
-    /** Makes a node that holds nothing a further replica of some shard, best of one whose nodes hold the most. */
+    /** Makes a node that holds nothing a further replica of some shard, preferably one whose nodes hold the most. */
     private boolean useIdleNode() {
         for (PlannedNode node : draft.inUse().filter(draft::isIdle).toList()) {
             Optional<DraftShard> shard = draft.shards().stream()

@@ -35,7 +35,7 @@ public record RebalancePlanner(
      * Returns the next assignment; empty if there is nothing to do, or if something must be ready first.
      *
      * @param ready whether a node has all chunks of a shard and answers for it
-     * @param mayShare whether to move chunks only so that nodes hold alike
+     * @param mayShare whether to move chunks only to balance the nodes
      */
     public Optional<AssignmentRecord> after(
             AssignmentRecord present, BiPredicate<String, ShardRecord> ready, boolean mayShare) {

@@ -36,7 +36,7 @@ public final class MissingSnapshots {
     public record Served(String name, Bytes32 digest) {}
 
     /**
-     * Creates an object that does nothing but in {@link #fetchAll}.
+     * Creates an object that works only in {@link #fetchAll}.
      *
      * @param served returns the snapshots that this coordinator needs
      * @param others returns the addresses of the party's other coordinators
@@ -65,7 +65,7 @@ public final class MissingSnapshots {
         }
     }
 
-    /** Takes a snapshot if it is missing; returns why that does not go. */
+    /** Takes a snapshot if it is missing; returns the reason if that fails. */
     private Optional<String> tryOne(Served snapshot) {
         try {
             if (!library.has(snapshot.digest())) {

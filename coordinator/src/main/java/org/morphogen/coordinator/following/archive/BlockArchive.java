@@ -51,7 +51,7 @@ public final class BlockArchive implements BlockSource {
         T make() throws IOException;
     }
 
-    /** Keeps a block in memory for a while, so that nobody in this process asks an Ethereum node for it again. */
+    /** Keeps a block in memory for a while, so that nobody in this process asks an execution client for it again. */
     public void share(BlockChanges block) {
         synchronized (shared) {
             shared.addFirst(block);

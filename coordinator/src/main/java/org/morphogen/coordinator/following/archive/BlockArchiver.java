@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BlockArchiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BlockArchiver.class);
-    /** How many blocks every Ethereum node traces, even if it keeps no old states. */
+    /** How many blocks every execution client traces, even if it keeps no old states. */
     private static final int TRACEABLE_BLOCKS = 128;
 
     private static final Duration SLOT = Duration.ofSeconds(12);
@@ -39,7 +39,7 @@ public final class BlockArchiver implements AutoCloseable {
     /**
      * Creates an archiver that does nothing until {@link #start}.
      *
-     * @param sources where blocks may be, beside the Ethereum nodes
+     * @param sources where blocks may be, beside the execution clients
      * @param nodes closed with this archiver
      * @param keep how long files are kept after their last block
      * @param pause time between two looks for new blocks

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The compressed change lists on this coordinator's disk, a file for each. Files are not synced, since a block would wait for
- * that: one that a power failure has damaged is noticed when it is read. Nothing fails for the disk's sake. Thread-safe.
+ * The compressed change lists on this coordinator's disk, a file for each. Files are not synced, since a block would
+ * wait for that: one that a power failure has damaged is noticed when it is read. Disk errors are never thrown.
+ * Thread-safe.
  */
 final class ChangeListFolder {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeListFolder.class);

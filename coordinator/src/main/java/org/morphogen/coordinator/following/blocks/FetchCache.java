@@ -42,7 +42,7 @@ final class FetchCache<K> {
     private final MonotonicClock clock;
     private final Map<K, CompletableFuture<Map<K, ByteString>>> running = new HashMap<>();
 
-    /** When the fetches failed whose pause may not be over, oldest first. */
+    /** Times of the failed fetches that may still be backing off, oldest first. */
     private final SequencedMap<K, Long> failedNanos = new LinkedHashMap<>();
 
     /** Fetches values. */
@@ -51,7 +51,7 @@ final class FetchCache<K> {
         Map<K, ByteString> fetch(List<K> keys) throws InterruptedException;
     }
 
-    /** @param maxBytes beyond this, the values go that were used least recently */
+    /** @param maxBytes beyond this, the least recently used values are evicted */
     FetchCache(long maxBytes, MonotonicClock clock) {
         this.clock = clock;
         this.values = CacheBuilder.newBuilder()

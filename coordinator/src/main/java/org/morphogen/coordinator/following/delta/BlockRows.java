@@ -17,7 +17,7 @@ public final class BlockRows implements RowReader {
     private final Set<PossibleRow> lacking = new HashSet<>();
 
     /**
-     * Creates a memory without rows.
+     * Creates an empty cache.
      *
      * @param rowBytes length of each row
      * @param maxBytes maximum of memory that the rows may take; if a block needs more, some are read again

@@ -19,7 +19,7 @@ public final class RecentRows {
     private final Map<RowPlace, byte[]> rows = new LinkedHashMap<>(16, LOAD, true);
 
     /**
-     * Creates a memory without rows.
+     * Creates an empty cache.
      *
      * @param rowBytes length of each row
      * @param maxBytes maximum of memory that the rows may take

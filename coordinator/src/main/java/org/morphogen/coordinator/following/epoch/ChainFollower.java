@@ -32,8 +32,8 @@ final class ChainFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChainFollower.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     /**
-     * If the newest block is older than this, the Ethereum node counts as out of date. Ethereum produces a block every
-     * 12 seconds.
+     * If the newest block is older than this, the execution client counts as out of date. Ethereum produces a block
+     * every 12 seconds.
      */
     private static final Duration MAX_BLOCK_AGE = Duration.ofMinutes(5);
 
@@ -252,7 +252,7 @@ final class ChainFollower implements AutoCloseable {
     }
 
     /**
-     * Handles the answer that the chain has no newer block. An Ethereum node without peers gives the same answer, so
+     * Handles the answer that the chain has no newer block. An execution client without peers gives the same answer, so
      * only the age of its newest block shows whether it is up to date.
      */
     private void atNewest(FeedStep.Nothing nothing) {

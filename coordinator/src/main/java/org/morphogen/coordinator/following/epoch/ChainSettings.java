@@ -19,8 +19,8 @@ import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.transport.http.EthereumNodeUrl;
 
 /**
- * Settings for the source of the chain's blocks: Ethereum nodes, a file, or both. A class, not a record, so that
- * {@code toString} cannot show a password in the node's address. Immutable.
+ * Settings for the source of the chain's blocks: execution clients, a file, or both. A class, not a record, so that
+ * {@code toString} cannot show a password in an address. Immutable.
  */
 public final class ChainSettings {
     private static final int MAX_EPOCHS = 512;
@@ -33,11 +33,11 @@ public final class ChainSettings {
     /**
      * Checks the settings; fails with an IllegalArgumentException that names the wrong one.
      *
-     * @param node address of an Ethereum node
+     * @param node address of an execution client
      * @param spareNodes addresses of others, for when it fails
      * @param accessLists whether blocks are read from their access lists, where they have one
-     * @param file file of recorded blocks. With a node too, the party takes the blocks that the file has from there.
-     *     Without both, it follows no chain
+     * @param file file of recorded blocks. With an execution client too, the party takes the blocks that the file has
+     *     from there. With neither, it follows no chain
      * @param windowEpochs number of epochs that clients can query, head included; 2 to {@value #MAX_EPOCHS}
      */
     public ChainSettings(
@@ -74,7 +74,7 @@ public final class ChainSettings {
     /**
      * Opens a feed of the chain's blocks; empty if the party follows no chain.
      *
-     * @param sources where blocks may be beside the Ethereum nodes
+     * @param sources where blocks may be beside the execution clients
      */
     public Optional<BlockFeed> open(BlockSources sources) {
         return openNodes()
@@ -82,7 +82,7 @@ public final class ChainSettings {
                 .or(() -> file.map(RecordedFeed::new));
     }
 
-    /** Opens a feed from the Ethereum nodes alone; empty if the settings name none. */
+    /** Opens a feed from the execution clients alone; empty if the settings name none. */
     public Optional<NodeFeed> openNodes() {
         return Optional.of(nodes)
                 .filter(named -> !named.isEmpty())
@@ -93,7 +93,7 @@ public final class ChainSettings {
                         InstantSource.system()));
     }
 
-    /** Opens a probe of each Ethereum node. */
+    /** Opens a probe of each execution client. */
     public List<ExecutionClientProbe> probes() {
         return nodes.stream()
                 .map(address -> new ExecutionClientProbe(address, accessLists))

@@ -7,13 +7,13 @@ package org.morphogen.coordinator.following.epoch;
 public enum StallReason {
     /** There is no problem: new blocks are applied to the generation. */
     NONE(""),
-    /** The Ethereum node returns no blocks, or its newest block is too old. */
+    /** The execution client returns no blocks, or its newest block is too old. */
     NO_BLOCKS("No blocks come from the execution client."),
     /** The generation's blocks, or that of its snapshot, are not on the chain that the party follows. */
     OFF_CHAIN("The blocks that this party serves are not on the chain that it follows."),
     /** The delta of the next block cannot be built, because rows, the overflow or the snapshot cannot be read. */
     NO_DELTA("A block cannot be turned into a delta."),
-    /** The changes that the Ethereum node reports for the next block do not lead to the block's state root. */
+    /** The changes that the execution client reports for the next block do not lead to the block's state root. */
     WRONG_STATE("What the execution client says about a block does not lead to the block's state root."),
     /** The coordinator has too little heap for the delta of the next block. */
     HEAP_LACKING("The coordinator needs more memory for the rows that a block changes."),

@@ -55,7 +55,7 @@ record TableEdits(TableManifest table) {
         return edits;
     }
 
-    /** A row tells only whether there is code, so any other hash stands for some. */
+    /** A row tells only whether there is code, so any hash but that of empty code will do. */
     private static AccountValue value(BasicAccount row) {
         return new AccountValue(row.balance(), row.nonce(), row.hasCode() ? Bytes32.ZERO : AccountLeaf.NO_CODE);
     }

@@ -56,7 +56,7 @@ public final class Approvals {
         }
     }
 
-    /** Approves a node, or takes that back; fails with REQUEST_INVALID if that cannot be. */
+    /** Approves a node, or revokes the approval; fails with REQUEST_INVALID if that is not possible. */
     public void approve(PartyObservation now, String node, boolean undo) {
         if (rule == Admission.ANY) {
             throw FailureReason.REQUEST_INVALID.because(

@@ -16,8 +16,8 @@ import org.morphogen.settings.ByteSize;
 
 /**
  * Watches how nodes load the chunks of one generation: counts loaded chunks, and decides which nodes are unable to load
- * theirs. A node may be unreachable, report a problem or get nothing more for a while; it counts as unable only if that
- * lasts. However long it takes, a node that gets on is never given up. Not thread-safe.
+ * theirs. A node may be unreachable, report a problem or make no progress for a while; it counts as unable only if that
+ * lasts. However long it takes, a node that makes progress is never given up. Not thread-safe.
  */
 final class ChunkLoadingWatch {
     private final long generation;

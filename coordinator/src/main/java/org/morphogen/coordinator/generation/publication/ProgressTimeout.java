@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tells how long nodes have got nothing more of what they load. Not thread-safe. */
+/** Tracks how long loading nodes have made no progress. Not thread-safe. */
 final class ProgressTimeout {
     private final Map<String, Seen> nodes = new HashMap<>();
 
     /**
-     * Returns how long a node has got nothing more.
+     * Returns how long a node has made no progress.
      *
-     * @param bytes what the node has now. Less than before is no news: a restarted node begins with what is on its disk
+     * @param bytes what the node has now. A decrease is not progress: a restarted node begins with what is on its disk
      * @param nanos the time now, on the clock of {@link System#nanoTime}
      */
     Duration of(String nodeId, long bytes, long nanos) {

@@ -2,11 +2,11 @@ package org.morphogen.coordinator.generation.publication;
 
 import java.time.Duration;
 
-/** Estimates how long some work still takes, from what was done since it began. Not thread-safe. */
+/** Estimates the time remaining from the progress so far. Not thread-safe. */
 public final class TimeLeft {
     private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /** Before that, the pace is hardly known. */
+    /** Minimum time before an estimate is given. */
     private static final long SOONEST_NANOS = Duration.ofSeconds(10).toNanos();
 
     private long left;
@@ -14,11 +14,11 @@ public final class TimeLeft {
     private long sinceNanos;
 
     /**
-     * Takes note of how much is left, and returns how many minutes that takes at the pace so far; 0 while that is not
-     * known. Work begins when something is left after nothing was. More may be added on the way.
+     * Records how much is left, and returns how many minutes that takes at the pace so far; 0 while that is not known.
+     * Work begins when something is left after nothing was. More may be added on the way.
      *
      * @param leftNow in bytes, or any other unit
-     * @param nanos the time now, on a clock with any beginning
+     * @param nanos the time now, on a clock with any origin
      */
     public int minutes(long leftNow, long nanos) {
         if (left == 0) {

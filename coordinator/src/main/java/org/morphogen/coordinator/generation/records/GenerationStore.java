@@ -391,7 +391,7 @@ public final class GenerationStore {
                         paths.window(record.generation()), GenerationStoreReader.WINDOW.encode(record))));
         writes.add(ZnodeWrite.put(
                 serving.isPresent(), paths.serving(), GenerationStoreReader.SERVING.encode(found.serving())));
-        // Numbers of generations can come again, and must not find a goal that was meant for others.
+        // Generation numbers may be reused, and must not inherit an old goal.
         goal.ifPresent(wanted ->
                 writes.add(ZnodeWrite.update(paths.goal(), GenerationStoreReader.GOAL.encode(wanted.withoutSwitch()))));
         writer.commit(writes);

@@ -15,8 +15,8 @@ import org.morphogen.server.zookeeper.RecordCodec;
  * @param approved ids of the nodes that may hold something, where administrators decide that
  * @param renewAt number of the block from whose state the next generation is to be built; 0 if nobody has named one
  * @param rolling number of the generation that takes the place of the one before replica by replica; 0 if there is none
- * @param pausing number of the generation for which the party may stop to answer, so that nodes have room; 0 if there is
- *     none
+ * @param pausing number of the generation for which the party may stop answering, so that nodes have room; 0 if there
+ *     is none
  */
 public record GoalRecord(
         Set<String> drained,
@@ -70,7 +70,7 @@ public record GoalRecord(
         return new GoalRecord(drained, approved, renewAt, 0, 0);
     }
 
-    /** Returns the goal with another generation for which the party may stop to answer. */
+    /** Returns the goal with another generation for which the party may stop answering. */
     public GoalRecord pausingFor(long generation) {
         return new GoalRecord(drained, approved, renewAt, rolling, generation);
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a party has to come back with, so that advice names nothing else.
+ * What a party can recover from, so that advice names only what exists.
  *
  * @param backup the newest one
  * @param snapshot the served generation's, if this coordinator's disk has it, unless the block after it cannot be read

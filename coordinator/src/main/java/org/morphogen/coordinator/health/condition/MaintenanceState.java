@@ -9,7 +9,7 @@ import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.RenewalStatus;
 
 /**
- * How far a coordinator is with what it does for its party beside blocks.
+ * The state of a coordinator's maintenance tasks.
  *
  * @param renewal the next generation
  * @param backupProblem what is wrong with the backups; empty if nothing is

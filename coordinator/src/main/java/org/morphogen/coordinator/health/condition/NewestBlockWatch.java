@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the party's Ethereum node for its newest block every few seconds, independently of the leader. So every
+ * Asks the party's execution client for its newest block every few seconds, independently of the leader. So every
  * coordinator notices when the party falls behind, even if the leader hangs. Thread-safe.
  */
 public final class NewestBlockWatch implements AutoCloseable {
@@ -21,7 +21,10 @@ public final class NewestBlockWatch implements AutoCloseable {
         this.feed = feed;
     }
 
-    /** Returns the number of the newest block; empty while the node does not answer, and for recorded blocks. */
+    /**
+     * Returns the number of the newest block; empty while the execution client does not answer, and for recorded
+     * blocks.
+     */
     public OptionalLong newest() {
         return newest;
     }

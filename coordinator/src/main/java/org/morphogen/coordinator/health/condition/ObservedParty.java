@@ -31,10 +31,10 @@ import org.morphogen.protocol.v1.Replica;
  * @param replicas number of replicas of each chunk that the settings ask for
  * @param view the view that this coordinator serves to clients
  * @param stalled full reason why the served generation does not follow the chain; empty while it does
- * @param newestBlock number of the newest block of the party's Ethereum node; empty if the party follows none, or the
- *     node does not answer this coordinator
+ * @param newestBlock number of the newest block of the party's execution client; empty if the party follows none, or
+ *     that client does not answer this coordinator
  * @param records ZooKeeper's records as this coordinator read them last; empty before the party's first leader
- * @param maintenance how far that coordinator is with what it does beside blocks
+ * @param maintenance the state of that coordinator's maintenance tasks
  * @param lastView last view written by a leader of this party, as far as this coordinator knows
  * @param nodes latest observation of each registered node, by id
  * @param admission which nodes may get something
@@ -115,7 +115,7 @@ public record ObservedParty(
                 .sum();
     }
 
-    /** Returns how many blocks the party is behind its Ethereum node; empty if that is unknown. */
+    /** Returns how many blocks the party is behind its execution client; empty if that is unknown. */
     OptionalLong blocksBehind() {
         return view.hasServing() && newestBlock.isPresent()
                 ? OptionalLong.of(Math.max(0, newestBlock.getAsLong() - headBlock()))

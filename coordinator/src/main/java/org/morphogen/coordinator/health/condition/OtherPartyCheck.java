@@ -22,7 +22,7 @@ record OtherPartyCheck(ObservedParty party) {
     private static final int MAX_QUOTED_CHARS = 200;
     private static final int DIGEST_BYTES_SHOWN = 6;
 
-    /** A head that has stood for so long is not catching up. */
+    /** A head that has not moved for this long is not catching up. */
     private static final Duration MOVING = Duration.ofMinutes(1);
 
     /** Returns the newest block that both parties list; empty if there is none, or the other party is not known. */

@@ -103,7 +103,7 @@ final class ShardCheck {
         return Optional.empty();
     }
 
-    /** Returns advice if a replica lacks nothing but that clients reach it. */
+    /** Returns advice if a replica's only problem is that clients cannot reach it. */
     private Optional<String> ports() {
         return Optional.of("Mend what CLIENT_PORT_UNREACHABLE names.")
                 .filter(_ -> shard.getReplicasList().stream()

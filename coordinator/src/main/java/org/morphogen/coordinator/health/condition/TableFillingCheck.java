@@ -21,7 +21,7 @@ record TableFillingCheck(TableLoad load, long headBlock, long renewalBlock) {
     }
 
     Optional<Problem> problem() {
-        // A renewal that is not served a day after its block is stuck, and no reason for silence.
+        // A renewal that is not served a day after its block is stuck, and must not suppress the warning.
         if (renewalBlock != 0 && Math.abs(renewalBlock - headBlock) <= LoadTrend.DAY_BLOCKS) {
             return Optional.empty();
         }

@@ -42,7 +42,7 @@ public record ProbeSettings(
         }
     }
 
-    /** Returns whether the settings say which certificates to believe. */
+    /** Returns whether the settings say which certificates to trust. */
     public boolean namesTrust() {
         return tls.trusted().isPresent() || tls.publicTrust();
     }

@@ -39,7 +39,7 @@ public final class Prober {
     /** After a first failure, and while this party's operator has something to mend. */
     private static final Duration SOON = Duration.ofSeconds(1);
 
-    /** The other party chooses what stands in its addresses. */
+    /** The other party controls the text of its addresses. */
     private static final int MAX_SENTENCE_CHARS = 500;
 
     private static final String SEE_LOG = "the probes broke off; see this coordinator's log";

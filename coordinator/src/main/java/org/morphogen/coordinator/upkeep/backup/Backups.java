@@ -35,13 +35,13 @@ import org.slf4j.LoggerFactory;
 public final class Backups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(1);
-    /** What others have changed in the store is seen after so long; some stores charge for each look. */
+    /** How long changes by others may go unseen; some stores charge for each listing. */
     private static final Duration BETWEEN_LOOKS = Duration.ofHours(1);
 
     /** While the party lacks rows, its advice names the newest backup, which another coordinator may have made. */
     private static final Duration BETWEEN_LOOKS_IN_NEED = Duration.ofSeconds(15);
 
-    /** A backup that has got no new file for so long was given up. */
+    /** A backup that has had no new file for this long counts as abandoned. */
     private static final Duration GIVEN_UP = Duration.ofDays(1);
 
     private final BackupSettings settings;
@@ -63,7 +63,7 @@ public final class Backups implements AutoCloseable {
     /** Saves what the party serves at its newest block. */
     @FunctionalInterface
     public interface Saver {
-        /** Sends all files to the target; fails if that does not go, or once {@code cancelled} returns true. */
+        /** Sends all files to the target; fails if it cannot, or once {@code cancelled} returns true. */
         void save(ServedGeneration serving, SnapshotTarget target, BooleanSupplier cancelled);
     }
 
@@ -92,7 +92,7 @@ public final class Backups implements AutoCloseable {
         return "party-" + party + "-block-";
     }
 
-    /** Creates an object that does nothing but in {@link #tryStep}. */
+    /** Creates an object that works only in {@link #tryStep}. */
     public Backups(
             BackupSettings settings, SnapshotStore store, Source source, InstantSource clock, RandomGenerator random) {
         this.settings = settings;

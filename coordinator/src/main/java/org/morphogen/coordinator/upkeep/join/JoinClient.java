@@ -30,8 +30,8 @@ import org.morphogen.transport.Limits;
 import org.morphogen.transport.TrustSettings;
 
 /**
- * Calls the party that is being joined. Only a failure with the reason UNAVAILABLE can pass by itself: the party is
- * away, busy, or serves nothing yet. Thread-safe.
+ * Calls the party that is being joined. Only a failure with the reason UNAVAILABLE is temporary: the party is away,
+ * busy, or serves nothing yet. Thread-safe.
  */
 public final class JoinClient implements AutoCloseable {
     private final Endpoint party;

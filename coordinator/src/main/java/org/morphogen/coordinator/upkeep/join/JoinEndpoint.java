@@ -33,7 +33,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
 public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
     static final int MAX_TRANSFERS = 4;
 
-    /** Bytes a second for all transfers together: half of a gigabit line. */
+    /** Bytes a second for all transfers together: half of a gigabit connection. */
     private static final ByteSize MAX_RATE = new ByteSize(60 << 20);
 
     private final int party;

@@ -40,7 +40,7 @@ public record JoinRules(
     /** A day. Catching up with more takes longer than a save. */
     static final long MAX_RECENT_BLOCKS = 7_200;
 
-    /** A week, for a fetch over a slow line. */
+    /** A week, for a fetch over a slow connection. */
     static final long MAX_BEGUN_BLOCKS = 50_400;
 
     /** Eight hours, in which a large party fetches, verifies and catches up. */

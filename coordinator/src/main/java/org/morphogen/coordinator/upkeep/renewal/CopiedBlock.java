@@ -10,8 +10,8 @@ import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Watches whether a block stays on the chain whose state was copied. Coordinators that build from one which others have replaced
- * would come to another snapshot than the rest. Thread-safe.
+ * Watches whether the block whose state was copied stays on the chain. A coordinator that built from a replaced block
+ * would get a different snapshot from the rest. Thread-safe.
  */
 final class CopiedBlock {
     private final BlockInfo block;
@@ -33,7 +33,7 @@ final class CopiedBlock {
         UNKNOWN
     }
 
-    /** @param followers number of blocks after which none is replaced any more, by all experience */
+    /** @param followers number of blocks after which a reorg is no longer expected */
     CopiedBlock(BlockInfo block, long followers) {
         this.block = block;
         this.followers = followers;

@@ -74,7 +74,7 @@ public final class Renewal implements AutoCloseable {
     private long tidiedNanos;
 
     /**
-     * Creates a renewal that does nothing but in {@link #tryStep}.
+     * Creates a renewal that works only in {@link #tryStep}.
      *
      * @param snapshots the coordinator's snapshot directory
      */
@@ -281,8 +281,8 @@ public final class Renewal implements AutoCloseable {
     }
 
     /**
-     * Copies the state of a block as soon as it comes, since nodes that get other chunks can soon not go back to it. The copy counts
-     * once no other block can take that one's place.
+     * Copies the state of a block as soon as it comes, since nodes that get other chunks soon cannot go back to it. The
+     * copy counts once no other block can take that one's place.
      */
     private void save(ServedGeneration serving, long block, Path saved) throws IOException {
         Path copied = folders.copied(block);

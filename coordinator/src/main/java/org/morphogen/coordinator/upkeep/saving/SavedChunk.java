@@ -26,7 +26,7 @@ final class SavedChunk {
     private Optional<Bytes32> whole = Optional.empty();
 
     /**
-     * What came of a chunk.
+     * The result of saving a chunk.
      *
      * @param keys number of keys in its rows
      */

@@ -21,7 +21,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 
-/** Builds a snapshot from an export without code, as geth writes it; an Ethereum node tells the block and the code. */
+/**
+ * Builds a snapshot from an export without code, as geth writes it; an execution client tells the block and the code.
+ */
 class BuildWithNodeTest {
     /** Has more codes than one request asks for. */
     private static final SyntheticState STATE = SyntheticState.random(14, 700, 50);

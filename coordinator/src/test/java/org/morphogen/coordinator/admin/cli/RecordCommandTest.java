@@ -22,7 +22,7 @@ import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Runs {@code morphogen record} beside an Ethereum node, and replays its file as a party would. */
+/** Runs {@code morphogen record} beside an execution client, and replays its file as a party would. */
 class RecordCommandTest {
     /** Blocks 1 to 20. */
     private static final List<Chains.Block> CHAIN = Chains.branch('a', Chains.info('a', 0), 20);

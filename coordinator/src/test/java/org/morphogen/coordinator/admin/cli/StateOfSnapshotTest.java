@@ -18,7 +18,7 @@ import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.SnapshotDirectory;
 
-/** Builds a snapshot of a state, renews it, and compares it with the header that an Ethereum node has. */
+/** Builds a snapshot of a state, renews it, and compares it with the header that an execution client has. */
 class StateOfSnapshotTest {
     private static final String HASH = "0x" + "ab".repeat(32);
 

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * A client's connection, with what it costs: its upstream connections, and the bytes that wait on any of them. Stands
  * last in the pipeline. All of these connections run in one thread, so nothing that belongs to them needs a lock.
  */
-// What fails on a connection ends it, and its end is noticed.
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);

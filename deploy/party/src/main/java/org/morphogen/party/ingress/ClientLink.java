@@ -15,7 +15,7 @@ import org.morphogen.transport.Limits;
  * A client's HTTP/2 connection, whose streams are routed one by one. It outlives its upstream connections, so a node's
  * restart ends no call to the coordinator.
  */
-// What fails on a connection ends it, and its end is noticed.
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientLink extends Link {
     /** A client may ping this often within {@link #PING_WINDOW} while it is sent nothing. */

@@ -22,7 +22,7 @@ import io.netty.util.concurrent.Future;
 import org.morphogen.transport.Limits;
 
 /** Takes the one request of an HTTP/1.1 connection: passes a WebSocket on, or answers with a page and closes. */
-// What fails on a connection ends it, and its end is noticed.
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Http1Request extends SimpleChannelInboundHandler<HttpObject> {
     private static final int MAX_LINE_BYTES = 1 << 10;

@@ -25,7 +25,7 @@ import org.morphogen.transport.Limits;
  * An HTTP/2 connection of the ingress, to a client or to an upstream. It hands frames to their {@link LinkStream}, and
  * closes when the other side answers no ping. Runs in the thread of its {@link ClientConnection}.
  */
-// What fails on a connection ends it, and its end is noticed.
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 abstract class Link extends Http2ConnectionHandler {
     /** Timeouts are counted in ticks, so that no frame needs a timer. */

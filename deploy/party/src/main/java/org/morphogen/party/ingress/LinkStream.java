@@ -13,8 +13,8 @@ import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.transport.Limits;
 
-/** One stream of a {@link Link}. What is sent after its end is dropped. */
-// What fails on a connection ends it, and its end is noticed.
+/** One stream of an {@linkplain Link HTTP/2 connection}. Anything sent after it ends is dropped. */
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class LinkStream {
     private static final int HEADER_OVERHEAD_BYTES = 32;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.morphogen.transport.Limits;
 
 /** Begins TLS with the certificate that a client's first message asks for. Belongs to one connection. */
-// What fails on a connection ends it, and its end is noticed.
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class TlsHandshake extends SslClientHelloHandler<Optional<ClientHello>> {
     private static final int MAX_HELLO_BYTES = 16 << 10;

@@ -13,7 +13,7 @@ import org.morphogen.transport.Limits;
  * One end of a WebSocket that is passed on: copies what its connection reads to the other one, no faster than that
  * takes it. The upstream checks the frames, and pings the client.
  */
-// What fails on a connection ends it, and its end is noticed.
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Tunnel extends ChannelInboundHandlerAdapter {
     private final ClientConnection client;

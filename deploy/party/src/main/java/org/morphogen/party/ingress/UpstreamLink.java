@@ -8,7 +8,7 @@ import io.netty.util.concurrent.Promise;
 import java.util.Optional;
 
 /** The HTTP/2 connection that carries the calls of one client connection to the coordinator or the node. */
-// What fails on a connection ends it, and its end is noticed.
+// A failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class UpstreamLink extends Link {
     private final Routes.Backend backend;

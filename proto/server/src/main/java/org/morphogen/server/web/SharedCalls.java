@@ -25,7 +25,7 @@ import org.morphogen.transport.Limits;
  * turns, one piece at a time, so that a block delays no view and an evicted call leaves nothing in the connection's buffer.
  * Runs in the connection's thread.
  */
-// What fails on a connection ends it, and onGone takes note of that.
+// A failed write closes the channel, which onGone handles.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class SharedCalls implements WebConnection.Receiver {
     private static final Duration TICK = Limits.RESET_WINDOW;

@@ -42,7 +42,7 @@ import org.morphogen.transport.Limits;
  * It reads from the network only while the call wants messages, so that a client that sends faster
  * has to wait. Any thread may send, request and end; the rest runs in the connection's own.
  */
-// What fails on a connection ends it, and channelInactive or a timeout takes note of that.
+// A failed write closes the channel, which channelInactive or a timeout handles.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class WebConnection extends ChannelInboundHandlerAdapter implements CallTransport {
     /** The event that says that the server takes no more calls. */

@@ -26,7 +26,7 @@ import org.morphogen.transport.Limits;
  * Makes a WebSocket of a new connection, or refuses it. The client has to ask for one in a single request, and to wait for the
  * party before it sends anything else. Belongs to one connection.
  */
-// What fails on a connection ends it, and channelInactive or a timeout takes note of that.
+// A failed write closes the channel, which channelInactive or a timeout handles.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class WebHandshake extends ChannelInboundHandlerAdapter {
     private static final String SUBPROTOCOL = "morphogen";

@@ -27,7 +27,7 @@ final class AccessListJson {
         this.parser = parser;
     }
 
-    /** Reads the JSON value at which the parser is, and returns its RLP. */
+    /** Reads the parser's current JSON value, and returns its RLP. */
     private interface Item {
         byte[] read() throws IOException;
     }

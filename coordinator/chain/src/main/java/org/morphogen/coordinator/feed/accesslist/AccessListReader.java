@@ -33,7 +33,7 @@ public final class AccessListReader {
         this.node = node;
     }
 
-    /** What came of asking for a list. */
+    /** The result of requesting a list. */
     public sealed interface Outcome {
         /** A list with the hash that its header states, and the method that gave it. */
         record Found(ByteString rlp, String method) implements Outcome {}
@@ -45,7 +45,10 @@ public final class AccessListReader {
     private enum Call {
         RAW,
         JSON,
-        /** The last two read the database of a geth before 1.17.12. Its layout is no interface, but the hash makes it safe. */
+        /**
+         * The last two read the database of a geth before 1.17.12. Its layout is internal, but the hash check makes
+         * that safe.
+         */
         GETH_RECENT,
         GETH_ANCIENT;
 
@@ -63,7 +66,7 @@ public final class AccessListReader {
         }
     }
 
-    /** Asks for the list of a block whose header has one. Never fails for the client's sake: a trace may still work. */
+    /** Asks for the list of a block whose header has one. A client's failure is not thrown: a trace may still work. */
     public Outcome fetch(BlockHeader header) throws InterruptedException {
         Optional<String> problem = Optional.empty();
         for (Call call : List.copyOf(calls)) {

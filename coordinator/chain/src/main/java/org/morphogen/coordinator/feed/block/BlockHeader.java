@@ -12,7 +12,7 @@ import org.morphogen.snapshot.BlockInfo;
  *
  * @param timestamp in seconds since 1970; empty for recorded blocks
  * @param transactions hashes of the transactions, in order
- * @param fields the hashed fields as a node's JSON has them, by name; none for recorded blocks
+ * @param fields the hashed fields as an execution client's JSON has them, by name; none for recorded blocks
  */
 public record BlockHeader(
         BlockInfo block,

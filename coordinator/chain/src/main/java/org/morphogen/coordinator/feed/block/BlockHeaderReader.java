@@ -19,8 +19,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads a block's header from JSON, field by field: either from a node's reply or from a file of recorded blocks. Not
- * thread-safe.
+ * Reads a block's header from JSON, field by field: either from an execution client's reply or from a file of recorded
+ * blocks. Not thread-safe.
  */
 public final class BlockHeaderReader {
     private static final int GWEI_BITS = 64;
@@ -44,7 +44,9 @@ public final class BlockHeaderReader {
         this.parser = parser;
     }
 
-    /** Reads a node's answer to eth_getBlockByNumber; returns empty if the node does not have the block. */
+    /**
+     * Reads an execution client's answer to eth_getBlockByNumber; returns empty if the client does not have the block.
+     */
     public static Optional<BlockHeader> ofNode(JsonParser parser) throws IOException {
         if (parser.currentToken() == JsonToken.VALUE_NULL) {
             return Optional.empty();
@@ -81,8 +83,8 @@ public final class BlockHeaderReader {
     }
 
     /**
-     * Fails if the node left out the block's transactions or withdrawals. Otherwise the block would be taken for one
-     * that has none.
+     * Fails if the execution client left out the block's transactions or withdrawals. Otherwise the block would be
+     * taken for one that has none.
      */
     private void requireComplete() throws InvalidJsonException {
         if (!hasTransactions) {

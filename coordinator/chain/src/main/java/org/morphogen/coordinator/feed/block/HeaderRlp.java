@@ -51,7 +51,7 @@ public final class HeaderRlp {
                 .filter(rlp -> RawBlock.hash(rlp).equals(blockHash));
     }
 
-    /** Returns the number of a header's block; fails with RlpException for what is no header. */
+    /** Returns the number of a header's block; fails with RlpException if the header is malformed. */
     public static long number(ByteString header) {
         return at(header, "number").number();
     }

@@ -4,7 +4,8 @@ import java.io.IOException;
 import org.morphogen.failure.MorphogenException;
 
 /**
- * Thrown if JSON from a node or a file has an unexpected form. The message begins with the path of the invalid value.
+ * Thrown if JSON from an execution client or a file has an unexpected form. The message begins with the path of the
+ * invalid value.
  */
 public final class InvalidJsonException extends IOException {
     public InvalidJsonException(String message) {

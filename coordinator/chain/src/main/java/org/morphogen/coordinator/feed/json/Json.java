@@ -49,7 +49,7 @@ public final class Json {
         void read() throws IOException;
     }
 
-    /** Reads the JSON object at which the parser is, and calls {@code fields} for each of its fields. */
+    /** Reads the parser's current JSON object, and calls {@code fields} for each of its fields. */
     public static void object(String path, JsonParser parser, FieldReader fields) throws IOException {
         if (parser.currentToken() != JsonToken.START_OBJECT) {
             throw new InvalidJsonException(path + ": is not a JSON object");
@@ -61,7 +61,7 @@ public final class Json {
         }
     }
 
-    /** Reads the JSON array at which the parser is, and calls {@code elements} for each of its elements. */
+    /** Reads the parser's current JSON array, and calls {@code elements} for each of its elements. */
     public static void array(String path, JsonParser parser, ElementReader elements) throws IOException {
         if (parser.currentToken() != JsonToken.START_ARRAY) {
             throw new InvalidJsonException(path + ": is not a JSON array");
@@ -71,7 +71,7 @@ public final class Json {
         }
     }
 
-    /** Returns the JSON string at which the parser is. */
+    /** Returns the parser's current JSON string. */
     public static String text(String path, JsonParser parser) throws IOException {
         if (parser.currentToken() != JsonToken.VALUE_STRING) {
             throw new InvalidJsonException(path + ": is not text");
@@ -79,7 +79,7 @@ public final class Json {
         return parser.getText();
     }
 
-    /** Returns those fields of the JSON object at which the parser is whose values are text. */
+    /** Returns those fields of the parser's current JSON object whose values are text. */
     public static Map<String, String> texts(String path, JsonParser parser) throws IOException {
         Map<String, String> texts = new HashMap<>();
         object(path, parser, name -> {

@@ -72,7 +72,7 @@ public final class JsonHex {
         return HexFormat.of().parseHex(digits);
     }
 
-    /** Parses the bytes at which the parser is; empty for null, and for no bytes. */
+    /** Parses the parser's current value as bytes; empty for null, and for no bytes. */
     public static Optional<ByteString> optionalBytes(String path, JsonParser parser) throws IOException {
         return parser.currentToken() == JsonToken.VALUE_NULL
                 ? Optional.empty()

@@ -7,9 +7,9 @@ import org.morphogen.coordinator.feed.block.BlockHeader;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The point at which the chain of an Ethereum node departs from the blocks that the party has applied.
+ * The point at which the chain of an execution client departs from the blocks that the party has applied.
  *
- * @param shared the newest applied block that is on the node's chain; empty if none is
+ * @param shared the newest applied block that is on the client's chain; empty if none is
  * @param replaced whether the chain has another block in place of the next applied one; if not, the chain is only
  *     shorter
  */

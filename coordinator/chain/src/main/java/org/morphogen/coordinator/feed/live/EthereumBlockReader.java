@@ -30,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests blocks and their changes from an Ethereum node. Every failure has the reason UNAVAILABLE. Not thread-safe.
+ * Requests blocks and their changes from an execution client. Every failure has the reason UNAVAILABLE. Not
+ * thread-safe.
  */
 public final class EthereumBlockReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EthereumBlockReader.class);
@@ -50,7 +51,8 @@ public final class EthereumBlockReader implements AutoCloseable {
     }
 
     /**
-     * Returns the headers of the blocks with these numbers, by number. Blocks that the node does not have are left out.
+     * Returns the headers of the blocks with these numbers, by number. Blocks that the execution client does not have
+     * are left out.
      */
     Map<Long, BlockHeader> headers(List<Long> numbers) throws InterruptedException {
         List<RpcAnswer<Optional<BlockHeader>>> answers =
@@ -63,7 +65,7 @@ public final class EthereumBlockReader implements AutoCloseable {
         return headers;
     }
 
-    /** Returns the header of the node's newest block. */
+    /** Returns the header of the execution client's newest block. */
     public Optional<BlockHeader> newest() throws InterruptedException {
         return switch (node.ask(List.of(RpcCall.newestHeader()), BlockHeaderReader::ofNode)
                 .getFirst()) {
@@ -72,7 +74,7 @@ public final class EthereumBlockReader implements AutoCloseable {
         };
     }
 
-    /** Whether the block is on the node's chain at the moment. */
+    /** Whether the block is on the execution client's chain at the moment. */
     boolean has(BlockInfo block) throws InterruptedException {
         return holds(headers(List.of(block.number())), block);
     }
@@ -84,8 +86,8 @@ public final class EthereumBlockReader implements AutoCloseable {
     }
 
     /**
-     * Returns what these blocks changed, in their order. The last blocks may be missing, because a node may refuse to
-     * trace many at once. All are missing if there was a reorg meanwhile.
+     * Returns what these blocks changed, in their order. The last blocks may be missing, because an execution client
+     * may refuse to trace many at once. All are missing if there was a reorg meanwhile.
      */
     List<BlockChanges> changes(List<BlockHeader> headers, ChangeScope scope) throws InterruptedException {
         List<BlockChanges> listed = new ArrayList<>();
@@ -107,7 +109,7 @@ public final class EthereumBlockReader implements AutoCloseable {
     }
 
     /**
-     * Returns what a block changed whose changes, as {@link #changes} told them, did not lead to its state root; nothing if
+     * Returns a block's corrected changes after those from {@link #changes} did not lead to its state root; nothing if
      * there was a reorg meanwhile.
      */
     List<BlockChanges> repaired(BlockHeader header, ChangeScope scope) throws InterruptedException {
@@ -135,7 +137,10 @@ public final class EthereumBlockReader implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Returns what a block changed according to its access list; empty if it has none, or the node gives none that fits. */
+    /**
+     * Returns what a block changed according to its access list; empty if it has none, or the execution client gives
+     * none that fits.
+     */
     private Optional<BlockChanges> listed(BlockHeader header) throws InterruptedException {
         if (!isListed(header)) {
             listProblem = Optional.empty();
@@ -201,7 +206,10 @@ public final class EthereumBlockReader implements AutoCloseable {
         return traces.isByHash() ? changes : stillOnChain(changes);
     }
 
-    /** Returns the header's RLP. Asks the node for it only if the header has fields that this release does not know. */
+    /**
+     * Returns the header's RLP. Asks the execution client for it only if the header has fields that this release does
+     * not know.
+     */
     Optional<ByteString> rawHeader(BlockHeader header) throws InterruptedException {
         Bytes32 hash = header.block().hash();
         Optional<ByteString> encoded = HeaderRlp.encode(header.fields(), hash);
@@ -218,13 +226,13 @@ public final class EthereumBlockReader implements AutoCloseable {
                 .filter(rlp -> RawBlock.hash(rlp).equals(hash));
     }
 
-    /** Creates the failure to throw if the node lacks a block that was applied before. */
+    /** Creates the failure to throw if the execution client lacks a block that was applied before. */
     MorphogenException behind(long number) {
         return node.unavailable(
                 "does not have block " + number + ", which was applied before: it is not in sync", null);
     }
 
-    /** Creates the failure to throw if the node's chain ends before the newest applied block. */
+    /** Creates the failure to throw if the execution client's chain ends before the newest applied block. */
     MorphogenException shorter(long newest, long applied) {
         return node.unavailable(
                 "has block " + newest + " for its newest, and block " + applied
@@ -251,8 +259,8 @@ public final class EthereumBlockReader implements AutoCloseable {
     }
 
     /**
-     * Drops the changes from the first block on that is no longer on the node's chain. A trace by number may be that of
-     * a block which has replaced the requested one.
+     * Drops the changes from the first block on that is no longer on the execution client's chain. A trace by number
+     * may be that of a block which has replaced the requested one.
      */
     private List<BlockChanges> stillOnChain(List<BlockChanges> changes) throws InterruptedException {
         if (changes.isEmpty()) {

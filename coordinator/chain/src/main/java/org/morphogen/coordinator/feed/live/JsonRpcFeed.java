@@ -29,8 +29,8 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.http.EthereumNodeUrl;
 
 /**
- * Reads blocks and their changes from an Ethereum node over JSON-RPC: from a block's access list if it has one, else from
- * its trace. docs/operating/chain.md lists the calls.
+ * Reads blocks and their changes from an execution client over JSON-RPC: from a block's access list if it has one, else
+ * from its trace. docs/operating/chain.md lists the calls.
  *
  * <p>At most {@link FeedLimits#aheadBlocks} blocks are in memory, including those fetched ahead. Not thread-safe.
  */
@@ -49,17 +49,17 @@ public final class JsonRpcFeed implements NodeFeed {
     /** Which changes the blocks that were fetched ahead contain. */
     private ChangeScope aheadScope = ChangeScope.ACCOUNTS;
 
-    /** The newest applied block, if the node had no block after it at the last request. */
+    /** The newest applied block, if the execution client had no block after it at the last request. */
     private Optional<BlockHeader> newest = Optional.empty();
 
     /** The last block whose changes did not lead to its state root. */
     private Optional<BlockInfo> rejected = Optional.empty();
 
-    /** How many blocks to fetch in one request; fewer while the node fails with more. */
+    /** How many blocks to fetch in one request; fewer while the execution client fails with more. */
     private int batchBlocks;
 
     /**
-     * Creates a feed, which connects to the node on the first request.
+     * Creates a feed, which connects to the execution client on the first request.
      *
      * @param node an http or https URL; user and password in it are sent as basic authorization
      * @throws MorphogenException SETTINGS_INVALID for any other URL
@@ -71,7 +71,7 @@ public final class JsonRpcFeed implements NodeFeed {
     /**
      * Creates a feed for a caller that waits long for each block, and so would not learn of failures.
      *
-     * @param retried receives each failure after which {@link #next} asks the node again
+     * @param retried receives each failure after which {@link #next} asks the execution client again
      */
     public JsonRpcFeed(URI node, FeedLimits limits, Consumer<MorphogenException> retried) {
         this(node, limits, true, retried);
@@ -90,8 +90,9 @@ public final class JsonRpcFeed implements NodeFeed {
     /**
      * {@inheritDoc}
      *
-     * <p>A node whose chain has become shorter, without another block in place of an applied one, only lags behind.
-     * Then no block is undone, and the call fails with UNAVAILABLE if the node does not catch up in time.
+     * <p>An execution client whose chain has become shorter, without another block in place of an applied one, only
+     * lags behind. Then no block is undone, and the call fails with UNAVAILABLE if the client does not catch up in
+     * time.
      */
     @Override
     public FeedStep next(List<BlockInfo> applied, ChangeScope scope, Duration wait) throws InterruptedException {
@@ -176,7 +177,8 @@ public final class JsonRpcFeed implements NodeFeed {
             if (batchBlocks == 1) {
                 throw e;
             }
-            // Requests a single block next: several at once may exceed the limits of the node or of this feed.
+            // Requests a single block next: several at once may exceed the limits of the execution client or of this
+            // feed.
             batchBlocks = 1;
             return step(applied, scope, full);
         }
@@ -203,8 +205,8 @@ public final class JsonRpcFeed implements NodeFeed {
     }
 
     /**
-     * Returns the headers from the newest applied block on. If the node had none after it at the last request, a single new
-     * block is all that can be expected.
+     * Returns the headers from the newest applied block on. If the execution client had none after it at the last
+     * request, a single new block is all that can be expected.
      */
     private Map<Long, BlockHeader> headersFrom(BlockInfo last, boolean full) throws InterruptedException {
         Optional<BlockHeader> tip = newest.filter(header -> header.block().equals(last));

@@ -31,7 +31,7 @@ public final class RawBlockReader {
         this.node = node;
     }
 
-    /** What came of asking for a block. */
+    /** The result of requesting a block. */
     public sealed interface Outcome {
         /** An RLP list of the block and the list of its receipts. */
         record Found(ByteString rlp) implements Outcome {}

@@ -25,7 +25,8 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.http.EthereumNodeUrl;
 
 /**
- * Asks an Ethereum node what an exported state lacks: which block it belongs to, and the code of its contracts. Thread-safe.
+ * Asks an execution client what an exported state lacks: which block it belongs to, and the code of its contracts.
+ * Thread-safe.
  */
 public final class StateLookup implements AutoCloseable {
     /** How many blocks before the newest are searched: some two weeks of mainnet. */
@@ -36,7 +37,7 @@ public final class StateLookup implements AutoCloseable {
 
     private final EthereumNodeConnection node;
 
-    /** Creates a lookup at the node with this URL. */
+    /** Creates a lookup at the execution client with this URL. */
     public StateLookup(URI url) {
         this(url, FeedLimits.DEFAULT);
     }
@@ -70,7 +71,7 @@ public final class StateLookup implements AutoCloseable {
                         + " --block-number and --block-hash."));
     }
 
-    /** Returns the block with this number on the node's chain, or empty if there is none yet. */
+    /** Returns the block with this number on the execution client's chain, or empty if there is none yet. */
     public Optional<BlockInfo> block(long number) {
         return ask(List.of(RpcCall.header(number)), BlockHeaderReader::ofNode)
                 .getFirst()
@@ -88,7 +89,7 @@ public final class StateLookup implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns the code for each hash, in the same order; no bytes for code that the node does not have. */
+    /** Returns the code for each hash, in the same order; no bytes for code that the execution client does not have. */
     public List<byte[]> code(List<Bytes32> hashes) {
         List<RpcCall> calls = hashes.stream().map(RpcCall::code).toList();
         return Lists.partition(calls, RpcCall.MAX_BATCH_CALLS).stream()

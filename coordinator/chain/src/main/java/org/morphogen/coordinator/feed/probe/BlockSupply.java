@@ -32,7 +32,7 @@ public record BlockSupply(Level level, String description, String advice) {
         ALL,
         /** The newest block, but not the oldest that is served. */
         PRUNED,
-        /** Not even the newest block, which may pass. */
+        /** Not even the newest block; this may be temporary. */
         NOT_NOW,
         /** It lacks a method. */
         NEVER
@@ -86,7 +86,7 @@ public record BlockSupply(Level level, String description, String advice) {
             return new RawBlockReader(node)
                     .fetch(header.block().number(), header.block().hash());
         } catch (MorphogenException e) {
-            // A proxy may refuse the methods with a status of HTTP.
+            // A proxy may refuse the methods with an HTTP error.
             return new RawBlockReader.Outcome.Missing(
                     "does not complete debug_getRawBlock and debug_getRawReceipts", false);
         }

@@ -37,11 +37,11 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.http.EthereumNodeUrl;
 import org.morphogen.transport.http.PrintableText;
 
-/** Tries whether an execution client can feed a party. Changes nothing there. Not thread-safe. */
+/** Checks whether an execution client can feed a party. Changes nothing there. Not thread-safe. */
 public final class ExecutionClientProbe implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Answers are small, but for a trace without code. */
+    /** Answers are small, except for a trace without code. */
     private static final FeedLimits LIMITS =
             new FeedLimits(Duration.ofSeconds(30), Duration.ofSeconds(1), 64L << 20, 1);
 
@@ -119,12 +119,12 @@ public final class ExecutionClientProbe implements AutoCloseable {
         }
     }
 
-    /** Tries whether the client supplies blocks and receipts. Fails with UNAVAILABLE. */
+    /** Checks whether the client supplies blocks and receipts. Fails with UNAVAILABLE. */
     public BlockSupply blockSupply() throws InterruptedException {
         return BlockSupply.of(node, newest());
     }
 
-    /** Returns the client's address, without what may be secret. */
+    /** Returns the client's address, without the parts that may be secret. */
     public String address() {
         return node.toString();
     }
@@ -332,7 +332,10 @@ public final class ExecutionClientProbe implements AutoCloseable {
             }
         }
 
-        /** Returns the oldest block from which on a test holds up to the head, by bisection; one past the head if there is none. */
+        /**
+         * Returns the oldest block from which a test holds up to the head, by bisection; one past the head if there is
+         * none.
+         */
         private long oldest(BlockHeader head, BlockTest test) throws InterruptedException {
             long holds = head.block().number() + 1;
             long fails = -1;

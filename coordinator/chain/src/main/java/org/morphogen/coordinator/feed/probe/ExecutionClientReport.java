@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * What trying an execution client has shown. Warnings and lacks are whole sentences, with the remedy.
+ * The result of probing an execution client. Warnings and lacks are whole sentences, with the remedy.
  *
- * @param client its address, without what may be secret
+ * @param client its address, without the parts that may be secret
  * @param facts what it is and serves, by topic
  * @param warnings what makes following it slower or less safe
  * @param lacks why it cannot feed a party

@@ -1,4 +1,4 @@
-/** Tries whether an execution client can feed a party, and which fork it announces. */
+/** Checks whether an execution client can feed a party, and which fork it announces. */
 @NullMarked
 package org.morphogen.coordinator.feed.probe;
 

@@ -7,9 +7,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The first bytes of a {@link CompressedBlock}: a gzip header with a field of our own (RFC 1952, FEXTRA), which tells the
- * block without unpacking it. A sequence of packed blocks can thus be searched, and every gzip program still unpacks
- * them.
+ * The first bytes of a {@link CompressedBlock}: a gzip header with a field of our own (RFC 1952, FEXTRA), which
+ * identifies the block without unpacking it. A sequence of packed blocks can thus be searched, and every gzip program
+ * still unpacks them.
  *
  * @param bytes length of the whole packed block, this header included
  */
@@ -24,7 +24,7 @@ public record ArchivedHeader(int bytes, BlockInfo block, Bytes32 parentHash) {
     /** Length of this header in bytes. */
     public static final int LENGTH = START.length + FIELD_BYTES;
 
-    /** Reads the header from the first {@link #LENGTH} of these bytes; empty if they are none. */
+    /** Reads the header from the first {@link #LENGTH} of these bytes; empty if they are not a header. */
     public static Optional<ArchivedHeader> read(byte[] from) {
         if (from.length < LENGTH || !Arrays.equals(from, 0, START.length, START, 0, START.length)) {
             return Optional.empty();

@@ -76,7 +76,7 @@ public final class BlockRecorder {
     }
 
     /**
-     * Goes on with a file after its last block, like {@link #record}. A line that was cut off by a crash is removed.
+     * Resumes a file after its last block, like {@link #record}. A line that was cut off by a crash is removed.
      *
      * @throws MorphogenException REQUEST_INVALID if the file has no block; otherwise as {@link #record}
      */

@@ -24,7 +24,7 @@ import org.morphogen.failure.MorphogenException;
 
 /** What a block changed, as a line that {@link RecordedFeed} can replay, packed with gzip. Immutable. */
 public final class CompressedBlock {
-    /** Most bytes of a line, as of a reply from an Ethereum node: little that is packed could unpack to a lot. */
+    /** Maximum bytes in a line, as for an execution client's reply. Guards against decompression bombs. */
     private static final long MAX_LINE_BYTES = FeedLimits.DEFAULT.replyBytes();
 
     private static final int TRAILER_BYTES = 8;
@@ -94,7 +94,7 @@ public final class CompressedBlock {
         }
     }
 
-    /** Returns what the first bytes tell. */
+    /** Returns the header. */
     public ArchivedHeader header() {
         return header;
     }

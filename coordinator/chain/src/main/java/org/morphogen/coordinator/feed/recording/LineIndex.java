@@ -18,7 +18,7 @@ final class LineIndex {
     private long[] starts = new long[FIRST_LINES];
 
     private int lines;
-    /** Number of lines that have an end. One more may have been begun. */
+    /** Number of complete lines. A partial one may follow. */
     private int whole;
 
     private LineIndex(RandomAccessFile file) {

@@ -17,8 +17,8 @@ import org.morphogen.transport.http.PrintableText;
 import org.morphogen.transport.http.ReplyTooLargeException;
 
 /**
- * Sends JSON-RPC requests to an Ethereum node. Replies are parsed while they arrive, up to a size limit. Every failure
- * has the reason UNAVAILABLE and states what to check.
+ * Sends JSON-RPC requests to an execution client. Replies are parsed while they arrive, up to a size limit. Every
+ * failure has the reason UNAVAILABLE and states what to check.
  */
 public final class EthereumNodeConnection implements AutoCloseable {
     private static final int OK = 200;
@@ -56,7 +56,7 @@ public final class EthereumNodeConnection implements AutoCloseable {
         return ask(List.of(call), result).getFirst();
     }
 
-    /** Creates a failure that states what the node did, and adds general advice on what to check. */
+    /** Creates a failure that states what the execution client did, and adds general advice on what to check. */
     public MorphogenException unavailable(String did, @Nullable Throwable cause) {
         return unavailable(
                 did,
@@ -66,14 +66,16 @@ public final class EthereumNodeConnection implements AutoCloseable {
                 cause);
     }
 
-    /** Creates a failure that states what the node did, and adds this advice, which must be a full sentence. */
+    /**
+     * Creates a failure that states what the execution client did, and adds this advice, which must be a full sentence.
+     */
     public MorphogenException unavailable(String did, String advice, @Nullable Throwable cause) {
         return FailureReason.UNAVAILABLE
                 .because("execution client " + url + " " + did + ". " + advice)
                 .causedBy(cause);
     }
 
-    /** Returns the node's address, without what may be secret. */
+    /** Returns the execution client's address, without the parts that may be secret. */
     @Override
     public String toString() {
         return url.toString();

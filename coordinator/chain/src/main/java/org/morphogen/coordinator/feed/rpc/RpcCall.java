@@ -10,7 +10,7 @@ import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
 
 /**
- * A JSON-RPC call to an Ethereum node.
+ * A JSON-RPC call to an execution client.
  *
  * @param params the call's parameters, a JSON array
  */
@@ -84,7 +84,7 @@ public record RpcCall(String method, String params) {
                 new RpcCall("eth_getCode", params));
     }
 
-    /** Creates the call that requests a value from a geth node's database: code, which has its hash for a key. */
+    /** Creates the call that requests a value from geth's database: code, which has its hash for a key. */
     public static RpcCall code(Bytes32 hash) {
         return new RpcCall("debug_dbGet", "[\"0x63" + hash.hex() + "\"]");
     }

@@ -12,7 +12,7 @@ import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.transport.http.PrintableText;
 
-/** Reads an Ethereum node's reply to a batch of JSON-RPC calls whose results have the same type. Not thread-safe. */
+/** Reads an execution client's reply to a batch of JSON-RPC calls whose results have the same type. Not thread-safe. */
 public final class RpcReplyReader<T> {
     private final List<@Nullable RpcAnswer<T>> answers;
     private final ResultReader<T> results;
@@ -30,7 +30,7 @@ public final class RpcReplyReader<T> {
         this.results = results;
     }
 
-    /** Reads a reply and returns the node's answers, in the order of the calls. */
+    /** Reads a reply and returns the execution client's answers, in the order of the calls. */
     static <T> List<RpcAnswer<T>> read(InputStream in, int calls, ResultReader<T> results) throws IOException {
         try (JsonParser parser = Json.FACTORY.createParser(in)) {
             RpcReplyReader<T> reader = new RpcReplyReader<>(calls, results);
@@ -52,8 +52,8 @@ public final class RpcReplyReader<T> {
         RpcAnswer<T> answer = fields.answer();
         boolean ofAll = alone && fields.id < 0 && answer instanceof RpcAnswer.Refusal<T>;
         if (ofAll) {
-            // Takes this error as the answer to every call. A node that does not accept the batch answers with a single
-            // error without an id.
+            // Takes this error as the answer to every call. An execution client that does not accept the batch answers
+            // with a single error without an id.
             Collections.fill(answers, answer);
         } else if (fields.id < 0 || fields.id >= answers.size() || answers.get(fields.id) != null) {
             throw new InvalidJsonException("reply: an id is missing, unknown or there twice");

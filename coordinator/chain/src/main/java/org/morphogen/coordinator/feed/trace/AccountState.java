@@ -25,13 +25,13 @@ final class AccountState {
      */
     private boolean valueUnknown;
     /**
-     * Whether a diff reported the account as deleted. Nodes report that in different ways, so the diffs do not
-     * determine the account's storage slots then.
+     * Whether a diff reported the account as deleted. Execution clients report that in different ways, so the diffs do
+     * not determine the account's storage slots then.
      */
     private boolean slotsUnknown;
     /**
-     * Whether the last diff reported the account as deleted. What is seen of the account next tells whether that is true:
-     * nodes also report accounts that ran SELFDESTRUCT and live on (EIP-6780).
+     * Whether the last diff reported the account as deleted. What is seen of the account next tells whether that is
+     * true: execution clients also report accounts that ran SELFDESTRUCT and live on (EIP-6780).
      */
     private boolean seemsDeleted;
     /** Whether the account was deleted, so that it lost the slots that it had before the block. */
@@ -47,15 +47,15 @@ final class AccountState {
 
     /**
      * Applies what a transaction's diff contains about this account. {@code post} is null if the transaction deleted
-     * the account, or if the node assumes so: nodes that do not know EIP-6780 leave out every account that ran
-     * SELFDESTRUCT.
+     * the account, or if the execution client assumes so: clients that do not know EIP-6780 leave out every account
+     * that ran SELFDESTRUCT.
      */
     void apply(@Nullable PartialAccount pre, @Nullable PartialAccount post) {
         AccountValue before = pre == null ? AccountValue.NONE : pre.whole();
         firstNonce = OptionalLong.of(firstNonce.orElse(before.nonce()));
         checkDeletion(before);
         if (pre == null && post != null && post.onlyMarksDeleted()) {
-            // geth lists so each absent account that a transaction has looked at.
+            // This is how geth lists each absent account that a transaction accessed.
             value = AccountValue.NONE;
             valueUnknown = false;
             return;
@@ -99,7 +99,7 @@ final class AccountState {
 
     /**
      * Whether the diffs do not determine the account's value after the block, so that it must be requested from the
-     * node.
+     * execution client.
      */
     boolean isValueUnknown() {
         return valueUnknown;
@@ -107,13 +107,16 @@ final class AccountState {
 
     /**
      * Whether the diffs do not determine the account's storage slots after the block, so that they must be requested
-     * from the node.
+     * from the execution client.
      */
     boolean areSlotsUnknown() {
         return slotsUnknown;
     }
 
-    /** Sets the account's value after the block to the one that the node has reported. It includes withdrawals. */
+    /**
+     * Sets the account's value after the block to the one that the execution client has reported. It includes
+     * withdrawals.
+     */
     void resolve(AccountValue after) {
         checkDeletion(after);
         value = after;
@@ -121,7 +124,8 @@ final class AccountState {
     }
 
     /**
-     * Adds a validator's withdrawal to the balance, unless the value was reported by the node and includes it already.
+     * Adds a validator's withdrawal to the balance, unless the value was reported by the execution client and includes
+     * it already.
      */
     void add(BigInteger wei) {
         if (!resolved) {
@@ -129,7 +133,7 @@ final class AccountState {
         }
     }
 
-    /** Takes note of a deletion if the account's value, seen after it, is that of an account without a past. */
+    /** Confirms a reported deletion if the account is next seen with neither nonce nor code. */
     private void checkDeletion(AccountValue seen) {
         wasDeleted |= seemsDeleted && seen.nonce() == 0 && !seen.hasCode();
         seemsDeleted = false;

@@ -28,11 +28,11 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Merges the diffs of a block's transactions, as a node's prestateTracer returns them with {@code diffMode}, into the
- * changes of the block. Some values are not in the diffs and must be added: storage slots that system calls wrote, and
- * values that the diffs do not determine, because nodes report cleared delegations (EIP-7702) and deleted accounts
- * (EIP-6780) in different ways. If a contract deletes itself (possible before the Cancun fork only), those of its slots
- * that the block did not touch are missing in the changes. Not thread-safe.
+ * Merges the diffs of a block's transactions, as an execution client's prestateTracer returns them with
+ * {@code diffMode}, into the changes of the block. Some values are not in the diffs and must be added: storage slots
+ * that system calls wrote, and values that the diffs do not determine, because clients report cleared delegations
+ * (EIP-7702) and deleted accounts (EIP-6780) in different ways. If a contract deletes itself (possible before the
+ * Cancun fork only), those of its slots that the block did not touch are missing in the changes. Not thread-safe.
  */
 public final class BlockDiffs {
     private final SortedMap<AccountAddress, AccountState> accounts = new TreeMap<>();
@@ -58,8 +58,8 @@ public final class BlockDiffs {
     }
 
     /**
-     * Returns the accounts whose values after the block must be requested from the node, because the diffs do not
-     * determine them. Ordered by address.
+     * Returns the accounts whose values after the block must be requested from the execution client, because the diffs
+     * do not determine them. Ordered by address.
      */
     List<AccountAddress> unknownAccounts() {
         return accounts(AccountState::isValueUnknown);
@@ -99,8 +99,8 @@ public final class BlockDiffs {
     }
 
     /**
-     * Returns the storage slots whose words after the block must be requested from the node, because the diffs do not
-     * determine them. Ordered by address, then slot.
+     * Returns the storage slots whose words after the block must be requested from the execution client, because the
+     * diffs do not determine them. Ordered by address, then slot.
      */
     List<SlotKey> unknownSlots() {
         return slots(AccountState::areSlotsUnknown);

@@ -12,11 +12,11 @@ import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.hash.Bytes32;
 
 /**
- * The trace of a block: what each of its transactions changed, as a node reports it. The transactions' diffs are merged
- * while the trace is read, so only one of them is in memory at a time.
+ * The trace of a block: what each of its transactions changed, as an execution client reports it. The transactions'
+ * diffs are merged while the trace is read, so only one of them is in memory at a time.
  *
  * @param diffs the merged diffs
- * @param transactions the hash of each traced transaction, empty if the node does not report it
+ * @param transactions the hash of each traced transaction, empty if the client does not report it
  */
 public record BlockTrace(BlockDiffs diffs, List<Optional<Bytes32>> transactions) {
     /**

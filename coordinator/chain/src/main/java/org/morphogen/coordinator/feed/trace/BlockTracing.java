@@ -35,7 +35,7 @@ public final class BlockTracing {
                             .map(header -> RpcCall.traceByHash(header, tracer))
                             .toList(),
                     results);
-            // Some clients say so of a tracer that they lack, too.
+            // Some clients also report an unknown method when they only lack the tracer.
             if (!traces.getFirst().isMethodUnknown() || !RpcCall.isDiffTracer(tracer)) {
                 return traces;
             }

@@ -66,7 +66,7 @@ public final class CreationTracer {
         return "{\"timeout\":\"" + secondsForATransaction + "s\",\"tracer\":\"" + source + "\"}";
     }
 
-    /** Asks with a call that does nothing, so that no block can make a client seem to run none. */
+    /** Probes with an empty call, so that no block can make a client appear not to support scripts. */
     public boolean runsScripts() throws InterruptedException {
         runsScripts = runsScripts
                 || node.ask(

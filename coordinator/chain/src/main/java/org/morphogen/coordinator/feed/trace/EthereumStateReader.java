@@ -33,8 +33,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Requests accounts and storage slots as they are after a block from an Ethereum node. Names the block by its hash, so
- * that the answer cannot be that of another block. Every failure has the reason UNAVAILABLE. Not thread-safe.
+ * Requests accounts and storage slots as they are after a block from an execution client. Names the block by its hash,
+ * so that the answer cannot be that of another block. Every failure has the reason UNAVAILABLE. Not thread-safe.
  */
 final class EthereumStateReader {
     private static final String OLD_STATE =
@@ -187,7 +187,7 @@ final class EthereumStateReader {
                         node.unavailable("sent block " + header.block().number() + " without its timestamp", null));
     }
 
-    /** Sends these calls to the node and returns their results as text; fails if a call has no result. */
+    /** Sends these calls to the execution client and returns their results as text; fails if a call has no result. */
     private List<String> texts(BlockHeader header, String what, String advice, List<RpcCall> calls)
             throws InterruptedException {
         List<String> texts = new ArrayList<>();

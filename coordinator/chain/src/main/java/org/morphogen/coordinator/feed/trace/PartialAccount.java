@@ -39,7 +39,7 @@ record PartialAccount(
                 : value;
     }
 
-    /** Whether a code hash of zero on the post side marks the account as deleted, as some nodes do. */
+    /** Whether a code hash of zero on the post side marks the account as deleted, as some execution clients do. */
     boolean marksDeleted() {
         return code.map(AccountCode::hash).filter(StorageWords::isZero).isPresent();
     }
@@ -51,8 +51,8 @@ record PartialAccount(
 
     /**
      * Whether the diff does not determine the account's code after the transaction. Call this for the post side. Code
-     * that is left out there is normally unchanged, but some nodes also leave out code that was removed. Only a
-     * delegation (EIP-7702) can be removed, and that increases the nonce.
+     * that is left out there is normally unchanged, but some execution clients also leave out code that was removed.
+     * Only a delegation (EIP-7702) can be removed, and that increases the nonce.
      */
     boolean isCodeUnknown(PartialAccount pre) {
         return code.isEmpty()

@@ -76,7 +76,9 @@ public final class TraceReader {
         }
     }
 
-    /** Returns what a block changed, without believing any value of a trace. Takes some calls for each touched account. */
+    /**
+     * Returns what a block changed, without trusting any value of a trace. Takes some calls for each touched account.
+     */
     public BlockChanges repaired(BlockHeader header, ChangeScope scope) throws InterruptedException {
         BlockTrace trace = result(
                 header,

@@ -4,7 +4,7 @@ import java.util.Map;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 
 /**
- * What a transaction changed, as a node's prestateTracer returns it with {@code diffMode}.
+ * What a transaction changed, as an execution client's prestateTracer returns it with {@code diffMode}.
  *
  * @param pre the changed accounts before the transaction, with all fields but only the changed storage slots; created
  *     accounts may be missing

@@ -17,8 +17,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.http.PrintableText;
 
 /**
- * Reads the diffs of a block's transactions from a node's trace or a file of recorded blocks. Accepts at most
- * {@value Json#MAX_ENTRIES} accounts and storage slots in total.
+ * Reads the diffs of a block's transactions from an execution client's trace or a file of recorded blocks. Accepts at
+ * most {@value Json#MAX_ENTRIES} accounts and storage slots in total.
  */
 final class TransactionDiffReader {
     private static final int BALANCE_BITS = 256;
@@ -73,7 +73,7 @@ final class TransactionDiffReader {
             this.path = path;
         }
 
-        /** Returns the transaction's hash, if the node reports it. */
+        /** Returns the transaction's hash, if the execution client reports it. */
         Optional<Bytes32> hash() {
             return Optional.ofNullable(txHash);
         }
@@ -184,7 +184,10 @@ final class TransactionDiffReader {
         }
     }
 
-    /** Reads a number that is either text in hex or a JSON number, because nodes write nonces in different ways. */
+    /**
+     * Reads a number that is either text in hex or a JSON number, because execution clients write nonces in different
+     * ways.
+     */
     private BigInteger number(String path, int bits) throws IOException {
         BigInteger number = parser.currentToken() == JsonToken.VALUE_NUMBER_INT
                 ? parser.getBigIntegerValue()

@@ -37,7 +37,7 @@ record CsvReader() implements TableEntryReader {
         }
     }
 
-    /** By the alphabet, the key's column comes first in both schemas. */
+    /** In alphabetical order, the key's column comes first in both schemas. */
     private static List<String> names(Set<Column> columns) {
         return columns.stream().map(Column::text).sorted().toList();
     }

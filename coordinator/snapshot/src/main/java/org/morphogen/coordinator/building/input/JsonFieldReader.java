@@ -25,7 +25,7 @@ final class JsonFieldReader {
     private JsonFieldReader() {}
 
     /**
-     * Sets a field of an entry to the value at which the parser is.
+     * Sets a field of an entry to the parser's current value.
      *
      * @return what is wrong with the value; empty if it is valid
      */

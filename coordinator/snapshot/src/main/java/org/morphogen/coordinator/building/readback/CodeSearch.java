@@ -24,7 +24,7 @@ final class CodeSearch implements AutoCloseable {
     private static final int PAGES = 16;
 
     private static final int MAX_PAGES = 256;
-    /** Whose page it is shows only when the code is whole. So all items under a page's tag are found; one is usual. */
+    /** Only a complete code can be verified, so every item with a page's tag is a candidate. Usually there is one. */
     private static final int MAX_OF_PAGE = 8;
     /**
      * Maximum number of combinations of a code's pages to try: somebody may have given all pages the tags of others.

@@ -14,7 +14,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.Leaves;
 import org.morphogen.trie.PieceKey;
 
-/** Groups of leaves, which come in any order and leave in that of their leaves' keys. Not thread-safe. */
+/** Sorts groups by their leaves' keys. Not thread-safe. */
 final class SortedGroups implements AutoCloseable {
     private final RecordSorter sorter;
     private final AtomicLong bytesRead;
@@ -23,7 +23,7 @@ final class SortedGroups implements AutoCloseable {
     /**
      * Creates an empty collection.
      *
-     * @param bytesRead counts the bytes of the groups that have left
+     * @param bytesRead counts the bytes of the groups read so far
      */
     SortedGroups(RecordSorter sorter, AtomicLong bytesRead) {
         this.sorter = sorter;
@@ -34,7 +34,7 @@ final class SortedGroups implements AutoCloseable {
         sorter.add(orderedKey(group.item().key()), group.item().content());
     }
 
-    /** Ends the adding. */
+    /** Sorts the groups; none may be added afterwards. */
     void sort() throws IOException {
         sorted = Optional.of(sorter.read());
     }

@@ -8,8 +8,8 @@ import org.morphogen.coordinator.building.records.Records;
 import org.morphogen.coordinator.building.records.SortedRecords;
 
 /**
- * Reads those blocks of a way in which a key may be. The keys come in the order of their rows: each stands behind the
- * number of its row. Not thread-safe.
+ * Reads those blocks of a way in which a key may be. The keys come in the order of their rows: each is prefixed with
+ * its row number. Not thread-safe.
  */
 final class SoughtRows {
     private final SortedRecords keys;
@@ -43,7 +43,7 @@ final class SoughtRows {
         return Optional.of(new Block(rows.firstRow(block), ByteBuffer.wrap(rows.read(block)), sought));
     }
 
-    /** Returns a key behind the number of its row. */
+    /** Returns a key prefixed with its row number. */
     static byte[] placed(long row, byte[] key) {
         return ByteBuffer.allocate(Long.BYTES + key.length)
                 .putLong(row)

@@ -42,8 +42,7 @@ public final class StateProof {
     }
 
     /**
-     * Reads all tables of the state. Fails with SNAPSHOT_INVALID, naming the row, for anything missing, wrong or too
-     * much.
+     * Reads all tables of the state. Fails with SNAPSHOT_INVALID, naming the row, for anything missing, wrong or extra.
      *
      * @param folder an empty folder for keys that wait; they take up to half as much disk as the snapshot
      */

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Sorts records by key, as unsigned bytes, also more than fit into memory: what is too much waits on disk in sorted
- * files. Records with equal keys keep the order in which they were added. Not thread-safe.
+ * Sorts records by key, as unsigned bytes, spilling to sorted files when they do not fit in memory. Records with equal
+ * keys keep the order in which they were added. Not thread-safe.
  */
 public final class RecordSorter implements AutoCloseable {
     /** Bytes of records that a sorter holds in memory unless told otherwise. */
@@ -21,7 +21,7 @@ public final class RecordSorter implements AutoCloseable {
     private final long maxBytes;
     private Records newest = new Records();
     private final List<Path> files = new ArrayList<>();
-    /** Files that came in order, and that others have written. */
+    /** Files that the caller supplied already sorted. */
     private final List<Path> sorted = new ArrayList<>();
 
     /**

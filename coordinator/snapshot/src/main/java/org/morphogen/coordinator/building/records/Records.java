@@ -3,8 +3,8 @@ package org.morphogen.coordinator.building.records;
 import java.util.Arrays;
 
 /**
- * Records, each a key and a content, in a fixed order. They lie one behind the other in two arrays, since billions pass
- * through here when a snapshot is built. Not thread-safe.
+ * Records, each a key and a content, in a fixed order. They are packed in two arrays, since billions pass through here
+ * when a snapshot is built. Not thread-safe.
  */
 public final class Records {
     private static final int FIRST_BYTES = 1 << 10;

@@ -82,7 +82,7 @@ public final class TrieForecast {
         for (int weight : weights) {
             group.add(weight, random.nextInt(CHILDREN));
         }
-        // Only keys that someone searched for leave a group where far more is expected; the cap bounds their cost.
+        // Only adversarial keys leave a group where far more weight is expected; the cap bounds their cost.
         double expectedWeight = Math.min(Math.scalb((double) trieWeight, -4 * depth), 4.0 * limit);
         double leavesPerPercent = expectedWeight * leaves.count() / (100.0 * leaves.weight());
         for (double at = gap(random, leavesPerPercent); at < percent; at += gap(random, leavesPerPercent)) {

@@ -22,8 +22,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
 /**
- * Brings the code of all contracts together, each once: what the state had itself, then what another export has, then what
- * a node knows. Cuts it into pages, each a record of the table. Not thread-safe.
+ * Collects the code of all contracts, without duplicates: what the state had itself, then what another export has, then
+ * what an execution client supplies. Cuts it into pages, each a record of the table. Not thread-safe.
  */
 public final class CodeCollector implements AutoCloseable {
     private static final int HASHES_PER_CALL = 100;
@@ -50,7 +50,7 @@ public final class CodeCollector implements AutoCloseable {
         this.all = missing.size();
         List<Bytes32> own = keys(files.code());
         if (ascend(own)) {
-            // So it is in exports of geth, and sorting would write all code once more.
+            // geth's exports are already sorted, and sorting would write all code again.
             found.addSorted(files.code());
             own.forEach(missing::remove);
         } else {
@@ -119,7 +119,7 @@ public final class CodeCollector implements AutoCloseable {
                 });
     }
 
-    /** Asks a node for all code that is still missing. */
+    /** Asks an execution client for all code that is still missing. */
     public void addFrom(CodeLookup node) throws IOException {
         List<Bytes32> hashes = missing.stream()
                 .sorted(Comparator.comparing(Bytes32::bytes, Arrays::compareUnsigned))

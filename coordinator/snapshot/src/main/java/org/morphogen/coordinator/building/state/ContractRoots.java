@@ -57,7 +57,7 @@ final class ContractRoots implements TrieAssembler.Tries {
         return new Saved(compared, strays);
     }
 
-    /** Makes a new comparison go on where another one was. */
+    /** Resumes from a saved comparison. */
     void restore(Saved saved) {
         strays = saved.strays();
         while (compared < saved.compared()) {

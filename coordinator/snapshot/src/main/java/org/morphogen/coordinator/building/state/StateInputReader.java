@@ -78,7 +78,7 @@ final class StateInputReader implements AutoCloseable {
         return new SavedReading(place, writers.finish(), stateTrie.save(), world.built, slots);
     }
 
-    /** Makes a new reader go on where another one was. Its writers must have the saved lengths. */
+    /** Resumes from a saved reader. The writers must have the saved lengths. */
     void restore(SavedReading saved) throws IOException {
         stateTrie.restore(saved.accounts());
         world.built = saved.world();

@@ -11,8 +11,8 @@ import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.failure.FailureReason;
 
 /**
- * Leads a state through a {@link StateInputReader}. Reading mainnet is the longest step of a build, so from time to time the
- * journal learns how far it has come, and a build that was stopped goes on from there.
+ * Feeds a state to a {@link StateInputReader}. Reading mainnet is the longest step of a build, so from time to time its
+ * progress is saved in the journal, and a stopped build resumes from there.
  *
  * @param limit the most that a group of leaves weighs
  * @param accountRows whether records for the table {@link StateTables#ACCOUNTS} are wanted

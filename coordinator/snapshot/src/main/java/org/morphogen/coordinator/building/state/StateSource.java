@@ -33,7 +33,7 @@ public interface StateSource extends AutoCloseable {
 
     /**
      * Passes over all entries before a bookmark that this source {@link #has}. Must come before the first read. Returns
-     * false if they turn out to be others than those that came before the bookmark.
+     * false if they differ from those that came before the bookmark.
      */
     default boolean moveTo(Bookmark place) throws IOException {
         return false;

@@ -27,7 +27,7 @@ final class TrieAssembler {
     private Optional<Unfinished> unfinished = Optional.empty();
     private TrieCounts counts = TrieCounts.NONE;
 
-    /** Knows the tries that are built. */
+    /** Selects the tries to keep, and receives their roots. */
     interface Tries {
         /** Returns whether the pieces of a trie are wanted. Called once for each trie, before {@link #built}. */
         boolean begins(TrieId trie);
@@ -109,7 +109,7 @@ final class TrieAssembler {
         return new Saved(counts, Optional.of(new SavedTrie(trie.trie(), trie.wanted(), builder)));
     }
 
-    /** Makes a new assembler go on where another one was. */
+    /** Resumes from a saved assembler. */
     void restore(Saved saved) throws IOException {
         counts = saved.counts();
         if (saved.unfinished().isPresent()) {

@@ -1,6 +1,6 @@
 package org.morphogen.coordinator.building.table;
 
-/** Hears of keys that a table's records have twice. */
+/** Receives the duplicate keys among a table's records. */
 public interface DuplicateKeys {
     /**
      * Receives the numbers of two records with the same key.

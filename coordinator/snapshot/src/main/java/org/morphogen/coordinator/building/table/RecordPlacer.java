@@ -32,7 +32,7 @@ final class RecordPlacer {
         this.listener = listener;
     }
 
-    /** Finds a row for each record; {@code duplicates} hears of those whose key another one has. */
+    /** Finds a row for each record; {@code duplicates} receives those with a duplicate key. */
     RecordPlacement place(DuplicateKeys duplicates) {
         RowCount rows = RowCount.of(table, records);
         rows.requireIndexable();

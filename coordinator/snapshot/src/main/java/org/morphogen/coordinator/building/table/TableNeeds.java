@@ -11,7 +11,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.ManifestCodec;
 
-/** Computes what building tables takes, so that a build which cannot end stops before hours of work. */
+/** Computes what building tables takes, so that a build which cannot finish stops before hours of work. */
 public final class TableNeeds {
     /** Maximum size of a chunk's entry in the manifest, in bytes. */
     static final int MAX_ENTRY_BYTES = 320;

@@ -11,9 +11,9 @@ import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 
-/** A party that served nothing serves a generation at once, and catches up afterwards. This looks at that part. */
+/** A party that served nothing serves a generation at once, and catches up afterwards. This waits for the catch-up. */
 record CatchUpWait(AdminClient client, long generation) {
-    /** A head that stands for so long is not catching up, whatever the party says. */
+    /** A head that has not moved for this long is not catching up, whatever the party says. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     /** A party takes a moment to notice that it is behind. */
