@@ -28,7 +28,11 @@ record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implemen
     }
 
     Optional<String> engineFault() {
-        return nodes().map(NodeInfo::getFault).filter(fault -> !fault.isEmpty()).findFirst();
+        return nodes().filter(node ->
+                        node.getNodeId().equals(PartySettings.NODE_ID) && node.getState() == NodeInfo.State.DEGRADED)
+                .map(NodeInfo::getFault)
+                .filter(fault -> !fault.isEmpty())
+                .findFirst();
     }
 
     private boolean isNodeIn(Set<NodeInfo.State> states) {

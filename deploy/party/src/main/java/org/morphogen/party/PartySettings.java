@@ -26,6 +26,7 @@ import org.morphogen.transport.Endpoint;
 record PartySettings(PartyOptions options, PartyFolder folder, int party, Capacity capacity) {
     static final String COORDINATOR = "coordinator";
     static final String NODE = "node";
+    static final String NODE_ID = "node-a";
 
     private static final int FURTHER_PORTS = Port.values().length;
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -63,7 +64,8 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
             node.put("engine", (capacity.isOnGpu() ? EngineChoice.CUDA : EngineChoice.CPU).label());
         }
         if (capacity.isOnGpu()) {
-            node.putIfAbsent("minGpuMemory", node.textNode(((folder.snapshotBytes() >> 20) + 1) + "MiB"));
+            long grown = (long) (Math.max(folder.snapshotBytes(), folder.heldBytes()) * Capacity.GROWTH);
+            node.putIfAbsent("minGpuMemory", node.textNode(((grown >> 20) + 1) + "MiB"));
         }
     }
 
@@ -138,7 +140,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
 
     private ObjectNode node() {
         return server(Port.NODE, Port.NODE_HTTP, Port.NODE_CLIENTS, Port.NODE_WEB)
-                .put("nodeId", "node-a")
+                .put("nodeId", NODE_ID)
                 .put("dataDirectory", folder.node().toString())
                 .put("memory", ((capacity.rowBytes() >> 20) + 1) + "MiB");
     }

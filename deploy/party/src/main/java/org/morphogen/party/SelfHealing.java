@@ -103,8 +103,9 @@ final class SelfHealing implements AutoCloseable {
     private void step() throws InterruptedException {
         Optional<PartyStatus> status = statuses.take();
         try {
-            if (status.filter(now -> !isWell(now)).isPresent()) {
-                restartFailedEngine();
+            if (status.filter(now -> !isWell(now)).isPresent() && restartFailedEngine()) {
+                // It is of the old process.
+                status = Optional.empty();
             }
             healing.step(status);
             if (servers.areStopped()) {
@@ -120,7 +121,7 @@ final class SelfHealing implements AutoCloseable {
     }
 
     /** Only a new process can use a GPU again, and it loads the rows from disk. */
-    private void restartFailedEngine() throws InterruptedException {
+    private boolean restartFailedEngine() throws InterruptedException {
         Optional<String> fault = remedies.engineFault();
         if (fault.isPresent()) {
             progress.say("warning: The party restarts its node, which reports: " + fault.get());
@@ -128,6 +129,7 @@ final class SelfHealing implements AutoCloseable {
             // The coordinator may still have the old process's report.
             Thread.sleep(Healing.CONFIRMATION);
         }
+        return fault.isPresent();
     }
 
     @Override
