@@ -5,13 +5,13 @@ cached_jdk=$jdk_cache/jdk-25
 conda_jdk=openjdk=25.0.2
 temurin=jdk-25.0.3%2B9
 
-# names_proxy ARGUMENT...: whether the command asks for a proxy, also in a file of arguments or settings.
+# names_proxy ARGUMENT...: whether the command may ask for a proxy, also in a file of arguments or settings.
 names_proxy() {
     previous=
     for argument; do
         case $previous:$argument in
             *:--proxy | *:--proxy=*) return 0 ;;
-            *:@*) ! grep -qs proxy -- "${argument#@}" || return 0 ;;
+            *:@*) ! grep -qs -e proxy -e --config -- "${argument#@}" || return 0 ;;
             --config:* | *:--config=*) ! grep -qs proxy -- "${argument#--config=}" || return 0 ;;
         esac
         previous=$argument

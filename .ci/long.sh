@@ -4,7 +4,7 @@ set -eu
 trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
-required="units gpu parties accidents chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+required="units gpu-9 gpu-10 parties accidents chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=ee9fffae
@@ -14,7 +14,8 @@ usage() {
 Usage: ./morphogen test --long [PART...] [MAVEN OPTION...]
 Without a PART, all but soak run. Each of those takes under 45 minutes on two cores.
   units        the full forms of tests without real processes
-  gpu          the tag gpu on the emulator, with each of the two PTX files
+  gpu-9, gpu-10
+               the tag gpu on the emulator, with the PTX for that compute capability
   parties      parties of real processes lose disks and ZooKeeper, heal, renew and catch up
   accidents    two parties recover by themselves from full disks, hangs, damaged files and long absences
   chains       parties and wallets follow geth and anvil, through outages and through Tor
@@ -80,13 +81,6 @@ run_its() {
     run -pl '!bench' -Dtest=None "-Dit.groups=$full_forms" "-Dit.test=$classes" "$@"
 }
 
-# run_gpu COMPUTE_CAPABILITY MAVEN_OPTION...
-run_gpu() {
-    capability=$1
-    shift
-    run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=$capability" "$@"
-}
-
 # The provider's twin of TwoWorldsTest, at the same size, and the public test sets. A failure names its seed.
 units_in_typescript() {
     SEED=${SEED:-$(date +%s)} TIMES=10 npm test --silent --prefix client-lib/typescript -- two-worlds light-client-sets evm-mainnet
@@ -96,7 +90,7 @@ units_in_typescript() {
 run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
-        gpu) run_gpu 9 "$@" && run_gpu 10 "$@" ;;
+        gpu-*) run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=${part#*-}" "$@" ;;
         parties) run_its "*IT,!AccidentsIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
         chains) run_its "$chains" "$@" ;;

@@ -12,10 +12,6 @@
   <name>Morphogen snapshots</name>
   <description>Builds, verifies, stores and fetches snapshots; edits tries and places their pieces.</description>
 
-  <properties>
-    <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.morphogen</groupId>

@@ -120,7 +120,7 @@ public final class HostShareBench {
             return process.inputReader(StandardCharsets.UTF_8)
                     .lines()
                     .peek(output::add)
-                    .filter(line -> line.matches("\\d+"))
+                    .filter(line -> line.matches("-?\\d+"))
                     .findFirst()
                     .map(Long::parseLong)
                     .orElseThrow(
