@@ -8,7 +8,12 @@ import { within } from '../clock.js';
 import { quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type Head, isSame, MAX_LAG } from './head.js';
-import { SOURCE_TIMEOUT_MILLIS, type TrustedBlock, type TrustedBlocks, TrustedNode } from './trusted-node.js';
+import {
+  SOURCE_TIMEOUT_MILLIS,
+  type TrustedBlock,
+  type TrustedBlocks,
+  TrustedExecutionClient,
+} from './trusted-execution-client.js';
 
 /**
  * Thrown when the user's light client or execution client, asked for a block by hash, says that the block is not on its
@@ -48,7 +53,8 @@ export class HeaderTrust {
     lightClient?: TrustedBlocks,
   ) {
     this.node =
-      lightClient ?? (typeof source === 'object' && 'request' in source ? new TrustedNode(source) : undefined);
+      lightClient ??
+      (typeof source === 'object' && 'request' in source ? new TrustedExecutionClient(source) : undefined);
   }
 
   get hasSource(): boolean {

@@ -7,7 +7,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import { MAX_SUFFIX, type PartyHistory } from '../blocks/party-history.js';
 import type { Clock } from '../clock.js';
 import { NotOnChain } from './header-trust.js';
-import type { TrustedBlock, TrustedBlocks } from './trusted-node.js';
+import type { TrustedBlock, TrustedBlocks } from './trusted-execution-client.js';
 
 const RETRY_MILLIS = 12_000;
 

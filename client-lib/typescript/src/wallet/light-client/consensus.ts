@@ -14,7 +14,7 @@ import { isOffline } from '../head/first-cause.js';
 import { DEFAULT_MAX_AGE_SECONDS } from '../head/freshness.js';
 import { LightClientSource } from '../head/light-client-source.js';
 import type { Parties } from '../head/parties.js';
-import type { TrustedBlocks } from '../head/trusted-node.js';
+import type { TrustedBlocks } from '../head/trusted-execution-client.js';
 import { Poller } from './poller.js';
 import { type ConsensusSettings, consensusSettingsOf } from './settings.js';
 

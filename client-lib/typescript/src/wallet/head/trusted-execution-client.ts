@@ -24,7 +24,7 @@ export interface TrustedBlocks {
 }
 
 /** The user's own execution client or light client, used as a trusted source of block headers. */
-export class TrustedNode implements TrustedBlocks {
+export class TrustedExecutionClient implements TrustedBlocks {
   constructor(private readonly node: Requests) {}
 
   /**
