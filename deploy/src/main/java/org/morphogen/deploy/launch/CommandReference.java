@@ -75,6 +75,7 @@ final class CommandReference {
         return ManualCommand.plain(String.join(" ", lines))
                 .replaceAll("\\s+", " ")
                 .replaceAll("[|<*\\[]", "\\\\$0")
+                .replaceAll("\\w+://[^\\s']*[\\w/]", "`$0`")
                 .strip();
     }
 }
