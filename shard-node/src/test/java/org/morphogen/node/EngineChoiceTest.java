@@ -13,7 +13,9 @@ import org.morphogen.node.engine.EngineAvailability;
 
 class EngineChoiceTest {
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "CPU"},
+            mode = EnumSource.Mode.EXCLUDE)
     void aForcedEngineRunsOrIsRefusedWithItsReason(EngineChoice choice) {
         switch (choice.find(0)) {
             case EngineAvailability.Available runs ->
@@ -27,6 +29,11 @@ class EngineChoiceTest {
                                 MorphogenException.class,
                                 failure -> assertThat(failure.reason()).isEqualTo(FailureReason.SETTINGS_INVALID));
         }
+    }
+
+    @Test
+    void cpuTakesAFastOneWithoutAGpu() {
+        assertThat(EngineChoice.CPU.open(0).name()).isIn("native", "vector");
     }
 
     @Test

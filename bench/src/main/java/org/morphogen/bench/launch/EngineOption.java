@@ -24,7 +24,7 @@ final class EngineOption {
             return choices.stream().map(choice -> choice.open(0)).toList();
         }
         return Arrays.stream(EngineChoice.values())
-                .filter(choice -> choice != EngineChoice.AUTO)
+                .filter(choice -> choice != EngineChoice.AUTO && choice != EngineChoice.CPU)
                 .map(choice -> choice.find(0))
                 .filter(EngineAvailability.Available.class::isInstance)
                 .map(EngineAvailability.Available.class::cast)

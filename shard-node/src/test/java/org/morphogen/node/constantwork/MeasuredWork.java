@@ -53,6 +53,7 @@ record MeasuredWork(String name, Work work) {
         subjects.add(expansion("expansion in Java", KeyExpander.inJava()));
         for (EngineChoice choice : EngineChoice.values()) {
             if (choice != EngineChoice.AUTO
+                    && choice != EngineChoice.CPU
                     && choice.find(0) instanceof EngineAvailability.Available(HostEngine engine)) {
                 for (int keys : choice == EngineChoice.SCALAR ? new int[] {1, 2} : new int[] {1, 8, 13}) {
                     subjects.add(scan(engine, keys));

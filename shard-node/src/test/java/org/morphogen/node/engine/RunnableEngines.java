@@ -17,6 +17,7 @@ public final class RunnableEngines {
         List<HostEngine> engines = new ArrayList<>();
         for (EngineChoice choice : EngineChoice.values()) {
             if (choice != EngineChoice.AUTO
+                    && choice != EngineChoice.CPU
                     && choice.find(0) instanceof EngineAvailability.Available(HostEngine engine)) {
                 engines.add(engine);
             }

@@ -58,7 +58,7 @@ class BatchCodeQueryTest {
 
     static Stream<HostEngine> engines() {
         return Stream.of(EngineChoice.values())
-                .filter(choice -> choice != EngineChoice.AUTO)
+                .filter(choice -> choice != EngineChoice.AUTO && choice != EngineChoice.CPU)
                 .flatMap(choice -> choice.find(0) instanceof EngineAvailability.Available(HostEngine engine)
                         ? Stream.of(engine)
                         : Stream.of());
