@@ -387,6 +387,8 @@ class AccidentsIT {
     }
 
     private void flipBit(Path path, long at) throws IOException {
+        // The small disk is gone after a failure.
+        System.out.println("Flipping a bit in byte " + at + " of " + path.getFileName());
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.seek(at);
             int old = file.read();

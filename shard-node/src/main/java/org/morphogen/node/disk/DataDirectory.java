@@ -25,7 +25,7 @@ import org.morphogen.runtime.disk.DurableFile;
  * lock                      locked by the process that uses the folder
  * cluster.json              the cluster that the rows belong to, with a spare copy
  * node-id                   the id with which the node started last
- * term.json                 newest term that a leader has sent
+ * term.json                 newest term that a leader has sent, likewise
  * generations/0000000001/   a {@link GenerationFolder} for each generation
  * failed/                   the one of the last publication that failed, until the next new generation
  * rounds/                   a folder for each round

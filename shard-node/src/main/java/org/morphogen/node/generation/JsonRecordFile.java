@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.disk.StorageFailures;
-import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.SpareCopy;
 
-/** Reads and writes a small file that has one Java record as JSON. Its content survives crashes. Thread-safe. */
+/** Reads and writes a small file that has one Java record as JSON. Its content survives crashes and a flipped bit. Thread-safe. */
 final class JsonRecordFile<T extends Record> {
     private static final JsonMapper JSON = JsonMapper.builder()
             .addModule(new Jdk8Module())
@@ -34,6 +34,10 @@ final class JsonRecordFile<T extends Record> {
      * damaged.
      */
     Optional<T> read(Path file) {
+        // Deleting the file is a way to make the node forget it.
+        if (Files.exists(file)) {
+            SpareCopy.repair(file);
+        }
         try {
             T value = JSON.readValue(Files.readAllBytes(file), type);
             if (value == null) {
@@ -54,7 +58,7 @@ final class JsonRecordFile<T extends Record> {
     /** Replaces the file's content by a Java record, which survives a crash once this method returns. */
     void write(Path file, T value) {
         try {
-            DurableFile.write(file, JSON.writeValueAsBytes(value));
+            SpareCopy.write(file, JSON.writeValueAsBytes(value));
         } catch (IOException e) {
             throw StorageFailures.failed("write", file, e);
         }

@@ -1,11 +1,9 @@
 package org.morphogen.node.generation;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.disk.DataDirectory;
-import org.morphogen.runtime.disk.SpareCopy;
 import org.morphogen.server.cluster.ClusterId;
 
 /**
@@ -32,10 +30,7 @@ public final class OwnCluster {
     }
 
     private static Optional<ClusterId> read(DataDirectory directory) {
-        // Deleting the file is a way to make the node forget its cluster.
-        if (Files.exists(directory.clusterFile())) {
-            SpareCopy.repair(directory.clusterFile());
-        }
+
         try {
             return FILE.read(directory.clusterFile()).map(kept -> new ClusterId(kept.clusterId()));
         } catch (IllegalArgumentException e) {
@@ -85,7 +80,7 @@ public final class OwnCluster {
             // Forgets the newest leader's term, since terms of the old cluster have no meaning in the new one.
             term.forget();
             FILE.write(directory.clusterFile(), new Belonging(caller.hex()));
-            SpareCopy.repair(directory.clusterFile());
+
             id = Optional.of(caller);
         }
     }

@@ -87,6 +87,8 @@ class HeldGenerationsTest {
                     .containsExactlyInAnyOrder(
                             "lock",
                             "term.json",
+                            "term.json.copy",
+                            "generations/0000000001/held.json.copy",
                             "generations/0000000001/held.json",
                             "generations/0000000001/manifest.json",
                             "generations/0000000001/" + wanted.fileName());
@@ -151,10 +153,11 @@ class HeldGenerationsTest {
     }
 
     @Test
-    void waitsForTheLeaderAfterADamagedAssignment() throws IOException {
+    void waitsForTheLeaderAfterADamagedAssignmentWithoutACopy() throws IOException {
         node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
         node.awaitComplete(1);
         int pulledBefore = server.requestsFor(".rows").size();
+        Files.delete(folder.resolve("node/generations/0000000001/held.json.copy"));
         Files.writeString(node.directory().generation(1).assignmentFile(), "{\"format\":");
 
         restart();

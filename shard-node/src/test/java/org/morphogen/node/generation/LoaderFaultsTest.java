@@ -69,6 +69,8 @@ class LoaderFaultsTest {
             node.awaitComplete(2);
         }
         Path assignment = folder.resolve("node/generations/0000000001/held.json");
+        // As in a folder of 0.6.0.
+        Files.delete(assignment.resolveSibling("held.json.copy"));
         Files.writeString(assignment, damaged(Files.readString(assignment), damage));
 
         try (Holder node = new Holder(0, folder.resolve("node"), MEMORY_BYTES)) {
