@@ -29,7 +29,10 @@ public record GpuRoom(int gpus, long bytes, String lack) {
                     GpuRoom room = new GpuRoom(budget.banks().count(), budget.limitBytes(), "");
                     yield room.safeBytes() > 0
                             ? room
-                            : new GpuRoom(0, 0, "the GPUs have next to no free memory; nvidia-smi shows what uses it.");
+                            : new GpuRoom(
+                                    0,
+                                    0,
+                                    "the GPUs have less free memory than the engine itself needs, 640 MiB each; nvidia-smi shows what uses it.");
                 }
             }
         };

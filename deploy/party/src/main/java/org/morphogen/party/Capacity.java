@@ -90,7 +90,7 @@ record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
         if (isOnGpu() && heldBytes > gpuBytes) {
             lacks.add(text((long) heldBytes) + " of GPU memory, and has " + text(gpuBytes));
             remedies.add(
-                    "Add a GPU, stop other programs that use one, or scan in main memory with --set node.engine=cpu.");
+                    "Raise node.memory if you have set it. Otherwise add a GPU, stop other programs that use one, or scan in main memory with --set node.engine=cpu.");
         }
         if (memoryFor(heldBytes) > memoryBytes) {
             lacks.add(text(memoryFor(heldBytes)) + " of memory, and has " + text(memoryBytes));

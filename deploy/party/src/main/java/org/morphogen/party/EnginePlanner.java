@@ -50,7 +50,8 @@ final class EnginePlanner {
         }
         GpuRoom room = gpus.get();
         if (!room.lack().isEmpty()) {
-            return onCpu("because " + room.lack());
+            return onCpu("because it finds no usable GPU. That matters only if you have one: " + room.lack()
+                    + " Then start it with --set node.engine=cuda.");
         }
         if (last.published()) {
             // This is how its node chose under 0.6.0.
@@ -59,7 +60,10 @@ final class EnginePlanner {
                     : onCpu(
                             "because its node has more memory than the GPUs. To move it there, use --set node.engine=cuda.");
         }
-        long needed = Math.max((long) Math.ceil(rows * Capacity.GROWTH), nodeMemory.orElse(0));
+        if (nodeMemory.orElse(0) > room.safeBytes()) {
+            return onCpu("because node.memory exceeds the GPUs' " + text(room.safeBytes()) + ".");
+        }
+        long needed = (long) Math.ceil(rows * Capacity.GROWTH);
         return needed <= room.safeBytes()
                 ? onGpus("because the state and its growth fit there.")
                 : onCpu("because it needs " + text(needed) + " for rows, and the GPUs have room for "
@@ -75,20 +79,20 @@ final class EnginePlanner {
         if (!room.lack().isEmpty()) {
             throw FailureReason.SETTINGS_INVALID
                     .because("The party's engine is cuda, but " + room.lack())
-                    .advising(
-                            "A service or a container must be given its GPUs; see docs/operating/gpus.md. To scan in main memory, use --set node.engine=cpu.");
+                    .advising("See docs/operating/gpus.md. To scan in main memory, use --set node.engine=cpu.");
         }
         long bytes = nodeMemory.orElse(room.safeBytes());
         if (bytes > room.bytes()) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("--set node.memory: the GPUs have room for only " + text(room.bytes()) + ".")
+                    .because("--set node.memory: the GPUs have room for only " + text(room.safeBytes()) + ".")
                     .advising("Leave it out, and the party takes what they have.");
         }
         Capacity capacity = new Capacity(host.memoryBytes(), bytes, host.diskBytes());
         return new Plan(
                 capacity,
-                "The party scans on " + (room.gpus() == 1 ? "the GPU" : room.gpus() + " GPUs") + ", with "
-                        + text(nodeMemory.orElse(capacity.rowBytes())) + " for rows, " + reason);
+                "The party scans on " + (room.gpus() == 1 ? "the GPU" : room.gpus() + " GPUs") + ", " + reason
+                        + " It has " + text(nodeMemory.orElse(capacity.rowBytes())) + " for rows"
+                        + (nodeMemory.isPresent() ? ", as node.memory says." : "."));
     }
 
     private static String text(long bytes) {
