@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -78,12 +80,15 @@ final class ScrubberTest {
                 assertThat(store.checkFile(chunk, 1 << 30)).isEqualTo(!chunk.equals(damaged));
             }
 
+            HeldGeneration held = node.generations().find(1).orElseThrow();
+            List<Optional<LiveChunk>> inMemory =
+                    snapshot.chunkIds().stream().map(held::chunk).toList();
             checker.start();
             await("the damaged file to be replaced; seed " + seed).until(() -> !Files.exists(file));
             await("a right one").until(() -> store.checkFile(damaged, 1 << 30));
-            assertThat(node.generations().damagedChunks())
-                    .as("chunks in memory")
-                    .isZero();
+            assertThat(snapshot.chunkIds().stream().map(held::chunk))
+                    .as("no chunk in memory is loaded again")
+                    .containsExactlyElementsOf(inMemory);
         }
     }
 
