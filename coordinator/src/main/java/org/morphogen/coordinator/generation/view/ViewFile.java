@@ -1,9 +1,13 @@
 package org.morphogen.coordinator.generation.view;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnknownFieldSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.runtime.disk.DurableFile;
 import org.slf4j.Logger;
@@ -16,6 +20,9 @@ import org.slf4j.LoggerFactory;
 final class ViewFile {
     private static final Logger LOG = LoggerFactory.getLogger(ViewFile.class);
 
+    /** The checksum is a Protobuf field that no view has, so releases up to 0.6.0, which wrote none, can read the file too. */
+    private static final int CHECKSUM_FIELD = 2047;
+
     private final Path file;
     private boolean failed;
 
@@ -26,7 +33,7 @@ final class ViewFile {
     /** Returns the stored cluster view; empty if there is none or it cannot be read. */
     Optional<ClusterView> read() {
         try {
-            return Files.exists(file) ? Optional.of(ClusterView.parseFrom(Files.readAllBytes(file))) : Optional.empty();
+            return Files.exists(file) ? Optional.of(decode(Files.readAllBytes(file))) : Optional.empty();
         } catch (IOException e) {
             LOG.warn("Cannot read the last view in {}; it is needed only while ZooKeeper does not have it", file, e);
             return Optional.empty();
@@ -37,7 +44,7 @@ final class ViewFile {
     void write(ClusterView view) {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         try {
-            Files.write(next, view.toByteArray());
+            Files.write(next, encode(view));
             DurableFile.moveUnsynced(next, file);
             failed = false;
         } catch (IOException e) {
@@ -46,5 +53,36 @@ final class ViewFile {
             }
             failed = true;
         }
+    }
+
+    private static byte[] encode(ClusterView view) {
+        ByteString bytes = view.toByteString();
+        return checksumOf(bytes).concat(bytes).toByteArray();
+    }
+
+    private static ClusterView decode(byte[] stored) throws IOException {
+        ByteString all = ByteString.copyFrom(stored);
+        ByteString view = all.substring(Math.min(all.size(), CodedOutputStream.computeFixed32Size(CHECKSUM_FIELD, 0)));
+        if (all.startsWith(checksumOf(view))) {
+            return ClusterView.parseFrom(view);
+        }
+        ClusterView unchecked = ClusterView.parseFrom(all);
+        if (!unchecked.getUnknownFields().asMap().isEmpty()) {
+            throw new IOException("The file does not match its checksum.");
+        }
+        return unchecked;
+    }
+
+    private static ByteString checksumOf(ByteString view) {
+        CRC32C crc = new CRC32C();
+        crc.update(view.asReadOnlyByteBuffer());
+        return UnknownFieldSet.newBuilder()
+                .addField(
+                        CHECKSUM_FIELD,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addFixed32((int) crc.getValue())
+                                .build())
+                .build()
+                .toByteString();
     }
 }
