@@ -62,7 +62,7 @@ public enum EngineChoice {
                     return runs.engine();
                 }
                 case EngineAvailability.Unavailable lacks ->
-                    LOG.info("engine {} is left out: {}", choice.label(), lacks.reason());
+                    LOG.info("engine {} is unavailable: {}", choice.label(), lacks.reason());
             }
         }
         LOG.warn("engine: scalar, many times slower than vector; for vector add --add-modules {}.", VECTOR_MODULE);

@@ -32,7 +32,8 @@ public record GpuRoom(int gpus, long bytes, String lack) {
                             : new GpuRoom(
                                     0,
                                     0,
-                                    "the GPUs have less free memory than the engine itself needs, 640 MiB each; nvidia-smi shows what uses it.");
+                                    "the GPUs have less free memory than the engine itself needs, 640 MiB each;"
+                                            + " nvidia-smi shows what is using it.");
                 }
             }
         };

@@ -34,7 +34,7 @@ public record NodeSettings(
 
         @Setting("Name of this node, unique in its party.") String nodeId,
 
-        @Setting("Address to listen on; port 0 takes any free port.")
+        @Setting("Address to listen on; port 0 picks a free port.")
         Endpoint listen,
 
         @Setting("Address at which others reach this node, if it differs from listen.")
@@ -43,7 +43,7 @@ public record NodeSettings(
         @Setting("Folder for chunks, used by this node alone.")
         Path dataDirectory,
 
-        @Setting("Memory that chunks may take: off-heap, or GPU memory with engine cuda.")
+        @Setting("Memory that chunks may use: off-heap, or GPU memory with engine cuda.")
         ByteSize memory,
 
         @Setting("With engine cuda, start with less than memory if the GPUs have at least this much free.")
@@ -51,7 +51,8 @@ public record NodeSettings(
 
         @Setting(
                 value =
-                        "Scan engine; auto takes the fastest that this machine can run, and cpu the fastest without a GPU.",
+                        "Scan engine; auto picks the fastest that this machine can run, and cpu the fastest"
+                                + " without a GPU.",
                 byDefault = "auto")
         EngineChoice engine,
 
@@ -65,17 +66,18 @@ public record NodeSettings(
         NumaPlacement numa,
 
         @Setting(
-                "What this node shares with others that can fail with it, such as a rack or a site. Replicas then stand in"
-                        + " different ones, where there are such.")
+                "Failure domain of this node, such as a rack or a site. Replicas are placed in different domains"
+                        + " where possible.")
         Optional<String> zone,
 
         @Setting(
-                "Most bytes a second that this node sends to other nodes, for them to copy chunks; no limit if absent.")
+                "Maximum bytes per second that this node sends to other nodes that copy chunks; no limit if absent.")
         Optional<ByteSize> transferRate,
 
         @Setting(
                 value =
-                        "Bytes in memory or on disk that this node checks in a second, so that a changed bit is found; 0: none.",
+                        "Bytes per second that this node checks for corruption, in memory or on disk; 0"
+                                + " disables the check.",
                 byDefault = "8MiB")
         ByteSize checkRate,
 
@@ -91,30 +93,32 @@ public record NodeSettings(
         Optional<WebSocketSettings> web,
 
         @Setting(
-                value = "Maximum queries at once, waiting ones included; beyond it, heavy callers get BUSY.",
+                value = "Maximum concurrent queries, including queued ones; beyond it, heavy callers get BUSY.",
                 byDefault = "1024")
         int maxQueriesInFlight,
 
         @Setting(
-                value = "Maximum keys of all queries at once, fewer counted for those with lanes or folds; likewise.",
+                value = "Maximum keys across concurrent queries; beyond it, heavy callers get BUSY. Keys in lanes or"
+                        + " folds count for less.",
                 byDefault = "16384")
         int maxKeysInFlight,
 
-        @Setting(value = "Maximum queries at once on one stream; then the stream waits.", byDefault = "64")
+        @Setting(value = "Maximum concurrent queries on one stream; further queries wait.", byDefault = "64")
         int maxQueriesPerStream,
 
         @Setting(
-                "Most bytes times keys that this node scans in a second for one caller, over a minute; no limit if absent.")
+                "Maximum scan work (bytes times keys) per second for one caller, averaged over a minute; no"
+                        + " limit if absent.")
         Optional<ByteSize> callerScanRate,
 
         @Setting(value = "Epochs that clients can query, the head included.", byDefault = "128")
         int windowEpochs,
 
-        @Setting("Heap that the deltas of a generation's window may take; if they need more, the window is shorter. If"
+        @Setting("Heap that the deltas of a generation's window may use; if they need more, the window shrinks. If"
                 + " absent, 5/16 of the heap, at most 2GiB, and less while several generations are held.")
         Optional<ByteSize> windowMemory,
 
-        @Setting("Growth of a generation's delta log within which the node writes each chunk again. If absent, a ninth"
+        @Setting("How much a generation's delta log may grow between two checkpoints of a chunk. If absent, a ninth"
                 + " of the bytes held, at least 64MiB.")
         Optional<ByteSize> deltaLog)
         implements ListenerSettings {
@@ -128,20 +132,20 @@ public record NodeSettings(
         }
         NodeRegistration.requireId(nodeId);
         if (memory.bytes() < LEAST_MEMORY_BYTES) {
-            throw new IllegalArgumentException("memory: at least 1MiB");
+            throw new IllegalArgumentException("memory: must be at least 1MiB");
         }
         if (scanThreads < 0 || scanThreads > MAX_THREADS) {
-            throw new IllegalArgumentException("scanThreads: 0 to " + MAX_THREADS);
+            throw new IllegalArgumentException("scanThreads: must be 0 to " + MAX_THREADS);
         }
         if (transferRate.filter(rate -> rate.bytes() < LEAST_MEMORY_BYTES).isPresent()) {
-            throw new IllegalArgumentException("transferRate: at least 1MiB");
+            throw new IllegalArgumentException("transferRate: must be at least 1MiB");
         }
         if (advertise.isPresent() && advertise.get().port() == 0) {
             throw new IllegalArgumentException("advertise: needs a port");
         }
         if (advertise.isEmpty() && listen.isWildcard()) {
             throw new IllegalArgumentException(
-                    "advertise: must be set, since " + listen.host() + " is no address to call");
+                    "advertise: must be set, since " + listen.host() + " is not an address that others can connect to");
         }
         new QueryLimits(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream, callerScanRate);
         EpochSettings.of(windowEpochs, windowMemory, deltaLog);

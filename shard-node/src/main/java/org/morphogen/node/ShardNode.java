@@ -69,7 +69,7 @@ public final class ShardNode implements AutoCloseable {
     private static final Backoff DOWNLOAD_BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(15));
 
     private final NodeSettings settings;
-    private final ClosingStack parts = new ClosingStack(e -> LOG.error("A part of the node could not be stopped", e));
+    private final ClosingStack parts = new ClosingStack(e -> LOG.error("Failed to stop a component of the node", e));
     private final CountDownLatch ended = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private final NodeStateTracker condition;
@@ -237,7 +237,7 @@ public final class ShardNode implements AutoCloseable {
                 () -> condition.state() == NodeState.STARTING ? List.of("The node is starting.") : List.of(),
                 () -> condition.isReady()
                         ? List.of()
-                        : List.of("The node is " + condition.state() + "; 'morphogen admin nodes' says more."));
+                        : List.of("The node is " + condition.state() + "; run 'morphogen admin nodes' for details."));
     }
 
     /** Large nodes need seconds for a scan, and clients wait for the answer rather than ask elsewhere. */
@@ -257,7 +257,7 @@ public final class ShardNode implements AutoCloseable {
     }
 
     private void closeAfter(MorphogenException reason) {
-        LOG.error("Node {} stops: {}", settings.nodeId(), reason.explain());
+        LOG.error("Node {} is stopping: {}", settings.nodeId(), reason.explain());
         failure = reason;
         Thread.ofVirtual().start(this::close);
     }

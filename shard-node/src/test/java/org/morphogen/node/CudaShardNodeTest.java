@@ -163,7 +163,7 @@ class CudaShardNodeTest {
                     EngineChoice.NATIVE.find(0) instanceof EngineAvailability.Available ? "native" : "vector");
             assertThat(logged())
                     .anySatisfy(line -> assertThat(line)
-                            .contains("engine cuda is left out", "memory is 3.0 MiB", "the GPUs have 2.0 MiB"));
+                            .contains("engine cuda is unavailable", "memory is 3.0 MiB", "the GPUs have 2.0 MiB"));
             gpus.assertNothingIsLeft();
         }
     }

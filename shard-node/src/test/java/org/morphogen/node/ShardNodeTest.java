@@ -189,7 +189,7 @@ class ShardNodeTest {
                     .isInstanceOfSatisfying(
                             MorphogenException.class,
                             failure -> assertThat(failure.reason()).isEqualTo(FailureReason.SETTINGS_INVALID))
-                    .hasMessageContaining("this node is set to party 0, and its ZooKeeper is that of party 1");
+                    .hasMessageContaining("this node is set to party 0, but its ZooKeeper belongs to party 1");
         }
         assertThat(registration("n1")).isEmpty();
 

@@ -39,7 +39,7 @@ final class BlockFollower implements AutoCloseable {
     /** Returns the newest epoch, once there is one. */
     EpochBinding head() throws InterruptedException {
         if (!hasView.await(MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("wallet " + wallet + " gets no view");
+            throw new IllegalStateException("wallet " + wallet + " received no view");
         }
         return head;
     }

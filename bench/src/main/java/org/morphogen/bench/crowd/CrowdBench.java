@@ -109,11 +109,11 @@ public final class CrowdBench implements AutoCloseable {
         parties.session(
                 GatewayBuild.of(ClusterPlan.ownLauncher()), RECORDED_MINUTES, _ -> recorder.beginAction(), costs);
         costs.of(Journey.SESSION).getFirst().problem().ifPresent(why -> {
-            throw new IllegalStateException("the recorded wallet has failed: " + why);
+            throw new IllegalStateException("the recorded wallet failed: " + why);
         });
         if (costs.of(Journey.REFRESH).stream().anyMatch(cost -> cost.usage().queries() > 0)) {
             throw new IllegalStateException(
-                    "a refresh took a lookup, so a short session does not stand for half an hour");
+                    "a refresh needed a lookup, so a short session is not representative of half an hour");
         }
         Script recorded = recorder.script();
         recorder.beginAction();
@@ -124,7 +124,7 @@ public final class CrowdBench implements AutoCloseable {
         parties.largePortfolio(GatewayBuild.of(ClusterPlan.ownLauncher()), new Costs((_, _) -> {}))
                 .problem()
                 .ifPresent(why -> {
-                    throw new IllegalStateException("the recorded portfolio has failed: " + why);
+                    throw new IllegalStateException("the recorded portfolio failed: " + why);
                 });
         List<Script.Wave> waves = recorder.script().actions().getLast().waves();
         recorder.beginAction();
@@ -138,7 +138,7 @@ public final class CrowdBench implements AutoCloseable {
             }
         }
         tally.troubles().firstFailure().ifPresent(why -> {
-            throw new IllegalStateException("a lone wallet has failed: " + why);
+            throw new IllegalStateException("a lone wallet failed: " + why);
         });
     }
 
@@ -155,7 +155,7 @@ public final class CrowdBench implements AutoCloseable {
 
     /** Returns what a wallet sends in its half hour, and how long that takes alone; after a trial. */
     public String describeScript() {
-        return "a wallet sends %d waves, with %s keys a row; lone ones take %s ms"
+        return "a wallet sends %d waves, with %s keys per row; lone ones take %s ms"
                 .formatted(
                         script.waves().size(),
                         script.keysPerRow(),
@@ -262,7 +262,7 @@ public final class CrowdBench implements AutoCloseable {
             for (Tally.Sample sample : samples) {
                 if (!wallet.send(sample.query()).join().getRows().equals(sample.rows())) {
                     throw new IllegalStateException(
-                            "the idle party answers a query otherwise than it did in the crowd");
+                            "the idle party answered a query differently than it did under load");
                 }
             }
         }

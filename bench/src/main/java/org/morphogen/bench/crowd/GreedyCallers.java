@@ -72,7 +72,7 @@ final class GreedyCallers implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a failure is an answer too", e);
+            throw new IllegalStateException("a failed query should have been returned as an answer", e);
         }
     }
 

@@ -57,7 +57,7 @@ public final class CuckooBench implements AutoCloseable {
 
     private static boolean requireAllPlaced(boolean all) {
         if (!all) {
-            throw new IllegalStateException("a key found no row; try a lower load");
+            throw new IllegalStateException("a key could not be placed; try a lower load");
         }
         return true;
     }

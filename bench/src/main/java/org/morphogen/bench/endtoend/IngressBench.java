@@ -77,7 +77,7 @@ public final class IngressBench implements AutoCloseable {
                 .setOut(new PrintWriter(Writer.nullWriter()))
                 .execute("make", "--folder=" + folder, "node:public@127.0.0.1");
         if (code != 0) {
-            throw new IOException("cannot make a certificate in " + folder);
+            throw new IOException("cannot create a certificate in " + folder);
         }
         return new TlsSettings(
                 Optional.of(folder.resolve("public.pem")),

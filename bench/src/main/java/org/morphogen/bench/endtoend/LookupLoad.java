@@ -151,7 +151,7 @@ final class LookupLoad implements AutoCloseable {
     }
 
     private IllegalStateException timeout() {
-        return new IllegalStateException(sender.unanswered() + " lookups have no answer after " + ANSWER_SECONDS
+        return new IllegalStateException(sender.unanswered() + " lookups are unanswered after " + ANSWER_SECONDS
                 + " s: " + sender.lastFailure());
     }
 

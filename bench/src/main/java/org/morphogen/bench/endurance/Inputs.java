@@ -24,13 +24,13 @@ public record Inputs(SnapshotDirectory snapshot, Path blocks) {
         Path built = folder.resolve(
                 state + "-by-" + Integer.toHexString(launcher.toString().hashCode()));
         if (!Files.exists(built)) {
-            progress.accept("making the state and building its snapshot");
+            progress.accept("generating the state and building its snapshot");
             build(scenario, launcher, built);
         }
         SnapshotDirectory snapshot = SnapshotDirectory.open(built);
         Path blocks = folder.resolve(state + "-" + scenario.blocks() + ".jsonl");
         if (!Files.exists(blocks)) {
-            progress.accept("making " + scenario.blocks() + " blocks");
+            progress.accept("generating " + scenario.blocks() + " blocks");
             Path unfinished = Path.of(blocks + ".tmp");
             PreparedChain.write(
                     scenario.accounts(),

@@ -83,7 +83,7 @@ public final class BrowserReads {
     private Times times(int account, JsonNode answer) {
         String balance = chain.account(account).balance().toString();
         if (!answer.path("balance").asText().equals(balance)) {
-            throw new IllegalStateException("A page has no answer or a wrong one. What it said may stand above.");
+            throw new IllegalStateException("A page returned a wrong answer or none. See its output above, if any.");
         }
         return new Times(
                 answer.path("millis").asDouble(),

@@ -158,7 +158,7 @@ public final class FollowChainBench implements AutoCloseable {
         trieBytes = tableBytes - bytes(snapshot.manifest().table("code").orElseThrow());
         size = String.format(
                 Locale.ROOT,
-                "%.1f M leaves: built in %.1f s, %.1f bytes a leaf, published in %.1f s",
+                "%.1f M leaves: built in %.1f s, %.1f bytes per leaf, published in %.1f s",
                 leaves / 1e6,
                 (built - begin) / 1e9,
                 (double) tableBytes / leaves,
@@ -431,7 +431,7 @@ public final class FollowChainBench implements AutoCloseable {
         while (true) {
             Long head = heads.poll(HEAD_SECONDS, TimeUnit.SECONDS);
             if (head == null) {
-                throw new IllegalStateException("block " + number + " does not become the head");
+                throw new IllegalStateException("block " + number + " did not become the head");
             }
             if (head == number) {
                 return;

@@ -42,7 +42,7 @@ final class PartyFootprint {
         }
         return String.format(
                 Locale.ROOT,
-                "a block's delta: %.2f MB; most memory: %s",
+                "a block's delta: %.2f MB; peak memory: %s",
                 Spread.of(deltaBytes).median() / 1e6,
                 memory);
     }

@@ -109,7 +109,7 @@ final class StateReads implements AutoCloseable {
 
     private static void require(boolean right) {
         if (!right) {
-            throw new IllegalStateException("an answer with a proof is not what the chain has");
+            throw new IllegalStateException("an answer with a proof does not match the chain");
         }
     }
 

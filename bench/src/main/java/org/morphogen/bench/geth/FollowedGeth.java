@@ -95,7 +95,7 @@ final class FollowedGeth implements AutoCloseable {
                 served.getHead().getBlockNumber() < block;
                 served = views.next().getServing()) {
             if (!served.getStalled().isEmpty() && served.getHead().getBlockNumber() == block - 1) {
-                throw new IllegalStateException("block " + block + " does not become the head: " + served.getStalled());
+                throw new IllegalStateException("block " + block + " did not become the head: " + served.getStalled());
             }
         }
         long taken = System.nanoTime() - made;

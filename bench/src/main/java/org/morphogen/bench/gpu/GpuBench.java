@@ -90,7 +90,7 @@ public final class GpuBench {
                         .filter(facts -> facts.index() == gpu)
                         .findFirst()
                         .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
-                                "gpu: there is no GPU " + gpu + " that can be used."));
+                                "gpu: GPU " + gpu + " does not exist or cannot be used."));
         };
     }
 

@@ -124,7 +124,7 @@ public final class HostShareBench {
                     .findFirst()
                     .map(Long::parseLong)
                     .orElseThrow(
-                            () -> FailureReason.UNAVAILABLE.because("The process that scans has ended: " + output));
+                            () -> FailureReason.UNAVAILABLE.because("The scanning process exited: " + output));
         }
 
         @Override

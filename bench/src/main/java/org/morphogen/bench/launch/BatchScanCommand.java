@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /** The command {@code morphogen bench batch}: measures scans that many keys share. */
 @Command(
         name = "batch",
-        description = "Many keys in one scan: how many times the memory would have to be read for them one by one.",
+        description = "Many keys in one scan: the speedup over reading the memory once per key.",
         mixinStandardHelpOptions = true)
 final class BatchScanCommand implements Callable<Integer> {
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
@@ -34,7 +34,7 @@ final class BatchScanCommand implements Callable<Integer> {
     @Option(names = "--memory", defaultValue = "1GiB", description = "Matrix size (${DEFAULT-VALUE}).")
     private String memory = "";
 
-    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one for each CPU.")
+    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one per CPU.")
     private List<Integer> threads = List.of();
 
     @Mixin

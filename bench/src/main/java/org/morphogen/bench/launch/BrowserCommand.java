@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         name = "browser",
         description = {
             "An account with its proof in a browser, from two parties of real processes, and the client's part of that time.",
-            "Each iteration opens a new page in Chromium, or asks in Node.js if there is none.",
+            "Each iteration opens a new page in Chromium, or runs in Node.js if Chromium is not installed.",
             "Needs Node.js, and: npm ci --ignore-scripts --prefix client-lib/typescript"
         },
         mixinStandardHelpOptions = true)

@@ -37,10 +37,10 @@ final class BuildCommand implements Callable<Integer> {
             names = "--leaves",
             defaultValue = "7760000",
             description =
-                    "Accounts and slots (${DEFAULT-VALUE}: a 256th of mainnet's, so groups are as full as there).")
+                    "Accounts and slots (${DEFAULT-VALUE}: a 256th of mainnet's, so groups are as full as on mainnet).")
     private long leaves;
 
-    @Option(names = "--threads", defaultValue = "0", description = "Threads; 0: one for each CPU.")
+    @Option(names = "--threads", defaultValue = "0", description = "Threads; 0: one per CPU.")
     private int threads;
 
     @Option(names = "--folder", description = "Folder for temporary files; default: the system's.")

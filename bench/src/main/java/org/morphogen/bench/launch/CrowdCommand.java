@@ -22,9 +22,12 @@ import picocli.CommandLine.Option;
         name = "crowd",
         description = {
             "Many wallets at one party of real processes, each from a loopback address of its own, while blocks arrive.",
-            "They replay what a real gateway sends in the half hour of 'bench wallet --fork osaka', in a closed loop. The half",
-            "hours that they complete in a second, times 1,800, are the wallets that the party carries at that mean wave.",
-            "With one shard follow: greedy addresses, idle connections, a silent replica and coordinator, and an overload.",
+            "They replay what a real gateway sends in the half-hour session of 'bench wallet --fork osaka', in a"
+                    + " closed loop.",
+            "Sessions completed per second, times 1,800, give the number of wallets supported at that mean"
+                    + " wave latency.",
+            "With one shard, it then tests greedy addresses, idle connections, a silent replica and coordinator, and"
+                    + " an overload.",
             "Needs Linux, and what 'bench wallet' needs."
         },
         mixinStandardHelpOptions = true)
@@ -59,13 +62,13 @@ final class CrowdCommand implements Callable<Integer> {
             description = "How many wallets replay at once, in each crowd (${DEFAULT-VALUE}).")
     private List<Integer> crowds = List.of();
 
-    @Option(names = "--seconds", defaultValue = "96", description = "How long each crowd stays (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "96", description = "How long each crowd runs (${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--overload-seconds",
             defaultValue = "300",
-            description = "How long the overload lasts (${DEFAULT-VALUE}); 0 leaves out all that follows the crowds.")
+            description = "How long the overload lasts (${DEFAULT-VALUE}); 0 skips everything after the crowds.")
     private int overloadSeconds;
 
     @Mixin

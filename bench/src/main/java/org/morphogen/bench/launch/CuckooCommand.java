@@ -28,10 +28,10 @@ final class CuckooCommand implements Callable<Integer> {
     @Option(names = "--keys", defaultValue = "10000000", description = "Keys, up to 100 million (${DEFAULT-VALUE}).")
     private int keys;
 
-    @Option(names = "--load", defaultValue = "0.91", description = "Keys for each row (${DEFAULT-VALUE}).")
+    @Option(names = "--load", defaultValue = "0.91", description = "Keys per row (${DEFAULT-VALUE}).")
     private double load;
 
-    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one for each CPU.")
+    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one per CPU.")
     private List<Integer> threads = List.of();
 
     @Mixin

@@ -59,8 +59,8 @@ final class EndToEndLookupCommand implements Callable<Integer> {
     @Option(
             names = "--proofs",
             description = {
-                "Ask for accounts with their proofs, in two round trips, instead of one row.",
-                "The tables are those of --accounts accounts."
+                "Read accounts with their proofs, in two round trips, instead of one row.",
+                "The tables are sized for --accounts accounts."
             })
     private boolean proofs;
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "endurance",
         description = {
             "What a party on default settings writes and keeps while it follows days of blocks.",
-            "Ends with code 1 if a read fails, a table overflows, or a session or the leader is lost. Needs Linux."
+            "Exits with code 1 if a read fails, a table overflows, or a session or the leader is lost. Needs Linux."
         },
         mixinStandardHelpOptions = true)
 final class EnduranceCommand implements Callable<Integer> {
@@ -47,7 +47,7 @@ final class EnduranceCommand implements Callable<Integer> {
             })
     private String name = "";
 
-    @Option(names = "--blocks", paramLabel = "N", description = "Follow this number of blocks instead.")
+    @Option(names = "--blocks", paramLabel = "N", description = "Follow this many blocks instead.")
     private Optional<Integer> blocks = Optional.empty();
 
     @Option(
@@ -67,10 +67,12 @@ final class EnduranceCommand implements Callable<Integer> {
             names = "--keep",
             paramLabel = "DIR",
             description =
-                    "Keep snapshot and blocks there for later runs, and the last run's data, logs and heap histograms.")
+                    "Keep snapshot and blocks in this folder for later runs, and the last run's data, logs and heap"
+                            + " histograms.")
     private Optional<Path> keep = Optional.empty();
 
-    @Option(names = "--prepare", description = "Only make what --keep keeps for later runs.")
+    @Option(names = "--prepare", description =
+            "Only generate the snapshot and blocks in the --keep folder, for later runs.")
     private boolean prepareOnly;
 
     @Option(names = "--plot", paramLabel = "FILE", description = "Also plot each process over the blocks, as SVG.")
@@ -88,14 +90,14 @@ final class EnduranceCommand implements Callable<Integer> {
         Path release = launcher.orElseGet(ClusterPlan::ownLauncher).toAbsolutePath();
         require(
                 Files.isRegularFile(release) && Files.isExecutable(release),
-                "--launcher: " + release + " is no program.");
+                "--launcher: " + release + " is not an executable file.");
         require(keep.isPresent() || !prepareOnly, "--prepare needs --keep DIR.");
         require(report.rounds() == 1, "--iterations: a scenario runs once. Use --blocks for a longer run.");
         Path folder = keep.isPresent() ? keep.get().toAbsolutePath() : Files.createTempDirectory("morphogen-bench-");
         // The path becomes part of JVM options and of LD_PRELOAD, which have no quoting.
         require(
                 !folder.toString().matches(".*[\\s:\"].*"),
-                "Name a folder without spaces, colons or quotes with --keep.");
+                "Use --keep to choose a folder whose path has no spaces, colons or quotes.");
         try {
             Inputs inputs = Inputs.prepare(scenario, release, folder, report::progress);
             report.progress(String.format(

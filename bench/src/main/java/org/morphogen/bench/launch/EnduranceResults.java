@@ -85,7 +85,7 @@ record EnduranceResults(Outcome outcome) {
                 Spread.of(List.of((double) outcome.faults().size())),
                 Unit.COUNT,
                 Optional.of(Goal.atMost(0)),
-                outcome.rightReads() + " right reads"));
+                outcome.rightReads() + " correct reads"));
         return results;
     }
 

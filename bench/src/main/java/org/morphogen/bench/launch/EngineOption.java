@@ -12,7 +12,7 @@ final class EngineOption {
     @Option(
             names = "--engine",
             split = ",",
-            description = "Engines: ${COMPLETION-CANDIDATES}; all that run here if not given.")
+            description = "Engines: ${COMPLETION-CANDIDATES}; default: all that this machine supports.")
     private List<EngineChoice> choices = List.of();
 
     /**

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** The command {@code morphogen bench epochs}: measures what it costs a shard node to follow the chain. */
 @Command(
         name = "epochs",
-        description = "Blocks applied to a node process, and lookups there against a node that stands still.",
+        description = "Blocks applied to a node process, and lookups there against a node that receives no blocks.",
         mixinStandardHelpOptions = true)
 final class EpochCostCommand implements Callable<Integer> {
     private static final int WINDOW = 128;

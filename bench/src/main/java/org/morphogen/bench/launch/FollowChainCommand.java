@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 /** The command {@code morphogen bench follow}: measures how long it takes until a new block is a party's head. */
 @Command(
         name = "follow",
-        description = "Blocks from an execution client until a party of real processes names them as its head.",
+        description = "Time for a block from an execution client to become the head of a party of real processes.",
         mixinStandardHelpOptions = true)
 final class FollowChainCommand implements Callable<Integer> {
     private static final int WARM_UPS = 20;
@@ -48,7 +48,7 @@ final class FollowChainCommand implements Callable<Integer> {
     @Option(
             names = "--changed",
             defaultValue = "1500",
-            description = "Writes a block: a third to accounts, the others to slots (${DEFAULT-VALUE}).")
+            description = "Writes per block: a third to accounts, the others to slots (${DEFAULT-VALUE}).")
     private int changed;
 
     @Option(names = "--nodes", defaultValue = "2", description = "Nodes that share the tables (${DEFAULT-VALUE}).")
@@ -58,8 +58,8 @@ final class FollowChainCommand implements Callable<Integer> {
             names = "--questions",
             paramLabel = "BLOCKS",
             description = {
-                "Start both parties, and after this number of further blocks ask for accounts, slots and code.",
-                "Every answer must be right, with a proof that leads to the block's state root."
+                "Start both parties, and after this many further blocks read accounts, slots and code.",
+                "Every answer must be correct, with a valid proof against the block's state root."
             })
     private int questions;
 
@@ -72,7 +72,8 @@ final class FollowChainCommand implements Callable<Integer> {
             names = "--prepared",
             paramLabel = "CONTRACTS",
             description = {
-                "Then add adversarial blocks for this number of contracts: in each, one write joins 16 groups, and one splits them.",
+                "Then add adversarial blocks for this many contracts: in each, one write joins 16 groups, and one"
+                        + " splits them.",
                 "12000 writes take 60 million gas. The processes need MORPHOGEN_JAVA_OPTS=-Xmx6g for them."
             })
     private int prepared;
@@ -124,7 +125,7 @@ final class FollowChainCommand implements Callable<Integer> {
                                 Optional.empty(),
                                 String.format(
                                         Locale.ROOT,
-                                        "%.0f ms, all right",
+                                        "%.0f ms, all correct",
                                         Spread.of(millis).median()))));
             }
             if (renew) {

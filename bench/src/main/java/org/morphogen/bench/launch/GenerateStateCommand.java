@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "state",
         description = {
             "Writes a synthetic state like mainnet's, in the format of 'geth db export snapshot', with code.",
-            "Accounts, slots a contract, values and code are distributed as on mainnet."
+            "Accounts, slots per contract, values and code are distributed as on mainnet."
         },
         mixinStandardHelpOptions = true)
 final class GenerateStateCommand implements Callable<Integer> {
@@ -23,7 +23,7 @@ final class GenerateStateCommand implements Callable<Integer> {
     @Option(names = "--out", required = true, description = "File to write; - writes to standard output.")
     private Path out = Path.of("-");
 
-    @Option(names = "--seed", defaultValue = "1", description = "Another seed makes another state (${DEFAULT-VALUE}).")
+    @Option(names = "--seed", defaultValue = "1", description = "Random seed for the state (${DEFAULT-VALUE}).")
     private long seed;
 
     @Override

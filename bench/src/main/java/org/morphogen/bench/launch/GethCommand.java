@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 /** The command {@code morphogen bench geth}. */
 @Command(
         name = "geth",
-        description = "Full blocks from a real geth's head to a party's: by their access lists, against their traces.",
+        description = "Time for a full block to get from a real geth's head to a party's: with access lists,"
+                + " against traces.",
         mixinStandardHelpOptions = true)
 final class GethCommand implements Callable<Integer> {
     private static final double LARGE_GOAL_MILLIS = 12_000;
@@ -28,20 +29,20 @@ final class GethCommand implements Callable<Integer> {
     @Option(
             names = "--geth",
             paramLabel = "FILE",
-            description = "geth's program; default: the variable " + Geth.VARIABLE
+            description = "Path to the geth binary; default: the variable " + Geth.VARIABLE
                     + ". 'sh .ci/geth.sh' builds it and prints its path.")
     private Optional<Path> program = Optional.empty();
 
     @Option(
             names = "--transactions",
             defaultValue = "600",
-            description = "Transactions in a block, of some 100,000 gas each (${DEFAULT-VALUE}).")
+            description = "Transactions per block, of about 100,000 gas each (${DEFAULT-VALUE}).")
     private int transactions;
 
     @Option(
             names = "--warm-ups",
             defaultValue = "15",
-            description = "Blocks before the first that counts (${DEFAULT-VALUE}).")
+            description = "Warm-up blocks before the measurement starts (${DEFAULT-VALUE}).")
     private int warmUps;
 
     @Option(
@@ -57,7 +58,7 @@ final class GethCommand implements Callable<Integer> {
         Path geth = program.or(Geth::program)
                 .filter(Files::isExecutable)
                 .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
-                        "--geth: name geth's program, such as --geth \"$(sh .ci/geth.sh)\"."));
+                        "--geth: specify the geth binary, such as --geth \"$(sh .ci/geth.sh)\"."));
         if (transactions < 1 || warmUps < 0) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "--transactions must be at least 1, and --warm-ups at least 0.");

@@ -34,7 +34,7 @@ final class GpuCommand implements Callable<Integer> {
     @Option(names = "--memory", split = ",", defaultValue = "8GiB,64GiB", description = "Matrix sizes.")
     private List<String> memory = List.of();
 
-    @Option(names = "--batches", split = ",", defaultValue = "2,4,8,16,32,64", description = "Lookups at once.")
+    @Option(names = "--batches", split = ",", defaultValue = "2,4,8,16,32,64", description = "Concurrent lookups.")
     private List<Integer> batches = List.of();
 
     @Option(
@@ -43,7 +43,7 @@ final class GpuCommand implements Callable<Integer> {
             description = "Size of single passes and copies, a power of two (${DEFAULT-VALUE}).")
     private String probe = "";
 
-    @Option(names = "--gpu", defaultValue = "0", description = "Which GPU (${DEFAULT-VALUE}).")
+    @Option(names = "--gpu", defaultValue = "0", description = "Index of the GPU (${DEFAULT-VALUE}).")
     private int gpu;
 
     @Option(
@@ -54,7 +54,7 @@ final class GpuCommand implements Callable<Integer> {
     @Option(
             names = "--release-jars",
             paramLabel = "DIR",
-            description = "Compare the host's work with that of the release whose jars are there.")
+            description = "Compare the host's work with that of the release whose jars are in this folder.")
     private Optional<Path> releaseJars = Optional.empty();
 
     @Mixin
@@ -69,7 +69,7 @@ final class GpuCommand implements Callable<Integer> {
         if (releaseJars.filter(folder -> !hasNode(folder)).isPresent()) {
             throw FailureReason.SETTINGS_INVALID
                     .because("--release-jars: " + releaseJars.get() + " has no shard-node jar.")
-                    .advising("Name the folder lib of an installed release.");
+                    .advising("Specify the lib folder of an installed release.");
         }
         GpuProperties facts = GpuBench.find(gpu);
         spec.commandLine()

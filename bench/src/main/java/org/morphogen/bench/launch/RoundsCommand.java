@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** The command {@code morphogen bench rounds}: measures rounds of publishing and reading. */
 @Command(
         name = "rounds",
-        description = "Making a round's table, and reading it from two parties of real processes on this machine.",
+        description = "Building a round's table, and reading it from two parties of real processes on this machine.",
         mixinStandardHelpOptions = true)
 final class RoundsCommand implements Callable<Integer> {
     private static final int ROW_BYTES = 32;

@@ -37,7 +37,7 @@ final class ScanCommand implements Callable<Integer> {
     @Option(names = "--memory", defaultValue = "1GiB", description = "Matrix size (${DEFAULT-VALUE}).")
     private String memory = "";
 
-    @Option(names = "--threads", defaultValue = "0", description = "Scanning threads; 0: one for each CPU.")
+    @Option(names = "--threads", defaultValue = "0", description = "Scanning threads; 0: one per CPU.")
     private int threads;
 
     @Mixin

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         name = "sizing",
         description = {
             "Simulates wallets at one node, with its real scheduler on a virtual clock. Measures nothing.",
-            "Finds how many the node carries, and compares that with wallets of release 0.6.0.",
+            "Finds how many the node supports, and compares that with wallets of release 0.6.0.",
             "Each iteration is one small wave. The defaults are mainnet, and a guess at a server with 96 cores and GFNI."
         },
         mixinStandardHelpOptions = true)
@@ -49,7 +49,7 @@ final class SizingCommand implements Callable<Integer> {
             names = "--p99",
             paramLabel = "SECONDS",
             defaultValue = "2",
-            description = "A crowd is carried if a small wave's p99 is at most this (${DEFAULT-VALUE}).")
+            description = "A crowd is supported if a small wave's p99 is at most this (${DEFAULT-VALUE}).")
     private double maxP99Seconds;
 
     @Option(
@@ -64,7 +64,7 @@ final class SizingCommand implements Callable<Integer> {
             names = "--bandwidth",
             paramLabel = "GB",
             defaultValue = "" + Mainnet.BANDWIDTH,
-            description = "The GB that the server scans in a second with one key (${DEFAULT-VALUE}).")
+            description = "GB per second that the server scans with one key (${DEFAULT-VALUE}).")
     private double bandwidth;
 
     @Option(
@@ -72,17 +72,18 @@ final class SizingCommand implements Callable<Integer> {
             paramLabel = "GB",
             defaultValue = "" + Mainnet.ARITHMETIC,
             description =
-                    "The GB that it scans in a second when saturated, times the keys of a row; some 350 for each core (${DEFAULT-VALUE}).")
+                    "GB per second that the server scans when saturated, times keys per row; about 350 per core"
+                            + " (${DEFAULT-VALUE}).")
     private double arithmetic;
 
     @Option(
             names = "--greedy",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Further callers that each keep eight queries open.")
+            description = "Additional callers that each keep eight queries open.")
     private int greedy;
 
-    @Option(names = "--no-folds", description = "Wallets use no folds, as at a GPU.")
+    @Option(names = "--no-folds", description = "Wallets use no folds, as with a GPU.")
     private boolean withoutFolds;
 
     @Mixin

@@ -18,7 +18,8 @@ final class StateOptions {
     @Option(
             names = "--keep",
             paramLabel = "DIR",
-            description = "Keep the state there for later runs; on the file system of temporary files.")
+            description = "Keep the state in this folder for later runs. It must be on the same file system as"
+                    + " temporary files.")
     private Optional<Path> keep = Optional.empty();
 
     int leaves() {

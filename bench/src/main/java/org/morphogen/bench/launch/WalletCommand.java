@@ -25,10 +25,10 @@ import picocli.CommandLine.Option;
         name = "wallet",
         description = {
             "A wallet's journeys on real contracts, through the gateway and two parties of real processes.",
-            "Each is played on loopback, for its time in passes, and on a shaped line, for its time in seconds.",
+            "Each runs on loopback, for its time in passes, and on a throttled connection, for its time in seconds.",
             "Both parties run on this machine, so the baseline, a pass, scans the tables of both.",
             "A request that fails or has a wrong result is named in its row, and the exit code is then 1.",
-            "Needs a checkout, Node.js 20 or newer with npm, and some 130 bytes of memory and 300 of disk for each leaf."
+            "Needs a checkout, Node.js 20 or newer with npm, and about 130 bytes of memory and 300 of disk per leaf."
         },
         mixinStandardHelpOptions = true)
 final class WalletCommand implements Callable<Integer> {
@@ -47,7 +47,7 @@ final class WalletCommand implements Callable<Integer> {
                 "dapps: token, swap, unlisted-quote, two-pools, safe, withdraw, borrow, aave-page;",
                 "plain: batch, balance, network, disturbed;",
                 "unlisted; evm; cover; session;",
-                "unlisted-1000, which takes many minutes and is not among all."
+                "unlisted-1000, which takes many minutes and is not included in 'all'."
             })
     private List<String> names = List.of();
 
@@ -63,7 +63,7 @@ final class WalletCommand implements Callable<Integer> {
     @Option(
             names = "--minutes",
             defaultValue = "30",
-            description = "Minutes of chain in the wallet's session (${DEFAULT-VALUE}).")
+            description = "Minutes of chain time in the wallet's session (${DEFAULT-VALUE}).")
     private int minutes;
 
     @Option(
@@ -72,7 +72,8 @@ final class WalletCommand implements Callable<Integer> {
             arity = "0..1",
             defaultValue = Line.HOME_TEXT,
             fallbackValue = Line.HOME_TEXT,
-            description = "The line between the gateway and both parties, in Mbit/s and milliseconds, or " + NO_LINE
+            description =
+                    "The connection between the gateway and both parties, in Mbit/s and milliseconds, or " + NO_LINE
                     + ". The goals in seconds are for ${DEFAULT-VALUE}, the default.")
     private String lineText = Line.HOME_TEXT;
 
@@ -80,7 +81,7 @@ final class WalletCommand implements Callable<Integer> {
             names = "--patience",
             paramLabel = "SECONDS",
             defaultValue = "1800",
-            description = "A request that takes longer has failed (${DEFAULT-VALUE}).")
+            description = "A request that takes longer than this counts as failed (${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
     @Option(
@@ -92,7 +93,8 @@ final class WalletCommand implements Callable<Integer> {
     @Option(
             names = "--against-minutes",
             paramLabel = "N",
-            description = "Stop the other build's session after N minutes, and count its last refresh for the rest.")
+            description = "Stop the other build's session after N minutes, and extrapolate the rest from its"
+                    + " last refresh.")
     private int againstMinutes = MAX_MINUTES;
 
     @Mixin
@@ -149,7 +151,7 @@ final class WalletCommand implements Callable<Integer> {
         }
         report.show(baseline(results, line, own.build()), results.all());
         if (results.hasFailures()) {
-            report.progress("requests have failed; their rows say why");
+            report.progress("some requests failed; see their rows for the cause");
         }
         return results.hasFailures() ? 1 : 0;
     }

@@ -26,8 +26,8 @@ final class WalletReplay {
     @Option(
             names = "--transactions",
             paramLabel = "FILE",
-            description = "In place of the journeys, have a new wallet estimate each real transaction of this file,"
-                    + " in a small state on the home line. docs/performance.md has the format.")
+            description = "Instead of the journeys, have a new wallet estimate each real transaction of this file,"
+                    + " in a small state on a home connection. docs/performance.md has the format.")
     private Optional<Path> file = Optional.empty();
 
     @Option(

@@ -16,7 +16,8 @@ public record Iterations(List<Long> baselineNanos, List<Long> subjectNanos) {
         baselineNanos = List.copyOf(baselineNanos);
         subjectNanos = List.copyOf(subjectNanos);
         if (baselineNanos.isEmpty() || baselineNanos.size() != subjectNanos.size()) {
-            throw new IllegalArgumentException("iterations: as many of the baseline as of the subject, at least one");
+            throw new IllegalArgumentException(
+                    "iterations: the baseline and the subject need the same number, at least one");
         }
     }
 

@@ -25,7 +25,7 @@ public record Report(String command, String baseline, Machine machine, List<Resu
     public void print(PrintWriter out) {
         out.printf(
                 Locale.ROOT,
-                "%s%n%s, %d CPUs, %s, huge pages: %s%n%s%nRatios to %s, median (least to most):%n",
+                "%s%n%s, %d CPUs, %s, huge pages: %s%n%s%nRatios to %s, median (min to max):%n",
                 command,
                 machine.processor(),
                 machine.processors(),

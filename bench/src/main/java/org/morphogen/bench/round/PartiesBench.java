@@ -90,7 +90,7 @@ public final class PartiesBench implements AutoCloseable {
         long start = System.nanoTime();
         round.await(TIMEOUT);
         if (round.lookup(key(1)).isEmpty()) {
-            throw new IllegalStateException("a key is not there");
+            throw new IllegalStateException("a key was not found");
         }
         return System.nanoTime() - start;
     }

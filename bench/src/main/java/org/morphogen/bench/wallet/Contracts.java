@@ -34,7 +34,7 @@ record Contracts(JsonNode printed) {
                 .start();
         byte[] printed = node.getInputStream().readAllBytes();
         if (node.waitFor() != 0) {
-            throw new IllegalStateException("The contracts could not be deployed. What Node.js said stands above.");
+            throw new IllegalStateException("The contracts could not be deployed. See the output of Node.js above.");
         }
         return new Contracts(new ObjectMapper().readTree(printed));
     }
@@ -47,7 +47,7 @@ record Contracts(JsonNode printed) {
                 .start();
         if (npm.waitFor() != 0) {
             throw new IllegalStateException(
-                    "The packages of " + scripts + " could not be installed. What npm said stands above.");
+                    "The packages of " + scripts + " could not be installed. See npm's output above.");
         }
     }
 

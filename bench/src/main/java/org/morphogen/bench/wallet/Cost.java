@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record Cost(long nanos, Usage usage, Traffic traffic, long evmNanos, Optional<String> problem) {
     static Cost unplayed(String why) {
-        return new Cost(0, Usage.NONE, Traffic.NONE, 0, Optional.of("not played, since " + why));
+        return new Cost(0, Usage.NONE, Traffic.NONE, 0, Optional.of("skipped because " + why));
     }
 
     /** Returns the same, but failed if something that it rests on has. */

@@ -22,7 +22,7 @@ public record GatewayBuild(Path launcher, boolean takesList, boolean remembersVa
                 .start();
         String printed = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (help.waitFor() != 0) {
-            throw FailureReason.SETTINGS_INVALID.because(launcher + " starts no gateway: " + printed.strip());
+            throw FailureReason.SETTINGS_INVALID.because(launcher + " cannot start a gateway: " + printed.strip());
         }
         return new GatewayBuild(launcher, printed.contains(LIST_FLAG), printed.contains(VALUES_FLAG));
     }

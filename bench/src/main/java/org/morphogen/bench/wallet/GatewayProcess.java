@@ -63,7 +63,7 @@ final class GatewayProcess implements AutoCloseable {
         url = URI.create(URL.matcher(printed)
                 .results()
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the gateway has ended: " + printed))
+                .orElseThrow(() -> new IllegalStateException("the gateway exited: " + printed))
                 .group(1));
         wallet = new WalletConnection(url);
         await("the EVM", () -> !wallet.page("/readyz").matches("(?s).*(EVM|no block yet).*"));
@@ -77,7 +77,7 @@ final class GatewayProcess implements AutoCloseable {
         long begin = System.nanoTime();
         while (!condition.holds()) {
             if (System.nanoTime() - begin > Math.max(MIN_TIMEOUT.toNanos(), timeout.toNanos())) {
-                throw new IllegalStateException(what + " has not come in time");
+                throw new IllegalStateException("timed out waiting for " + what);
             }
             Thread.sleep(POLL);
         }

@@ -108,7 +108,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
         Cost cost = visit.ask(ask.apply(holdings));
         costs.add(first, cost);
         if (cost.problem().isPresent()) {
-            costs.add(again, Cost.unplayed("the first time failed"));
+            costs.add(again, Cost.unplayed("the first run failed"));
             return;
         }
         visit.nextBlock(portfolio().change(holdings));

@@ -149,7 +149,8 @@ public enum Journey {
             List<Journey> some =
                     Stream.of(values()).filter(one -> one.isNamed(name)).toList();
             if (some.isEmpty()) {
-                throw FailureReason.SETTINGS_INVALID.because("--journeys does not know \"" + name + "\"; it takes "
+                throw FailureReason.SETTINGS_INVALID.because("--journeys: unknown journey \"" + name
+                        + "\"; choose from "
                         + Stream.of(values())
                                 .flatMap(one -> Stream.of(ALL, one.group, one.option))
                                 .distinct()

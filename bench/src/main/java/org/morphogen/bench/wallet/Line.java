@@ -24,7 +24,7 @@ public record Line(double downMegabits, double upMegabits, Duration roundTrip) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches() || Double.parseDouble(parts.group(1)) * Double.parseDouble(parts.group(2)) == 0) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "--line must be Mbit/s down, Mbit/s up and the milliseconds of a round trip, such as 50,10,40.");
+                    "--line must be Mbit/s down, Mbit/s up and the round-trip time in milliseconds, such as 50,10,40.");
         }
         return new Line(
                 Double.parseDouble(parts.group(1)),

@@ -124,7 +124,7 @@ public final class ReplayBench implements AutoCloseable {
     private static JsonNode result(GatewayProcess gateway, String method, List<Object> parameters) {
         JsonNode reply = gateway.reply(method, parameters);
         if (!reply.has("result")) {
-            throw new IllegalStateException(method + " has failed: " + reply);
+            throw new IllegalStateException(method + " failed: " + reply);
         }
         return reply.path("result");
     }

@@ -147,7 +147,8 @@ public final class TransactionFile {
         ContractCode code = ContractCode.of(bytes(fields.at("code").or(TextNode.valueOf("0x")), BYTES));
         if (!codes.computeIfAbsent(address(key), _ -> code).equals(code)) {
             throw invalid(
-                    fields.pointer() + " has other code than in an earlier block; give this block a file of its own");
+                    fields.pointer()
+                            + " has different code than in an earlier block; give this block a file of its own");
         }
         return code;
     }

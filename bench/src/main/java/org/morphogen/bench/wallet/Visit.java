@@ -130,7 +130,7 @@ final class Visit implements AutoCloseable {
             gateway.awaitBurstOr(loading);
             var _ = stage.addBlock(List.of());
             Thread.sleep(HEAD_START);
-            Optional<String> tooLate = loading.isDone() ? Optional.of("the load had ended before") : Optional.empty();
+            Optional<String> tooLate = loading.isDone() ? Optional.of("the load finished too early") : Optional.empty();
             Answer answer = timed(asks, false);
             Optional<String> ofLoad = loading.join().map(why -> "the load: " + why);
             return new Answer(

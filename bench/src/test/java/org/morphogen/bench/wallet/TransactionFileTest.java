@@ -86,7 +86,7 @@ class TransactionFileTest {
         assertThatThrownBy(() -> read(BLOCK.replace("0xA9", "0xA")))
                 .hasMessageContaining("/0/calls/0/call/data must be");
         assertThatThrownBy(() -> read(BLOCK + "," + BLOCK.replace("0x00", "0x01")))
-                .hasMessageContaining("other code");
+                .hasMessageContaining("different code");
         assertThatThrownBy(() -> read(BLOCK + "][")).hasMessageContaining("line 6");
         assertThatThrownBy(() -> read(BLOCK.replace("miner", "coinbase")))
                 .hasMessageContaining("/0/fields/miner is missing");

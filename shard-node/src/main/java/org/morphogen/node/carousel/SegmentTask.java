@@ -96,7 +96,7 @@ final class SegmentTask {
 
     private static <T> T present(@Nullable T value) {
         if (value == null) {
-            throw new IllegalStateException("no segment is taken");
+            throw new IllegalStateException("no segment is assigned");
         }
         return value;
     }

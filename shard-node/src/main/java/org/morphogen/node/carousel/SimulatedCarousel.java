@@ -39,7 +39,7 @@ public final class SimulatedCarousel {
 
         @Override
         public void aborted(ScanAbort why) {
-            throw new IllegalStateException("a simulated query has no deadline, but is " + why);
+            throw new IllegalStateException("a simulated query has no deadline, but was aborted: " + why);
         }
     }
 

@@ -79,7 +79,7 @@ final class DeltaReceiver implements StreamObserver<ApplyPart> {
 
     private void begin(ApplyStart newStart) {
         if (start != null) {
-            refuse("start: there are two, send one");
+            refuse("start: must be sent only once");
             return;
         }
         try {
@@ -104,13 +104,13 @@ final class DeltaReceiver implements StreamObserver<ApplyPart> {
     private boolean accepts(int moreBytes) {
         bytes += moreBytes;
         if (start == null) {
-            refuse("start: it must come first");
+            refuse("start: must come first");
         } else if (bytes > Delta.MAX_BYTES) {
             refuse("pieces: more than " + Delta.MAX_BYTES + " bytes");
         } else if (bytes > Math.max(USUAL_BYTES, (heapBytes - OTHER_HEAP_BYTES) / HEAP_PER_BYTE)) {
             refuse(FailureReason.CAPACITY_LACKING.because("The block changes too many rows for this node's heap of "
                     + new ByteSize(heapBytes).display() + ". Start the node with MORPHOGEN_JAVA_OPTS=-Xmx11g, which is"
-                    + " enough for any delta; the party then goes on by itself."));
+                    + " enough for any delta; the party then resumes automatically."));
         }
         return !ended;
     }
@@ -150,7 +150,7 @@ final class DeltaReceiver implements StreamObserver<ApplyPart> {
         }
         ApplyStart begun = start;
         if (begun == null) {
-            refuse("start: there is none");
+            refuse("start: is missing");
             return;
         }
         finishPiece();

@@ -203,7 +203,7 @@ final class EpochControl {
             throw invalid("what: only chunks can be copied");
         }
         if (request.getFromEpoch() < 0) {
-            throw invalid("from_epoch: over 2^63 - 1");
+            throw invalid("from_epoch: exceeds 2^63 - 1");
         }
         ChunkId id = chunk(request.getChunk());
         EpochTimeline.Pin pin = pin(request, store(held).epochs());
@@ -262,7 +262,8 @@ final class EpochControl {
     }
 
     static MorphogenException notHeld(String field, ChunkId id) {
-        return FailureReason.CHUNK_NOT_HELD.because(field + ": this node does not hold chunk " + id + ", or not yet.");
+        return FailureReason.CHUNK_NOT_HELD.because(field + ": this node does not hold chunk " + id
+                + " (it may still be loading).");
     }
 
     private static Bytes32 digest(String field, ByteString bytes) {

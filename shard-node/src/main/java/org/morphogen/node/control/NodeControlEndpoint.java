@@ -241,7 +241,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
 
     private static long term(long term) {
         if (term < 0) {
-            throw FailureReason.REQUEST_INVALID.because("term: over 2^63 - 1.");
+            throw FailureReason.REQUEST_INVALID.because("term: exceeds 2^63 - 1.");
         }
         return term;
     }

@@ -31,7 +31,7 @@ record RoundCalls(HeldRounds rounds, LongConsumer requireTerm) {
             @Override
             public void onNext(PutPublicationPart part) {
                 if (part.hasStart() && arriving.isPresent()) {
-                    throw FailureReason.REQUEST_INVALID.because("start: comes once.");
+                    throw FailureReason.REQUEST_INVALID.because("start: must be sent only once.");
                 }
                 if (part.hasStart()) {
                     arriving = Optional.of(begin(part.getStart()));

@@ -37,7 +37,7 @@ final class RowReading {
             throw FailureReason.WAY_UNKNOWN.because("ways: the table has ways 0 to " + (table.ways() - 1) + ".");
         }
         if (way.getTagsCount() != 0 && way.getTagsCount() != way.getRowsCount()) {
-            throw FailureReason.REQUEST_INVALID.because("tags: are not as many as rows.");
+            throw FailureReason.REQUEST_INVALID.because("tags: must have one entry per row.");
         }
         List<RowsAtEpoch.Wanted> wanted = IntStream.range(0, way.getRowsCount())
                 .mapToObj(i -> new RowsAtEpoch.Wanted(

@@ -306,19 +306,19 @@ public final class CudaDriver implements AutoCloseable {
             int[] version = new int[1];
             checked(JCudaDriver.cuDriverGetVersion(version), "cuDriverGetVersion");
             if (version[0] < OLDEST_DRIVER) {
-                return new GpuAvailability.Unavailable("the NVIDIA driver is of CUDA " + version[0] / 1000 + "."
-                        + version[0] % 1000 / 10 + "; install one of CUDA 13.0 or newer.");
+                return new GpuAvailability.Unavailable("the NVIDIA driver supports only CUDA " + version[0] / 1000 + "."
+                        + version[0] % 1000 / 10 + "; install a driver for CUDA 13.0 or newer.");
             }
             int started = JCudaDriver.cuInit(0);
             if (started == CUresult.CUDA_ERROR_NO_DEVICE) {
                 return new GpuAvailability.Unavailable(
-                        "the NVIDIA driver finds no GPU; nvidia-smi lists those there are.");
+                        "the NVIDIA driver finds no GPU; nvidia-smi lists the available GPUs.");
             }
             checked(started, "cuInit");
             return usable();
         } catch (CudaFailure e) {
             return new GpuAvailability.Unavailable(
-                    "the NVIDIA driver does not start (" + e.getMessage() + "); nvidia-smi may tell more.");
+                    "the NVIDIA driver failed to initialize (" + e.getMessage() + "); run nvidia-smi for details.");
         }
     }
 
@@ -334,7 +334,7 @@ public final class CudaDriver implements AutoCloseable {
                     gpus.add(facts);
                 } else {
                     leftOut.add("GPU " + index + " (" + facts.name() + ") has compute capability "
-                            + facts.computeMajor() + "." + facts.computeMinor() + "; 8.0 is the least.");
+                            + facts.computeMajor() + "." + facts.computeMinor() + "; 8.0 or higher is required.");
                 }
             } catch (CudaFailure e) {
                 leftOut.add("GPU " + index + " cannot be used: " + e.getMessage() + ".");
@@ -343,7 +343,7 @@ public final class CudaDriver implements AutoCloseable {
         if (gpus.isEmpty()) {
             return new GpuAvailability.Unavailable(
                     leftOut.isEmpty()
-                            ? "the NVIDIA driver finds no GPU; nvidia-smi lists those there are."
+                            ? "the NVIDIA driver finds no GPU; nvidia-smi lists the available GPUs."
                             : String.join(" ", leftOut));
         }
         return new GpuAvailability.Available(gpus, leftOut);
@@ -502,7 +502,7 @@ public final class CudaDriver implements AutoCloseable {
 
     private static Host host(MemorySegment memory) {
         if (!memory.isNative()) {
-            throw new IllegalArgumentException("the GPU copies from and to pinned memory alone");
+            throw new IllegalArgumentException("GPU copies require pinned host memory");
         }
         return new Host(memory.address());
     }

@@ -28,7 +28,7 @@ public final class CudaEngine implements ScanEngine {
     static final long OWN_BYTES = 512L << 20;
 
     /** Ends the message that says why a GPU cannot be used. */
-    static final String ADVICE = "; check it with nvidia-smi, or leave it out with CUDA_VISIBLE_DEVICES.";
+    static final String ADVICE = "; check it with nvidia-smi, or exclude it with CUDA_VISIBLE_DEVICES.";
 
     /** The kernels with the product of bits, and with that of bytes. */
     public static final List<String> PTX_FILES = List.of("kernels.ptx", "kernels-byte-mma.ptx");

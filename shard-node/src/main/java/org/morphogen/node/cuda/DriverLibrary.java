@@ -46,7 +46,7 @@ final class DriverLibrary {
             return Optional.of("pass --enable-native-access=ALL-UNNAMED to the JVM.");
         }
         if (!hasDriver()) {
-            return Optional.of("there is no NVIDIA driver (" + DRIVER + "); install one of CUDA 13.0 or newer.");
+            return Optional.of("there is no NVIDIA driver (" + DRIVER + "); install a driver for CUDA 13.0 or newer.");
         }
         if (!loaded && unusable.isEmpty()) {
             unusable = tryToLoad(binding);

@@ -54,11 +54,12 @@ final class GpuFailureDetector {
     /** Returns why the GPU seems to work no longer; empty while it works. */
     Optional<String> problem() {
         if (failures.get() >= MAX_FAILURES) {
-            return Optional.of("has failed " + MAX_FAILURES + " times in a row, the last time with " + failure);
+            return Optional.of("has failed " + MAX_FAILURES + " times in a row, most recently with " + failure);
         }
         long now = nanoTime.getAsLong();
         return beginnings.values().stream().anyMatch(begin -> now - begin > LONGEST_NANOS)
-                ? Optional.of("has been at one scan for over " + TimeUnit.NANOSECONDS.toSeconds(LONGEST_NANOS) + " s")
+                ? Optional.of("has been stuck in one scan for over "
+                        + TimeUnit.NANOSECONDS.toSeconds(LONGEST_NANOS) + " s")
                 : Optional.empty();
     }
 }

@@ -47,7 +47,7 @@ final class GpuRows implements ChunkRows {
         } catch (CudaFailure e) {
             if (e.isOutOfMemory()) {
                 throw new OutOfMemoryError(
-                        "GPU " + gpu.facts().index() + " has no " + bytes(rowBytes, rows) + " bytes left");
+                        "GPU " + gpu.facts().index() + " cannot allocate " + bytes(rowBytes, rows) + " bytes");
             }
             throw e;
         }
@@ -120,7 +120,8 @@ final class GpuRows implements ChunkRows {
 
         void send() {
             if (count % GROUP_ROWS != 0) {
-                throw new IllegalArgumentException("rows: " + count + " in a row, not a multiple of " + GROUP_ROWS);
+                throw new IllegalArgumentException("rows: " + count
+                        + " consecutive rows, not a multiple of " + GROUP_ROWS);
             }
             if (count > 0) {
                 staging.send((long) count * rowBytes);

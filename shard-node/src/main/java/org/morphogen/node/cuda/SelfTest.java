@@ -75,7 +75,7 @@ final class SelfTest {
             try {
                 if (!CASES.stream().allMatch(size -> new SelfTest(size).agrees(gpu))) {
                     return Optional.of(
-                            name + " does not compute right; check it, or leave it out with CUDA_VISIBLE_DEVICES.");
+                            name + " computes wrong results; check it, or exclude it with CUDA_VISIBLE_DEVICES.");
                 }
             } catch (RuntimeException | OutOfMemoryError e) {
                 return Optional.of(name + " cannot be used: " + e.getMessage() + CudaEngine.ADVICE);

@@ -66,7 +66,7 @@ public final class ChunkReader {
             plain.clear().limit(Math.min(pieceRows, chunk.rows() - row) * chunk.rowBytes());
             while (plain.hasRemaining()) {
                 if (channel.read(plain) < 0) {
-                    throw new EOFException("the file became shorter while it was read");
+                    throw new EOFException("the file was truncated while being read");
                 }
             }
             digest.update(plain.flip());

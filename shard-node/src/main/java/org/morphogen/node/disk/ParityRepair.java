@@ -84,7 +84,7 @@ public final class ParityRepair {
     private void read(ByteBuffer into, long at) throws IOException {
         while (into.hasRemaining()) {
             if (file.read(into, at + into.position()) < 0) {
-                throw new EOFException("the file became shorter while it was read");
+                throw new EOFException("the file was truncated while being read");
             }
         }
     }

@@ -65,7 +65,7 @@ final class HostSegmentScan implements SegmentScan {
 
     private static MemorySegment rows(SegmentKeyBatch batch) {
         if (!(batch.rows() instanceof HostRows rows)) {
-            throw new IllegalArgumentException("rows: are not in the machine's own memory");
+            throw new IllegalArgumentException("rows: are not in host memory");
         }
         int rowBytes = rows.rowBytes();
         return rows.segment().asSlice((long) batch.firstRow() * rowBytes, (long) batch.segmentRows() * rowBytes);

@@ -17,13 +17,13 @@ record Backpressure(EpochTimeline timeline, DeltaLog log, LogLimits limits) {
     Optional<MorphogenException> refusal() {
         if (timeline.isFull()) {
             return Optional.of(FailureReason.BUSY.because("Old deltas fill this node's heap, so new blocks wait for a"
-                    + " checkpoint, a copy or another reader to end. If this lasts, check the disk, or raise the heap"
-                    + " and 'windowMemory'."));
+                    + " checkpoint, a copy or another reader to finish. If this persists, check the disk, or"
+                    + " raise the heap and 'windowMemory'."));
         }
         if (limits.isFull(log.backlog(timeline.oldest().number()))) {
             return Optional.of(FailureReason.BUSY.because("This node's delta log is full, so new blocks wait until its"
-                    + " chunks are loaded and checkpointed. If this lasts, check the disk and the node's log, or raise"
-                    + " 'deltaLog'."));
+                    + " chunks are loaded and checkpointed. If this persists, check the disk and the node's"
+                    + " log, or raise 'deltaLog'."));
         }
         return Optional.empty();
     }

@@ -170,13 +170,13 @@ final class CheckpointScheduler implements AutoCloseable {
             return true;
         } catch (MorphogenException e) {
             if (Thread.interrupted()) {
-                throw new InterruptedException("the node stops within a checkpoint");
+                throw new InterruptedException("the node is stopping during a checkpoint");
             }
-            LOG.warn("Writing checkpoints failed; the older files stay. {}", e.explain());
+            LOG.warn("Writing checkpoints failed; the older files are kept. {}", e.explain());
             problems.report(WHAT, "checkpoint: " + e.explain());
             return false;
         } catch (RuntimeException | Error e) {
-            LOG.error("Writing checkpoints failed; the older files stay", e);
+            LOG.error("Writing checkpoints failed; the older files are kept", e);
             problems.report(WHAT, "checkpoint: " + e);
             return false;
         }

@@ -395,7 +395,7 @@ final class DeltaLog implements AutoCloseable {
     static MorphogenException damaged(String what) {
         return FailureReason.STORAGE_FAILED
                 .because(what + ". Check the disk. The node copies its rows from another replica; if there is none,"
-                        + " 'morphogen admin status' names the way back.")
+                        + " 'morphogen admin status' explains how to recover.")
                 .with(DAMAGED, "true");
     }
 

@@ -56,7 +56,7 @@ final class DeltaLogFile implements AutoCloseable {
                 return DeltaLogRecord.parseFrom(body);
             } catch (InvalidProtocolBufferException e) {
                 throw FailureReason.STORAGE_FAILED
-                        .because("A record of the delta log is not one of this version.")
+                        .because("A record in the delta log cannot be read by this version.")
                         .causedBy(e);
             }
         }
@@ -109,7 +109,7 @@ final class DeltaLogFile implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         private NoDeltaLog(Path path) {
-            super(path + " is no delta log");
+            super(path + " is not a delta log");
         }
     }
 
@@ -236,7 +236,7 @@ final class DeltaLogFile implements AutoCloseable {
         while (into.hasRemaining()) {
             int count = channel.read(nextPart(into), from);
             if (count < 0) {
-                throw new IOException("it became shorter while it was read");
+                throw new IOException("it was truncated while being read");
             }
             into.position(into.position() + count);
             from += count;

@@ -20,7 +20,7 @@ public final class DeltaMemory {
 
     private DeltaMemory(long maxWindowBytes, OptionalLong sharedBytes) {
         if (maxWindowBytes < 1) {
-            throw new IllegalArgumentException("windowMemory: more than nothing");
+            throw new IllegalArgumentException("windowMemory: must be positive");
         }
         this.maxWindowBytes = maxWindowBytes;
         this.sharedBytes = sharedBytes;

@@ -20,10 +20,10 @@ public record EpochSettings(
 
     public EpochSettings {
         if (windowEpochs < 1 || windowEpochs > MAX_EPOCHS) {
-            throw new IllegalArgumentException("windowEpochs: 1 to " + MAX_EPOCHS);
+            throw new IllegalArgumentException("windowEpochs: must be 1 to " + MAX_EPOCHS);
         }
         if (logBytes.orElse(1) < 1) {
-            throw new IllegalArgumentException("deltaLog: more than nothing");
+            throw new IllegalArgumentException("deltaLog: must be positive");
         }
     }
 

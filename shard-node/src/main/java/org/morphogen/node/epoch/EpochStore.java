@@ -172,7 +172,7 @@ public final class EpochStore implements AutoCloseable {
         }
         if (!own.header().parentDigest().equals(head.epoch().digest())
                 || own.header().number() != head.number() + 1) {
-            throw mismatch("the delta does not lead on from this node's head", head.epoch());
+            throw mismatch("the delta does not follow this node's head", head.epoch());
         }
         KnownEpoch next = next(head, own);
         limits.holding(bytesOf(needed));
@@ -226,7 +226,7 @@ public final class EpochStore implements AutoCloseable {
         KnownEpoch to = timeline.window().stream()
                 .filter(known -> known.epoch().digest().equals(digest))
                 .findFirst()
-                .orElseThrow(() -> mismatch("the epoch to go back to is not in the window", head.epoch()));
+                .orElseThrow(() -> mismatch("the epoch to roll back to is not in the window", head.epoch()));
         log.rewind(digest);
         timeline.rewind(to);
         checkpoints.rewound(to.number());
@@ -312,7 +312,7 @@ public final class EpochStore implements AutoCloseable {
             if (lastIncomplete > Math.min(rowsEpoch.number(), common)) {
                 pin.close();
                 throw FailureReason.STORAGE_FAILED.because("The delta log holds deltas that changed chunk " + id
-                        + " before it came to this node, without its rows.");
+                        + " before this node held it, and omit its rows.");
             }
             timeline.forgetBefore(lastIncomplete);
             LiveChunk chunk = new LiveChunk(id, memory, segments, pin, lastIncomplete);

@@ -120,7 +120,7 @@ public final class EpochTimeline {
         Pin pin = pin(number).orElseThrow(this::outsideWindow);
         if (!Arrays.equals(pin.epoch().epoch().mark(), mark)) {
             pin.close();
-            throw FailureReason.EPOCH_REPLACED.because("epoch_mark: the epoch has another block on this node.");
+            throw FailureReason.EPOCH_REPLACED.because("epoch_mark: the epoch has a different block on this node.");
         }
         return pin;
     }
@@ -139,8 +139,8 @@ public final class EpochTimeline {
         for (Pin pin : kept) {
             if (!pin.closed.get() && isTooOld(pin.epoch().commonAncestor(head()))) {
                 LOG.warn(
-                        "Blocks since epoch {} have changed more than 'windowMemory' allows, so it cannot be copied any"
-                                + " longer. If a backup fails, raise the heap, and that setting if it is set.",
+                        "Blocks since epoch {} have changed more than 'windowMemory' allows, so it can no longer be"
+                                + " copied. If a backup fails, raise the heap, and that setting if it is set.",
                         pin.epoch().number());
                 pin.close();
             }
@@ -152,7 +152,7 @@ public final class EpochTimeline {
     public MorphogenException outsideWindow() {
         EpochSpan span = span();
         return FailureReason.EPOCH_OUTSIDE_WINDOW
-                .because("epoch: epochs " + span.oldest().number() + " to "
+                .because("epoch: only epochs " + span.oldest().number() + " to "
                         + span.head().number() + " can be queried.")
                 .with("first", Long.toString(span.oldest().number()))
                 .with("last", Long.toString(span.head().number()));

@@ -78,7 +78,7 @@ record FileCheck(long bytesPerSecond) {
         } catch (NoSuchFileException e) {
             return true;
         } catch (ClosedByInterruptException e) {
-            throw new InterruptedException("the node stops while " + path + " is read");
+            throw new InterruptedException("the node is stopping while reading " + path);
         } catch (IOException e) {
             return false;
         }

@@ -86,7 +86,7 @@ final class IndexedLogFile {
             index = new LogIndex();
         } catch (IOException e) {
             stored = Optional.empty();
-            LOG.warn("Cannot write the index of {}, so the next start is slower: {}", path, e.toString());
+            LOG.warn("Cannot write the index of {}, so the next start will be slower: {}", path, e.toString());
         }
     }
 

@@ -64,7 +64,7 @@ public final class KnownEpoch {
     public KnownEpoch next(Delta delta) {
         if (!delta.header().parentDigest().equals(epoch.digest())
                 || delta.header().number() != epoch.number() + 1) {
-            throw new IllegalArgumentException("the delta does not lead on from epoch " + epoch);
+            throw new IllegalArgumentException("the delta does not follow epoch " + epoch);
         }
         Overflow after = delta.overflow().applyTo(overflow);
         if (!after.digest().equals(delta.header().overflow())) {
@@ -157,7 +157,7 @@ public final class KnownEpoch {
     private KnownEpoch parentOrFail() {
         KnownEpoch before = parent;
         if (before == null) {
-            throw new IllegalStateException("the past of epoch " + epoch.number() + " is no longer in memory");
+            throw new IllegalStateException("the history of epoch " + epoch.number() + " is no longer in memory");
         }
         return before;
     }

@@ -61,7 +61,7 @@ final class LogReplay {
         Epoch beginning = log.beginning().orElse(base);
         if (deltas.isEmpty()
                 && log.tip().filter(tip -> !tip.equals(beginning.digest())).isPresent()) {
-            throw DeltaLog.damaged("The delta log leads to an epoch that it does not hold");
+            throw DeltaLog.damaged("The delta log ends at an epoch that it does not contain");
         }
         List<Epoch> epochs = new ArrayList<>();
         if (deltas.isEmpty() || deltas.getFirst().parentDigest().equals(beginning.digest())) {
@@ -157,8 +157,8 @@ final class LogReplay {
     void merge(ChunkId id, ChunkMemory memory, Epoch rowsEpoch, long to) {
         List<DeltaLogEntry> deltas = log.chain(Math.min(rowsEpoch.number(), to), to);
         if (deltas.isEmpty() || !deltas.getFirst().parentDigest().equals(rowsEpoch.digest())) {
-            throw FailureReason.STORAGE_FAILED.because("The delta log does not lead on from epoch " + rowsEpoch
-                    + ", at which chunk " + id + " stands on disk.");
+            throw FailureReason.STORAGE_FAILED.because("The delta log does not continue from epoch " + rowsEpoch
+                    + ", at which chunk " + id + " was saved to disk.");
         }
         try (ChunkLease lease = memory.lease().orElseThrow()) {
             deltas.stream()

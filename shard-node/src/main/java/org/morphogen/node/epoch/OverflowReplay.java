@@ -26,7 +26,8 @@ record OverflowReplay(List<Epoch> epochs, Optional<Overflow> onDisk) {
                 return index;
             }
         }
-        throw DeltaLog.damaged("The delta log no longer says which keys have no row, and no file does");
+        throw DeltaLog.damaged(
+                "The overflow (the keys without a row) cannot be recovered from the delta log or any other file");
     }
 
     /**

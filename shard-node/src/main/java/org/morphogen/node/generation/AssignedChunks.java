@@ -36,7 +36,7 @@ public record AssignedChunks(
     public AssignedChunks {
         Set<ChunkId> ordered = new TreeSet<>(chunks);
         if (ordered.size() != chunks.size()) {
-            throw new IllegalArgumentException("chunks: one is named twice");
+            throw new IllegalArgumentException("chunks: a chunk is listed twice");
         }
         chunks = List.copyOf(ordered);
         sources = List.copyOf(sources);
@@ -45,11 +45,11 @@ public record AssignedChunks(
             throw new IllegalArgumentException("party: " + party + " is neither 0 nor 1");
         }
         if (generation < 0 || assignmentVersion < 0) {
-            throw new IllegalArgumentException("generation and assignment_version: at most 2^63 - 1");
+            throw new IllegalArgumentException("generation and assignment_version: must be at most 2^63 - 1");
         }
         if (sources.size() > MAX_SOURCES) {
             throw new IllegalArgumentException(
-                    "sources: " + sources.size() + " are named, " + MAX_SOURCES + " allowed");
+                    "sources: " + sources.size() + " given, at most " + MAX_SOURCES + " allowed");
         }
     }
 

@@ -93,7 +93,7 @@ final class ChunkLoader {
         Epoch base = held.assignment().base();
         boolean wrong = held.isWrong(chunk);
         if (wrong) {
-            flaws.put(chunk, "This node's rows of chunk " + chunk + " are wrong.");
+            flaws.put(chunk, "This node's rows of chunk " + chunk + " are corrupt.");
         } else if (loadCheckpoint(chunk)) {
             return true;
         }
@@ -127,7 +127,8 @@ final class ChunkLoader {
     void copy(ChunkId chunk) {
         if (store.isTooEarlyFor(chunk)) {
             // The loader tries again soon.
-            throw FailureReason.EPOCH_OUTSIDE_WINDOW.because("Chunk " + chunk + " comes some blocks later.");
+            throw FailureReason.EPOCH_OUTSIDE_WINDOW.because("Chunk " + chunk
+                    + " cannot be copied until a few more blocks have arrived.");
         }
         // Waits for a permit first, so that no deltas are kept for the chunk while it waits.
         try {
@@ -247,7 +248,7 @@ final class ChunkLoader {
             if (e.reason() != FailureReason.SNAPSHOT_INVALID) {
                 throw e;
             }
-            String problem = e.getMessage() + " The node pulls it again. Check the disk.";
+            String problem = e.getMessage() + " The node will download it again. Check the disk.";
             LOG.error("Generation {}: {}", held.assignment().generation(), problem);
             held.report("chunk " + chunk, problem);
             settings.damagedChunks().increment();

@@ -323,7 +323,7 @@ final class GenerationLoader implements AutoCloseable {
         try {
             if (!threads.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw FailureReason.STORAGE_FAILED.because("Generation "
-                        + held.assignment().generation() + " is still being loaded: the disk does not answer.");
+                        + held.assignment().generation() + " is still being loaded: the disk is not responding.");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

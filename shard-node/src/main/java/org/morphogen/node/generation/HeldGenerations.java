@@ -209,7 +209,8 @@ public final class HeldGenerations implements AutoCloseable {
         if (chunk.isEmpty() || (onlyIfDamaged && hasRightSeals(held.get(), chunk.get()))) {
             return false;
         }
-        LOG.error("Generation {}: chunk {} is wrong and is taken from others. Check this machine.", ofGeneration, id);
+        LOG.error("Generation {}: chunk {} is corrupt and will be fetched again. Check this machine.",
+                ofGeneration, id);
         reload(held.get(), () -> held.get().discard(chunk.get()));
         return true;
     }
@@ -225,7 +226,7 @@ public final class HeldGenerations implements AutoCloseable {
 
     private void restartAt(long generation, RecoveryCommand.EpochRestart beginning) {
         LOG.warn(
-                "Generation {} begins again at epoch {}, with rows from other replicas", generation, beginning.epoch());
+                "Generation {} restarts at epoch {}, with rows from other replicas", generation, beginning.epoch());
         EpochStore.restartAt(
                 directory.generation(generation),
                 beginning.epoch(),
@@ -396,14 +397,14 @@ public final class HeldGenerations implements AutoCloseable {
     /** Fails with REQUEST_INVALID if the caller is of another party than this node. */
     public void requireParty(int ofParty) {
         if (ofParty != party) {
-            throw invalid("party: this node is of party " + party + ", not " + ofParty);
+            throw invalid("party: this node belongs to party " + party + ", not " + ofParty);
         }
     }
 
     private static void checkChange(AssignedChunks old, AssignedChunks assignment) {
         if (!assignment.sameMatrix(old)) {
             throw invalid("snapshot_digest or base_epoch: generation " + assignment.generation()
-                    + " is held with other values");
+                    + " is already held with different values");
         }
         if (assignment.assignmentVersion() < old.assignmentVersion()) {
             throw invalid("assignment_version: " + assignment.assignmentVersion() + " is older than "

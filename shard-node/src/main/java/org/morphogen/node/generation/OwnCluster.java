@@ -36,7 +36,8 @@ public final class OwnCluster {
         } catch (IllegalArgumentException e) {
             throw FailureReason.STORAGE_FAILED.because(
                     directory.clusterFile() + " is damaged: " + e.getMessage()
-                            + ". Write the id that the party's other nodes have in theirs; without other nodes, delete the file.");
+                            + ". Copy the id from the same file on another node of this party; if there is no other"
+                            + " node, delete the file.");
         }
     }
 

@@ -18,7 +18,7 @@ import org.morphogen.node.handover.DonorReplicas;
 public record RecoveryCommand(DonorReplicas.Named donors, Optional<EpochRestart> beginning) {
     public RecoveryCommand {
         if (beginning.isPresent() && donors.endpoints().isEmpty()) {
-            throw new IllegalArgumentException("donors: there are none, and all chunks must be copied from them");
+            throw new IllegalArgumentException("donors: none given, but all chunks must be copied from a donor");
         }
     }
 
@@ -50,8 +50,8 @@ public record RecoveryCommand(DonorReplicas.Named donors, Optional<EpochRestart>
         void requireFoundAt(Optional<Epoch> head) {
             if (!head.map(Epoch::digest).equals(found)) {
                 throw FailureReason.EPOCH_MISMATCH
-                        .because("begin_at: this node is not where it was found, it "
-                                + head.map(at -> "stands at epoch " + at).orElse("knows no epoch yet") + ".")
+                        .because("begin_at: this node's head has changed since the leader saw it; the node "
+                                + head.map(at -> "is at epoch " + at).orElse("has no epoch yet") + ".")
                         .with(head.map(at -> Map.of(
                                         "headEpoch", Long.toString(at.number()),
                                         "headDigest", at.digest().hex()))

@@ -78,7 +78,7 @@ public final class RowsAtEpoch {
 
     private LiveChunk chunkOf(Wanted row) {
         if (row.number() < 0 || row.number() >= geometry.rowsPerWay()) {
-            throw FailureReason.REQUEST_INVALID.because("rows: a number is past the way's end.");
+            throw FailureReason.REQUEST_INVALID.because("rows: a row number is past the end of the way.");
         }
         ChunkId id = new ChunkId(table, row.way(), (int) (row.number() / geometry.chunkRows()));
         return held.chunk(id, at).orElseThrow(() -> notHeld(id)).chunk();
@@ -89,6 +89,7 @@ public final class RowsAtEpoch {
     }
 
     private static MorphogenException notHeld(ChunkId id) {
-        return FailureReason.CHUNK_NOT_HELD.because("rows: this node does not hold chunk " + id + ", or not yet.");
+        return FailureReason.CHUNK_NOT_HELD.because("rows: this node does not hold chunk " + id
+                + " (it may still be loading).");
     }
 }

@@ -112,7 +112,7 @@ public final class Scrubber implements AutoCloseable {
         }
         if (suspects.add(name)) {
             LOG.error(
-                    "Generation {}: a row of chunk {} in memory is wrong. The chunk is loaded again from disk. Check this"
+                    "Generation {}: a row of chunk {} in memory is corrupt. Reloading the chunk from disk. Check this"
                             + " machine's memory if it happens again.",
                     held.assignment().generation(),
                     chunk.id());
@@ -121,8 +121,8 @@ public final class Scrubber implements AutoCloseable {
             held.report(
                     "rows of chunk " + chunk.id(),
                     "A row of chunk " + chunk.id()
-                            + " is wrong, on disk too. If other nodes hold the chunk, stop this one,"
-                            + " empty its dataDirectory and start it again: it copies its rows from them.");
+                            + " is corrupt, both in memory and on disk. If other nodes hold the chunk, stop this one,"
+                            + " empty its dataDirectory and start it again: it will copy its rows from them.");
         }
     }
 
@@ -131,7 +131,7 @@ public final class Scrubber implements AutoCloseable {
         if (store.isPresent() && !store.get().checkLog(bytesPerSecond)) {
             generations.countDamage();
             LOG.error(
-                    "Generation {}: the delta log is damaged. All chunks are written again, so that a restart will not need it."
+                    "Generation {}: the delta log is damaged. Rewriting all chunks so that a restart will not need it."
                             + " Check this machine's disk if it happens again.",
                     held.assignment().generation());
         }
@@ -142,7 +142,7 @@ public final class Scrubber implements AutoCloseable {
             if (!held.store().orElseThrow().checkFile(id, bytesPerSecond)) {
                 generations.countDamage();
                 LOG.error(
-                        "Generation {}: the file of chunk {} is damaged. It is written again. Check this machine's disk if"
+                        "Generation {}: the file of chunk {} is damaged. Rewriting it. Check this machine's disk if"
                                 + " it happens again.",
                         held.assignment().generation(),
                         id);

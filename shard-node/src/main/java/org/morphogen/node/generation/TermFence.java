@@ -61,7 +61,7 @@ public final class TermFence {
     public synchronized void accept(long term) {
         require(term);
         if (term - newest > MAX_INCREASE) {
-            throw FailureReason.REQUEST_INVALID.because("term: " + term + " is no leader's, since " + newest
+            throw FailureReason.REQUEST_INVALID.because("term: " + term + " is implausibly high, since " + newest
                     + " is the newest that this node knows. If it is"
                     + " correct nevertheless, stop the node, delete " + file + " and start it again.");
         }

@@ -81,8 +81,9 @@ public final class ChunkCopier {
         DonorReplicas.Named named = donors.named();
         if (named.endpoints().isEmpty()) {
             throw FailureReason.UNAVAILABLE.because(
-                    "Another replica must give this node its rows, and the leader has named none that has them. Start"
-                            + " the shard's other nodes; if there is none, 'morphogen admin status' names the way back.");
+                    "This node needs its rows from another replica, but the leader has named none that has them. Start"
+                            + " the shard's other nodes; if there is none, 'morphogen admin status' explains how"
+                            + " to recover.");
         }
         try {
             copyFromAny(target, arrival, named, come);
@@ -130,7 +131,7 @@ public final class ChunkCopier {
                 call.rows(epoch, target.bytes(), writer, come);
             }
             LOG.info(
-                    "Generation {}: chunk {} taken over from {} at epoch {}", generation, target.chunk(), donor, epoch);
+                    "Generation {}: chunk {} copied from {} at epoch {}", generation, target.chunk(), donor, epoch);
         } finally {
             channel.shutdownNow();
         }

@@ -106,15 +106,15 @@ final class CopyReceiver implements AutoCloseable {
      */
     Epoch epoch(long bytes, EpochStore.ArrivingChunk arrival) {
         CopyPart first = next();
-        require(first.getPartCase() == CopyPart.PartCase.START, "does not begin with the epoch");
+        require(first.getPartCase() == CopyPart.PartCase.START, "did not send the epoch first");
         CopyStart start = first.getStart();
         require(start.getTotalBytes() == bytes, "has " + start.getTotalBytes() + " bytes of rows, not " + bytes);
         Epoch epoch = checked(() -> DeltaCodec.read(start.getEpoch()));
         require(epoch.number() >= arrival.oldest(), "sent an older epoch than requested");
         Epoch known = arrival.known(epoch.digest())
                 .orElseThrow(() -> FailureReason.EPOCH_OUTSIDE_WINDOW.because(
-                        source + ": epoch " + epoch + " is not known on this node, or not yet."));
-        require(known.equals(epoch), "states another number or block of epoch " + known);
+                        source + ": epoch " + epoch + " is not known on this node (the node may be behind)."));
+        require(known.equals(epoch), "reported a different number or block for epoch " + known);
         return known;
     }
 
@@ -131,7 +131,7 @@ final class CopyReceiver implements AutoCloseable {
         try {
             return field.get();
         } catch (IllegalArgumentException e) {
-            throw misbehaves("sent nonsense: " + e.getMessage());
+            throw misbehaves("sent invalid data: " + e.getMessage());
         }
     }
 

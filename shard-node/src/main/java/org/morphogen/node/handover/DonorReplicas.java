@@ -42,7 +42,7 @@ public final class DonorReplicas {
             endpoints = List.copyOf(endpoints);
             if (endpoints.size() > MAX_ENDPOINTS) {
                 throw new IllegalArgumentException(
-                        "donors: " + endpoints.size() + " are named, " + MAX_ENDPOINTS + " allowed");
+                        "donors: " + endpoints.size() + " given, at most " + MAX_ENDPOINTS + " allowed");
             }
         }
     }

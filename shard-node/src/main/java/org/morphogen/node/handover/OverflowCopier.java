@@ -29,7 +29,7 @@ public record OverflowCopier(long generation, DonorReplicas donors, TlsSettings 
      */
     public Overflow copy(Epoch at) {
         MorphogenException last = FailureReason.UNAVAILABLE.because(
-                "Another replica must send this node the overflow, and the leader has named none.");
+                "This node needs the overflow from another replica, but the leader has named none.");
         for (Endpoint donor : donors.named().endpoints()) {
             try {
                 return copy(donor, at);
@@ -54,7 +54,7 @@ public record OverflowCopier(long generation, DonorReplicas donors, TlsSettings 
                     .getEntries()
                     .toByteArray());
             if (!overflow.digest().equals(at.overflow())) {
-                throw new IllegalArgumentException("overflow: is that of another epoch");
+                throw new IllegalArgumentException("overflow: belongs to another epoch");
             }
             return overflow;
         } catch (StatusRuntimeException e) {

@@ -93,7 +93,7 @@ public final class NodeRegistrar implements AutoCloseable {
             } catch (Exception e) {
                 if (reachable && !closed) {
                     String why = e instanceof MorphogenException ? e.getMessage() : e.toString();
-                    LOG.warn("ZooKeeper is unreachable; this node runs on and tries again: {}", why);
+                    LOG.warn("ZooKeeper is unreachable; this node keeps running and will retry: {}", why);
                 }
                 reachable = false;
             }
@@ -118,7 +118,7 @@ public final class NodeRegistrar implements AutoCloseable {
 
     private void checkRegistration() throws Exception {
         if (!zooKeeper.getZookeeperClient().isConnected()) {
-            throw FailureReason.UNAVAILABLE.because("There is no session; 'morphogen check' says why.");
+            throw FailureReason.UNAVAILABLE.because("There is no session; run 'morphogen check' to find out why.");
         }
         Optional<MorphogenException> otherParty = ownership.problem();
         if (otherParty.isPresent()) {
@@ -155,7 +155,8 @@ public final class NodeRegistrar implements AutoCloseable {
         if (!conflictSeen) {
             conflictSeen = true;
             conflictSinceNanos = now;
-            LOG.warn("Node id {} is already registered at {}; waiting for its end", other.nodeId(), other.endpoint());
+            LOG.warn("Node id {} is already registered at {}; waiting for that registration to expire",
+                    other.nodeId(), other.endpoint());
         }
         boolean alive = now - conflictSinceNanos > sessionTimeout.toNanos() * TIMEOUTS_UNTIL_TAKEN;
         if (alive && !everRegistered && !closed) {

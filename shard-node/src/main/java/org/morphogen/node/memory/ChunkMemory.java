@@ -49,7 +49,7 @@ public final class ChunkMemory {
 
     private static MorphogenException lacking(long bytes, OutOfMemoryError outOfMemory) {
         return FailureReason.CAPACITY_LACKING
-                .because("memory: the machine has no " + bytes + " bytes left although the setting allows them.")
+                .because("memory: the machine cannot allocate " + bytes + " bytes although the setting allows them.")
                 .causedBy(outOfMemory);
     }
 

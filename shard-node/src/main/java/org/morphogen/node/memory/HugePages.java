@@ -97,7 +97,8 @@ final class HugePages {
         try {
             int refused = (int) advise.invokeExact(start, bytes, ADVISE_HUGE_PAGE);
             if (refused != 0) {
-                LOG.debug("No huge pages; see in /sys/kernel/mm/transparent_hugepage/enabled whether they are off");
+                LOG.debug("No huge pages; check whether they are disabled in"
+                        + " /sys/kernel/mm/transparent_hugepage/enabled");
             }
         } catch (Throwable e) {
             throw new IllegalStateException("madvise cannot be called", e);

@@ -41,7 +41,7 @@ public final class NodeMetrics {
             HeldGenerations generations,
             BooleanSupplier connected) {
         this.registry = registry;
-        gauge("morphogen.engine", "1 for the engine that scans.", Tags.of("engine", engine), () -> 1);
+        gauge("morphogen.engine", "1 for the scan engine in use.", Tags.of("engine", engine), () -> 1);
         for (NodeState state : NodeState.values()) {
             gauge(
                     "morphogen.node.state",
@@ -54,8 +54,8 @@ public final class NodeMetrics {
                 "1 while this node is connected to ZooKeeper.",
                 Tags.empty(),
                 () -> connected.getAsBoolean() ? 1 : 0);
-        gauge("morphogen.chunk.memory.used", "Bytes that chunks take.", Tags.empty(), budget::usedBytes);
-        gauge("morphogen.chunk.memory.limit", "Bytes that chunks may take.", Tags.empty(), budget::limitBytes);
+        gauge("morphogen.chunk.memory.used", "Bytes used by chunks.", Tags.empty(), budget::usedBytes);
+        gauge("morphogen.chunk.memory.limit", "Bytes that chunks may use.", Tags.empty(), budget::limitBytes);
         FunctionCounter.builder("morphogen.chunks.damaged", generations, HeldGenerations::damagedChunks)
                 .description("Chunks that were found damaged, in memory or on disk.")
                 .register(registry);
@@ -79,19 +79,19 @@ public final class NodeMetrics {
                 .description("Plain reads that were answered.")
                 .register(registry);
         FunctionCounter.builder("morphogen.plain.bytes", reads, PlainReads::bytes)
-                .description("Bytes of their answers.")
+                .description("Bytes of answers to plain reads.")
                 .register(registry);
     }
 
     private void carousel(Carousel carousel) {
         gauge(
                 "morphogen.queries.aboard",
-                "Queries that are being scanned, or wait for it.",
+                "Queries that are queued or being scanned.",
                 Tags.empty(),
                 () -> carousel.state().queries());
         gauge(
                 "morphogen.keys.aboard",
-                "Keys of those queries.",
+                "Keys of the queries that are queued or being scanned.",
                 Tags.empty(),
                 () -> carousel.state().keys());
         counter(
@@ -99,15 +99,15 @@ public final class NodeMetrics {
                 "Scanned segments; one that several queries share counts once.",
                 carousel,
                 state -> state.segmentsScanned());
-        counter("morphogen.scanned.bytes", "Bytes of those segments.", carousel, state -> state.bytesScanned());
+        counter("morphogen.scanned.bytes", "Bytes of scanned segments.", carousel, state -> state.bytesScanned());
         counter(
                 "morphogen.scanned.key.bytes",
-                "Those bytes times the keys that they were scanned with.",
+                "Scan work: bytes scanned times the keys that they were scanned with.",
                 carousel,
                 CarouselState::keyBytesScanned);
         counter(
                 "morphogen.answered.key.bytes",
-                "The part of that which went into queries that were answered.",
+                "Scan work (bytes times keys) spent on queries that were answered.",
                 carousel,
                 CarouselState::keyBytesAnswered);
         counter(
@@ -117,7 +117,7 @@ public final class NodeMetrics {
                 CarouselState::busySeconds);
         gauge(
                 "morphogen.pass.keys",
-                "Keys with which a segment takes twice as long as a bare scan.",
+                "Number of keys at which a segment takes twice as long as a bare scan.",
                 Tags.empty(),
                 () -> carousel.state().passKeys());
         outcome("answered", carousel, CarouselState::completed);
@@ -126,7 +126,7 @@ public final class NodeMetrics {
         outcome("failed", carousel, CarouselState::failed);
         Timer scans = Latency.histogram(registry, "morphogen.scan", "Time that answered queries spent in the scan.");
         Timer waits =
-                Latency.histogram(registry, "morphogen.queue", "Time that queries waited until the scan took them in.");
+                Latency.histogram(registry, "morphogen.queue", "Time that queries waited before their scan started.");
         carousel.time(
                 nanos -> waits.record(nanos, TimeUnit.NANOSECONDS), nanos -> scans.record(nanos, TimeUnit.NANOSECONDS));
         gauge(
@@ -138,7 +138,7 @@ public final class NodeMetrics {
 
     private void outcome(String outcome, Carousel carousel, ToDoubleFunction<CarouselState> count) {
         FunctionCounter.builder("morphogen.queries", carousel, from -> count.applyAsDouble(from.state()))
-                .description("Queries that have ended, by what came of them.")
+                .description("Finished queries, by outcome.")
                 .tag("outcome", outcome)
                 .register(registry);
     }

@@ -86,7 +86,7 @@ final class PartDownloader {
                         return Optional.of(sha256s);
                     }
                     throw giver.misbehaves(
-                            target.chunk(), "states checksums of parts that do not belong to the manifest");
+                            target.chunk(), "sent part checksums that do not match the manifest");
                 }
             } catch (MorphogenException e) {
                 failures.add(e);
@@ -214,7 +214,7 @@ final class PartDownloader {
                 byte[] rows = giver.fetch(target.chunk(), part, target.parts().length(part));
                 if (!chunk.isRight(part, rows)) {
                     throw giver.misbehaves(
-                            target.chunk(), "sent part " + part + " without the checksum that the manifest states");
+                            target.chunk(), "sent part " + part + ", which does not match the manifest's checksum");
                 }
                 chunk.write(part, rows);
             } finally {

@@ -65,11 +65,11 @@ record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> cha
             return collect(chunk, call, bytes);
         } catch (TimeoutException e) {
             throw FailureReason.DEADLINE_PASSED.because(
-                    name + ", chunk " + chunk + ": nothing came for " + timeout.toSeconds() + " s.");
+                    name + ", chunk " + chunk + ": no data received for " + timeout.toSeconds() + " s.");
         } catch (StatusException e) {
             throw failure(chunk, e);
         } finally {
-            call.cancel("The part is here, or is fetched elsewhere.", null);
+            call.cancel("The part has been received, or will be fetched elsewhere.", null);
         }
     }
 
@@ -82,7 +82,7 @@ record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> cha
         while (piece != null) {
             packed = piece.getPacked();
             if (piece.getData().size() > bytes - length) {
-                throw misbehaves(chunk, "sent more than the part has");
+                throw misbehaves(chunk, "sent more bytes than the part contains");
             }
             piece.getData().copyTo(data, length);
             length += piece.getData().size();

@@ -83,7 +83,7 @@ final class SnapshotPeer implements AutoCloseable {
             FilePiece piece = pieces.next();
             file.check(name(), offset, piece);
             if (total >= 0 && piece.getTotalBytes() != total) {
-                throw file.misbehaves(name(), "changed the length that it states");
+                throw file.misbehaves(name(), "changed the reported length");
             }
             total = piece.getTotalBytes();
             sink.take(piece.getData().asReadOnlyByteBuffer());

@@ -22,7 +22,7 @@ record OverflowReader(HeldGenerations generations) {
                 .orElseThrow(
                         () -> FailureReason.GENERATION_UNKNOWN.because("generation: this node does not serve it."));
         if (request.getEpochMark().size() != Epoch.MARK_BYTES) {
-            throw FailureReason.REQUEST_INVALID.because("epoch_mark: not " + Epoch.MARK_BYTES + " bytes.");
+            throw FailureReason.REQUEST_INVALID.because("epoch_mark: must be " + Epoch.MARK_BYTES + " bytes.");
         }
         try (EpochTimeline.Pin at =
                 epochs.pin(request.getEpoch(), request.getEpochMark().toByteArray())) {

@@ -47,7 +47,7 @@ final class PlainReading {
         for (KeyInWays key : keys) {
             if (key.ways() == 0 || Integer.SIZE - Integer.numberOfLeadingZeros(key.ways()) > table.ways()) {
                 throw FailureReason.WAY_UNKNOWN.because(
-                        "ways: each key needs some of ways 0 to " + (table.ways() - 1) + ", and no other.");
+                        "ways: each key needs one or more of ways 0 to " + (table.ways() - 1) + ", and no other.");
             }
             rowBytes += (long) Integer.bitCount(key.ways()) * table.rowBytes();
         }

@@ -48,7 +48,7 @@ public final class PlainReads {
                 throw busy();
             }
             if (Context.current().isCancelled()) {
-                throw FailureReason.QUERY_CANCELLED.because("The caller has left.");
+                throw FailureReason.QUERY_CANCELLED.because("The caller cancelled the read.");
             }
             PlainResponse answer = read.get();
             answered.increment();

@@ -54,7 +54,8 @@ final class QueryAdmission {
                 .sum();
         if (work > keys.limit()) {
             throw FailureReason.REQUEST_TOO_LARGE
-                    .because("keys: " + work + " over all ways, this node takes " + keys.limit() + " at once.")
+                    .because("keys: " + work + " across all ways, but this node accepts at most " + keys.limit()
+                            + " at once.")
                     .with("limit", Long.toString(keys.limit()));
         }
         requireWithinCeiling(from);
@@ -77,7 +78,7 @@ final class QueryAdmission {
         if (debt.isPositive()) {
             RefusalCounters.count(Refusal.RATE);
             throw FailureReason.BUSY
-                    .because("This caller has asked for more than the party's operator allows in a minute.")
+                    .because("This caller has exceeded the per-minute limit set by the party's operator.")
                     .retryAfter(debt.plusMillis(1));
         }
     }

@@ -74,13 +74,13 @@ final class QueryCheck {
         RoundScans.Size size = rounds.size(round);
         if (request.getWaysCount() != RoundShape.WAYS
                 || request.getWays(0).getKeysCount() != request.getWays(1).getKeysCount()) {
-            throw invalid("ways: a round has two, with as many keys for each");
+            throw invalid("ways: a round needs two ways with the same number of keys");
         }
         List<List<DpfKey>> keys = new ArrayList<>();
         for (int way = 0; way < RoundShape.WAYS; way++) {
             WayKeys asked = request.getWays(way);
             if (asked.getWay() != way || asked.getChunksCount() > 0 || asked.getLanes() != 0 || asked.getFolds() != 0) {
-                throw invalid("ways: a round's are 0 and 1, without chunks, lanes or folds");
+                throw invalid("ways: a round's ways must be 0 and 1, without chunks, lanes or folds");
             }
             checkSize("keys of one way", asked.getKeysCount(), Limits.MAX_KEYS_PER_WAY);
             checkSize(
@@ -120,18 +120,18 @@ final class QueryCheck {
     /** Keeps the queried epoch readable until the returned pin is closed. */
     static EpochTimeline.Pin epoch(HeldGeneration generation, long number, ByteString mark) {
         if (mark.size() != Epoch.MARK_BYTES) {
-            throw invalid("epoch_mark: not " + Epoch.MARK_BYTES + " bytes");
+            throw invalid("epoch_mark: must be " + Epoch.MARK_BYTES + " bytes");
         }
         return generation
                 .epochs()
                 .orElseThrow(() -> FailureReason.NOT_SERVING.because(
-                        "generation: this node does not know its epochs, or not yet."))
+                        "generation: this node does not know its epochs (it may still be loading)."))
                 .pin(number, mark.toByteArray());
     }
 
     private static void checkWays(QueryRequest request, TableManifest table) {
         if (request.getWaysCount() == 0) {
-            throw invalid("ways: there are none");
+            throw invalid("ways: must not be empty");
         }
         int next = 0;
         for (WayKeys way : request.getWaysList()) {
@@ -151,7 +151,7 @@ final class QueryCheck {
             int lanes = way.getLanes();
             checkSize("keys of one way", way.getKeysCount(), lanes == 0 ? Limits.MAX_KEYS_PER_WAY : Lanes.MAX_KEYS);
             if (lanes != 0 && (lanes < 0 || lanes > Lanes.MAX_LANES || way.getKeysCount() % lanes != 0)) {
-                throw invalid("lanes: must be at most " + Lanes.MAX_LANES + ", with as many keys in each");
+                throw invalid("lanes: must be at most " + Lanes.MAX_LANES + ", with the same number of keys in each");
             }
             checkSize("chunk ranges of one way", way.getChunksCount(), Limits.MAX_RANGES_PER_WAY);
             answerBytes += (long) way.getKeysCount()
@@ -167,18 +167,18 @@ final class QueryCheck {
         }
         if (!scansFolds) {
             // The client's view may be from before this node's restart with another engine.
-            throw FailureReason.UNAVAILABLE.because("folds: this node's engine does not scan them.");
+            throw FailureReason.UNAVAILABLE.because("folds: this node's engine does not support them.");
         }
         return new Folds(way.getFolds(), way.getKeysCount(), rowBytes);
     }
 
     static void checkSize(String what, long size, long limit) {
         if (size == 0) {
-            throw invalid(what + ": there are none");
+            throw invalid(what + ": must not be empty");
         }
         if (size > limit) {
             throw FailureReason.REQUEST_TOO_LARGE
-                    .because(what + ": " + size + ", at most " + limit + " are taken.")
+                    .because(what + ": " + size + ", at most " + limit + " are allowed.")
                     .with("limit", Long.toString(limit));
         }
     }

@@ -43,7 +43,7 @@ public record QueryLimits(
         }
         if (maxQueriesInFlight < 1 || maxKeysInFlight < 1 || maxQueriesPerStream < 1) {
             throw new IllegalArgumentException(
-                    "maxQueriesInFlight, maxKeysInFlight and maxQueriesPerStream: at least 1");
+                    "maxQueriesInFlight, maxKeysInFlight and maxQueriesPerStream: must be at least 1");
         }
     }
 }

@@ -95,7 +95,7 @@ final class QueryStream implements StreamObserver<QueryRequest> {
                     peer, request, () -> cancelled || ticket.cancelled, answer -> deliver(new Answer(answer, true)));
         } else {
             MorphogenException duplicate = FailureReason.REQUEST_INVALID.because(
-                    "query_id: a query of the same id is in flight on this stream.");
+                    "query_id: a query with the same id is already in flight on this stream.");
             deliver(new Answer(QueryRunner.failure(request.getQueryId(), duplicate), false));
         }
     }

@@ -56,7 +56,8 @@ final class ScanRequestBuilder {
             long first = Integer.toUnsignedLong(range.getFirst());
             long end = first + Integer.toUnsignedLong(range.getCount());
             if (end == first || first < next || end > geometry.chunksPerWay()) {
-                throw QueryCheck.invalid("chunks: a range is empty, not behind the one before, or past the way's end");
+                throw QueryCheck.invalid("chunks: a range is empty, overlaps or precedes the previous one, or is"
+                        + " past the end of the way");
             }
             for (long index = first; index < end; index++) {
                 chunks.add(chunk(way.getWay(), (int) index));
@@ -95,11 +96,11 @@ final class ScanRequestBuilder {
         DpfKey key = DpfKeyCodec.decode(encoded.toByteArray());
         if (key.party() != party) {
             throw FailureReason.KEY_OF_OTHER_PARTY.because(
-                    "keys: one is for the other party; this node is of party " + party + ".");
+                    "keys: a key is for the other party; this node belongs to party " + party + ".");
         }
         if (key.depth() != depth) {
             throw FailureReason.KEY_DEPTH_WRONG.because(
-                    "keys: one is of depth " + key.depth() + ", the table's is " + depth + ".");
+                    "keys: a key has depth " + key.depth() + ", but the table's depth is " + depth + ".");
         }
         return key;
     }
@@ -113,6 +114,7 @@ final class ScanRequestBuilder {
     }
 
     private static MorphogenException notHeld(ChunkId id) {
-        return FailureReason.CHUNK_NOT_HELD.because("chunks: this node does not hold chunk " + id + ", or not yet.");
+        return FailureReason.CHUNK_NOT_HELD.because("chunks: this node does not hold chunk " + id
+                + " (it may still be loading).");
     }
 }

@@ -69,7 +69,7 @@ public final class ArrivingPublication implements AutoCloseable {
     /** Makes the publication safe on disk, under its name. Fails with REQUEST_INVALID if the bytes are not those expected. */
     public void finish() {
         if (!Bytes32.of(digest.digest()).equals(expected)) {
-            throw FailureReason.REQUEST_INVALID.because("The publication does not have the SHA-256 that was stated.");
+            throw FailureReason.REQUEST_INVALID.because("The publication does not match its declared SHA-256.");
         }
         try {
             file.force(true);

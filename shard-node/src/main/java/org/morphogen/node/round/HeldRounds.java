@@ -117,10 +117,10 @@ public final class HeldRounds implements AutoCloseable {
             RoundTable table = RoundTable.make(RoundTable.master(id, publications), records);
             TableRows rows = TableRows.load(table, rowBytes, round.table(), memory);
             add(id, rows);
-            LOG.info("Round {}: made a table for {} records", id, records.count());
+            LOG.info("Round {}: built a table for {} records", id, records.count());
             return response(rows);
         } catch (IOException e) {
-            throw StorageFailures.failed("make the table in", round.path(), e);
+            throw StorageFailures.failed("build the table in", round.path(), e);
         }
     }
 
@@ -188,7 +188,7 @@ public final class HeldRounds implements AutoCloseable {
     }
 
     static MorphogenException unknown() {
-        return FailureReason.ROUND_UNKNOWN.because("This node does not have that round, or not yet.");
+        return FailureReason.ROUND_UNKNOWN.because("This node does not have that round (it may still be loading).");
     }
 
     /** Removes a round from memory, once no scan uses it any more, and from the disk. */

@@ -96,7 +96,7 @@ public final class RoundScans {
             if (System.nanoTime() - end > 0) {
                 // A slow reader must not keep a table in memory whose round has ended.
                 throw FailureReason.DEADLINE_PASSED.because(
-                        "Fetching a table may take " + LONGEST_DOWNLOAD.toMinutes() + " minutes.");
+                        "Fetching a table may take at most " + LONGEST_DOWNLOAD.toMinutes() + " minutes.");
             }
             ChunkRows rows = leases.get(way).rows();
             int count = Math.min(rows.rows() - row, PART_BYTES / rows.rowBytes());

@@ -201,7 +201,7 @@ class CudaDriverFaultsTest {
     void whatIsNoPinnedMemoryIsRefused() {
         assertThatThrownBy(() -> gpu.copyToDevice(memory, MemorySegment.ofArray(new long[1]), stream))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("pinned memory alone");
+                .hasMessageContaining("require pinned host memory");
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment pageable = arena.allocate(8);
             refused(() -> gpu.copyToDevice(memory, pageable, stream), "host memory that was not allocated pinned");

@@ -55,7 +55,7 @@ class CudaEngineTest {
             assertThat(CudaEngine.find(1 << 20))
                     .isInstanceOfSatisfying(
                             EngineAvailability.Unavailable.class,
-                            lacks -> assertThat(lacks.reason()).contains("does not compute right"));
+                            lacks -> assertThat(lacks.reason()).contains("computes wrong results"));
             host.assertNothingIsLeft();
         }
     }

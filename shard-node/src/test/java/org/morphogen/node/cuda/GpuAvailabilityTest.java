@@ -46,24 +46,25 @@ class GpuAvailabilityTest {
                         GpuAvailability.Available.class,
                         found -> assertThat(found.leftOut())
                                 .containsExactly("GPU 0 (Processor as GPU 0) has compute capability 7.5;"
-                                        + " 8.0 is the least."));
+                                        + " 8.0 or higher is required."));
 
         gpus.lose(1, 46);
         assertThat(reason())
-                .isEqualTo("GPU 0 (Processor as GPU 0) has compute capability 7.5; 8.0 is the least."
+                .isEqualTo("GPU 0 (Processor as GPU 0) has compute capability 7.5; 8.0 or higher is required."
                         + " GPU 1 cannot be used: cuDevicePrimaryCtxRetain: CUDA_ERROR_DEVICE_UNAVAILABLE (46).");
     }
 
     @Test
     void lacksDevices() {
         gpus.close();
-        assertThat(reason()).isEqualTo("the NVIDIA driver finds no GPU; nvidia-smi lists those there are.");
+        assertThat(reason()).isEqualTo("the NVIDIA driver finds no GPU; nvidia-smi lists the available GPUs.");
     }
 
     @Test
     void lacksADriverThatKnowsOurKernels() {
         gpus.setDriverVersion(12_090);
-        assertThat(reason()).isEqualTo("the NVIDIA driver is of CUDA 12.9; install one of CUDA 13.0 or newer.");
+        assertThat(reason()).isEqualTo(
+                "the NVIDIA driver supports only CUDA 12.9; install a driver for CUDA 13.0 or newer.");
         gpus.setDriverVersion(13_010);
         assertThat(CudaDriver.find()).isInstanceOf(GpuAvailability.Available.class);
     }
@@ -73,8 +74,8 @@ class GpuAvailabilityTest {
     void lacksADriverThatWorks(String function) {
         gpus.fail(function, 1, 999);
         assertThat(reason())
-                .isEqualTo("the NVIDIA driver does not start (" + function
-                        + ": CUDA_ERROR_UNKNOWN (999)); nvidia-smi may tell more.");
+                .isEqualTo("the NVIDIA driver failed to initialize (" + function
+                        + ": CUDA_ERROR_UNKNOWN (999)); run nvidia-smi for details.");
     }
 
     @ParameterizedTest

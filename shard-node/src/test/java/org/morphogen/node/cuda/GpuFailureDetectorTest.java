@@ -18,7 +18,7 @@ class GpuFailureDetectorTest {
         watch.succeeded(other);
         assertThat(watch.problem()).isEmpty();
         clock.incrementAndGet();
-        assertThat(watch.problem()).hasValue("has been at one scan for over 30 s");
+        assertThat(watch.problem()).hasValue("has been stuck in one scan for over 30 s");
         watch.succeeded(hanging);
         assertThat(watch.problem()).isEmpty();
     }
@@ -35,6 +35,6 @@ class GpuFailureDetectorTest {
         }
         assertThat(watch.problem()).isEmpty();
         watch.failed(watch.begin(), new IllegalStateException("no more"));
-        assertThat(watch.problem()).hasValue("has failed 8 times in a row, the last time with no more");
+        assertThat(watch.problem()).hasValue("has failed 8 times in a row, most recently with no more");
     }
 }

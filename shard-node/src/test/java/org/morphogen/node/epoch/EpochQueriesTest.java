@@ -141,7 +141,7 @@ class EpochQueriesTest {
         Delta first = chain.next(5);
         Delta second = chain.next(5);
         EpochStore store = store(nodes.getFirst());
-        assertThatThrownBy(() -> store.apply(second, held())).hasMessageContaining("does not lead on");
+        assertThatThrownBy(() -> store.apply(second, held())).hasMessageContaining("does not follow");
         assertThat(store.epochs().head().epoch()).isEqualTo(snapshot.base());
         applyToBoth(first);
         applyToBoth(second);

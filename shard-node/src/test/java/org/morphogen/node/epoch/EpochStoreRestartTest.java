@@ -331,11 +331,11 @@ class EpochStoreRestartTest {
         damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
         Files.write(file, damaged);
         node = open();
-        node.awaitProblem(1, "no longer says which keys have no row");
+        node.awaitProblem(1, "(the keys without a row) cannot be recovered");
         node.close();
         Files.delete(file);
         node = open();
-        node.awaitProblem(1, "no longer says which keys have no row");
+        node.awaitProblem(1, "(the keys without a row) cannot be recovered");
         node.close();
         Files.write(file, sound);
         node = open();

@@ -108,12 +108,12 @@ class HeldChunksTest {
             node.awaitComplete(1);
             apply(behind, Set.copyOf(some));
             hold(behind + 1, snapshot.chunkIds());
-            node.awaitProblem(1, "Another replica must give");
+            node.awaitProblem(1, "needs its rows from another replica");
             some.forEach(id -> assertHolds(id, chain.head()));
             snapshot.chunkIds().stream().skip(3).forEach(id -> assertAbsentOrRight(id, chain.head()));
             node.close();
             node = open();
-            node.awaitProblem(1, "Another replica must give");
+            node.awaitProblem(1, "needs its rows from another replica");
             snapshot.chunkIds().stream().skip(3).forEach(id -> assertAbsentOrRight(id, chain.head()));
         }
     }
@@ -142,7 +142,7 @@ class HeldChunksTest {
             apply(2, Set.copyOf(snapshot.chunkIds()));
         }
         adding.join();
-        assertThat(refusal.get()).as("seed %d", SEED).contains("without its rows");
+        assertThat(refusal.get()).as("seed %d", SEED).contains("omit its rows");
     }
 
     /** The next generation is built from one block's rows, which are copied while nodes get other chunks. */

@@ -94,7 +94,7 @@ class LogReplayTest {
             LogIndexFile index = LogIndexFile.open(file, id -> id).orElseThrow().file();
             flip(file, (int) index.pieces(chunk).orElseThrow().getFirst().at());
             node.reopen();
-            node.holder().awaitProblem(1, "Another replica must give");
+            node.holder().awaitProblem(1, "needs its rows from another replica");
             await().until(() -> node.holder().progress(1).chunksReady() == 15);
             assertThat(node.store().digest(chunk, node.store().epochs().head())).isEmpty();
         }

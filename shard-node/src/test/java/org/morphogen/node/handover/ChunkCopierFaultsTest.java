@@ -119,7 +119,7 @@ class ChunkCopierFaultsTest {
                 to.onNext(changed.build());
             }
         },
-        FORGETS_THE_START("does not begin") {
+        FORGETS_THE_START("did not send the epoch first") {
             @Override
             void send(int index, CopyPart part, StreamObserver<CopyPart> to) {
                 if (index > 0) {
@@ -137,7 +137,7 @@ class ChunkCopierFaultsTest {
                 to.onNext(changed.build());
             }
         },
-        NUMBERS_ITS_EPOCH_AHEAD("another number or block") {
+        NUMBERS_ITS_EPOCH_AHEAD("a different number or block") {
             @Override
             void send(int index, CopyPart part, StreamObserver<CopyPart> to) {
                 CopyPart.Builder changed = part.toBuilder();
@@ -149,7 +149,7 @@ class ChunkCopierFaultsTest {
                 to.onNext(changed.build());
             }
         },
-        GIVES_NO_EPOCH("nonsense") {
+        GIVES_NO_EPOCH("invalid data") {
             @Override
             void send(int index, CopyPart part, StreamObserver<CopyPart> to) {
                 CopyPart.Builder changed = part.toBuilder();

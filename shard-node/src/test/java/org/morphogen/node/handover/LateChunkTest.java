@@ -285,7 +285,7 @@ class LateChunkTest {
                 pair.leader().blocks(1, pair.donorStore(), pair.receiverStore());
             }
             goOn.countDown();
-            assertThatThrownBy(refused::get).hasMessageContaining(anotherLeads ? "term" : "not where it was found");
+            assertThatThrownBy(refused::get).hasMessageContaining(anotherLeads ? "term" : "head has changed");
         }
         pair.watch(CrashPointListener.NONE);
         pair.recover(pair.leader().donors(pair.donor().endpoint()));

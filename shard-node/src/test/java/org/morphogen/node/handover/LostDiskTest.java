@@ -186,10 +186,10 @@ class LostDiskTest {
         pair.leader().catchUp(pair.receiverStore());
         pair.awaitComplete();
         List<Path> files = pair.receiverFiles(".checkpoint");
-        assertThatThrownBy(() -> pair.recover(command)).hasMessageContaining("not where it was found");
+        assertThatThrownBy(() -> pair.recover(command)).hasMessageContaining("head has changed");
         assertThatThrownBy(() -> pair.recover(command.setBeginAt(
                         command.getBeginAt().toBuilder().clearFoundDigest().build())))
-                .hasMessageContaining("not where it was found");
+                .hasMessageContaining("head has changed");
         assertThat(pair.receiverFiles(".checkpoint")).isEqualTo(files);
         assertThat(files).allMatch(Files::exists);
         pair.assertHoldsItsWindow(pair.receiver(), Pair.WINDOW);

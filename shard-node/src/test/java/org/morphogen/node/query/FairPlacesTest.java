@@ -98,7 +98,7 @@ class FairPlacesTest {
             client.send(query(1));
             QueryAnswer refused = client.answer(1);
             assertBusy(refused);
-            assertThat(refused.getFailure().getMessage()).contains("more than the party's operator allows");
+            assertThat(refused.getFailure().getMessage()).contains("limit set by the party's operator");
         }
     }
 
