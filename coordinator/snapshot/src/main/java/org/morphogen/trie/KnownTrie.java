@@ -142,6 +142,6 @@ final class KnownTrie {
     /** Returns the failure to throw if a piece is missing that must be there. */
     MorphogenException damaged() {
         return FailureReason.SNAPSHOT_INVALID.because("A piece of " + trie
-                + " is missing, or is not the one that the piece above it or the trie's root names.");
+                + " is missing, or does not match its parent piece or the trie root.");
     }
 }

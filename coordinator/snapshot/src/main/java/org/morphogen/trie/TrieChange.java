@@ -14,7 +14,7 @@ public record TrieChange(TrieId trie, Bytes32 root, List<LeafChange> leaves) {
     public TrieChange {
         leaves = List.copyOf(leaves);
         if (leaves.stream().map(LeafChange::key).distinct().count() != leaves.size()) {
-            throw new IllegalArgumentException("leaves: a key is there twice");
+            throw new IllegalArgumentException("leaves: a key appears twice");
         }
     }
 }

@@ -94,7 +94,7 @@ public final class TrieEditor {
     /** Returns the tries after the changes, in the same order. No trie may occur twice. */
     public List<ChangedTrie> change(List<TrieChange> changes) {
         if (changes.stream().map(TrieChange::trie).distinct().count() != changes.size()) {
-            throw new IllegalArgumentException("changes: a trie is there twice");
+            throw new IllegalArgumentException("changes: a trie appears twice");
         }
         changes.stream()
                 .filter(change -> !change.root().equals(AccountLeaf.EMPTY_ROOT))

@@ -130,7 +130,7 @@ public final class CatchUpFeed implements BlockFeed {
         } catch (MorphogenException e) {
             if (!problem.equals(e.getMessage())) {
                 problem = String.valueOf(e.getMessage());
-                LOG.warn("An archive of blocks is passed over: {}", problem);
+                LOG.warn("Skipping a block archive: {}", problem);
             }
             return Optional.empty();
         }

@@ -32,13 +32,13 @@ public final class ManifestChecks {
         List<List<String>> tries = snapshot.manifest().tries().stream()
                 .map(trie -> List.of(trie.name(), trie.leaves(), trie.branches(), trie.groups()))
                 .toList();
-        require(tries.equals(STATE_TRIES), snapshot, "the tries are not those of a chain's state");
+        require(tries.equals(STATE_TRIES), snapshot, "the tries do not describe a chain's state");
         for (TableManifest table : snapshot.manifest().tables()) {
             RowSchema expected = STATE_SCHEMAS.get(table.name());
             require(
                     expected != null && expected.name().equals(table.schema()),
                     snapshot,
-                    "nothing can prove the table " + table.name());
+                    "there is no way to verify table " + table.name());
         }
     }
 
@@ -49,12 +49,12 @@ public final class ManifestChecks {
         require(
                 first.saved().isEmpty() && constants(first).equals(constants(now)),
                 snapshot,
-                Manifest.FIRST_FILE + " describes other tables than " + Manifest.FILE);
+                Manifest.FIRST_FILE + " describes different tables from " + Manifest.FILE);
         long epoch = now.saved().map(SavedEpoch::epoch).orElse(0L);
         require(
                 epoch == now.block().number() - first.block().number(),
                 snapshot,
-                "epoch " + epoch + " is not that of block " + now.block().number());
+                "epoch " + epoch + " does not match block " + now.block().number());
     }
 
     /** Returns all that stays the same throughout a generation. */

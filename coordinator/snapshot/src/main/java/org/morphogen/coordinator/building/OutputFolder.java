@@ -157,7 +157,7 @@ final class OutputFolder implements AutoCloseable {
     private static void refuseExisting(Path target) {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "out: " + target + " is there already and is never overwritten; name another folder.");
+                    "out: " + target + " already exists and will not be overwritten; specify another folder.");
         }
     }
 }

@@ -32,7 +32,7 @@ record OwnTableStage(List<TablePlan> tables, BuildFiles files, BuildJournal jour
                         errors,
                         done -> listener.progress(table.name(), Stage.READING, done, bytes));
                 if (errors.isEmpty() && read.keys() == 0 && !table.mayBeEmpty()) {
-                    errors.add(table.input().name(), "has no entry. If the table is to be empty, add --allow-empty");
+                    errors.add(table.input().name(), "has no entries. To build an empty table, add --allow-empty");
                 }
                 if (errors.isEmpty()) {
                     journal.done(
@@ -70,7 +70,7 @@ record OwnTableStage(List<TablePlan> tables, BuildFiles files, BuildJournal jour
                         lines.address(later)
                                         .map(address -> "address " + address)
                                         .orElse("key 0x" + HexFormat.of().formatHex(key))
-                                + " stands in line " + lines.line(earlier) + " already");
+                                + " already appears on line " + lines.line(earlier));
             }
 
             @Override

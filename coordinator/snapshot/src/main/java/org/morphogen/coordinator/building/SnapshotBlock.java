@@ -28,10 +28,10 @@ public sealed interface SnapshotBlock {
             case Given given -> {
                 if (stateRoot.isPresent() && !stateRoot.get().equals(given.block.stateRoot())) {
                     throw FailureReason.SETTINGS_INVALID.because(
-                            "state-root: that of the state is " + stateRoot.get() + ", not "
+                            "state-root: the input has the root " + stateRoot.get() + ", not "
                                     + given.block.stateRoot()
-                                    + " as --state-root says. The input is of another block: name that"
-                                    + " one, or an execution client with --ethereum-node, which finds it.");
+                                    + " as --state-root says. The input is from a different block: specify that"
+                                    + " block, or pass --ethereum-node to look it up.");
                 }
                 yield given.block;
             }
@@ -58,10 +58,10 @@ public sealed interface SnapshotBlock {
 
     private static void requireSame(BlockInfo block, BlockInfo ofNode) {
         if (!block.equals(ofNode)) {
-            throw FailureReason.SETTINGS_INVALID.because("block: at the execution client, block " + ofNode.number()
+            throw FailureReason.SETTINGS_INVALID.because("block: according to the execution client, block " + ofNode.number()
                     + " has the hash " + ofNode.hash() + " and the state root " + ofNode.stateRoot()
-                    + ", but the input proves the root " + block.stateRoot() + " and --block-hash says " + block.hash()
-                    + ". Name the block that the state is of.");
+                    + ", but the input has the root " + block.stateRoot() + " and --block-hash says " + block.hash()
+                    + ". Specify the block that the state belongs to.");
         }
     }
 

@@ -87,9 +87,9 @@ final class SnapshotBuild {
         Optional<BlockInfo> before = folder.journal().find("block", BlockInfo.class);
         if (before.isPresent()) {
             if (!plan.block().allows(before.get())) {
-                throw FailureReason.SETTINGS_INVALID.because("block: the unfinished build is of block "
+                throw FailureReason.SETTINGS_INVALID.because("block: the unfinished build is for block "
                         + before.get().number() + ", " + before.get().hash()
-                        + ". Name that one, or remove the unfinished build's folder "
+                        + ". Specify that block, or remove the unfinished build's folder "
                         + folder.work().getParent() + ".");
             }
             return before.get();
@@ -151,7 +151,7 @@ final class SnapshotBuild {
     private static final class NoDuplicates implements DuplicateKeys {
         @Override
         public void found(long earlier, long later, byte[] key) {
-            throw FailureReason.INTERNAL.because("A table of the state has a key twice.");
+            throw FailureReason.INTERNAL.because("A state table has a duplicate key.");
         }
 
         @Override

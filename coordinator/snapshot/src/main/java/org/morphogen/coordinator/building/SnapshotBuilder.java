@@ -73,7 +73,7 @@ public final class SnapshotBuilder {
         String why = e instanceof ClosedByInterruptException ? "interrupted" : e.getMessage();
         return FailureReason.STORAGE_FAILED
                 .because("Cannot build " + output + ": " + why
-                        + ". Give the same command again when that is mended; it goes on from the last finished step.")
+                        + ". Fix that, then rerun the command; it resumes from the last finished step.")
                 .causedBy(e);
     }
 }

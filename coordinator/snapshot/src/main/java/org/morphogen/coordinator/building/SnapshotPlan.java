@@ -62,7 +62,7 @@ public record SnapshotPlan(
             throw invalid("renew-blocks: must be at least 1.");
         }
         if (loadCheckBlocks.filter(blocks -> blocks < 1 || blocks > renewBlocks).isPresent()) {
-            throw invalid("renew-by-load: must be 1 to " + renewBlocks + " blocks, the number of --renew-blocks.");
+            throw invalid("renew-by-load: must be 1 to " + renewBlocks + " blocks, the value of --renew-blocks.");
         }
         if (loadCheckBlocks.isPresent() && (state.isEmpty() || !tables.isEmpty())) {
             throw invalid("renew-by-load: only a snapshot with --state and without tables of your own can be renewed.");

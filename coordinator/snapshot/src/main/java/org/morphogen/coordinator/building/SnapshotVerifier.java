@@ -90,7 +90,7 @@ public final class SnapshotVerifier {
     private static MorphogenException failed(SnapshotDirectory snapshot, IOException e) {
         return FailureReason.STORAGE_FAILED
                 .because("Cannot verify " + snapshot.folder() + ": " + e.getMessage()
-                        + ". Name a folder on a disk with room with --work.")
+                        + ". Set --work to a folder with enough free space.")
                 .causedBy(e);
     }
 

@@ -83,7 +83,7 @@ record StateStage(
 
     private void requireSizing(TableSizing begun) {
         if (begun != plan.sizing()) {
-            throw FailureReason.SETTINGS_INVALID.because("sizing: the unfinished build has tables of another sizing."
+            throw FailureReason.SETTINGS_INVALID.because("sizing: the unfinished build uses a different sizing."
                     + " Finish it with --sizing " + begun + ", or remove its folder "
                     + files.folder().getParent() + ".");
         }

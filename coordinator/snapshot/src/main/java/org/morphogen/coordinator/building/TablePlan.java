@@ -19,7 +19,7 @@ public record TablePlan(String name, RowSchema schema, TableInput input, InputFo
     public TablePlan {
         if (!NAME.matcher(name).matches()) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "table: a name is 1 to 32 lower-case letters, digits and dashes and begins with a letter.");
+                    "table: a name must be 1 to 32 lower-case letters, digits and dashes and begin with a letter.");
         }
     }
 

@@ -13,7 +13,7 @@ record BucketSource(SnapshotStore store, String snapshot) implements SnapshotSou
         int name = folder.lastIndexOf('/');
         if (name < "s3://b".length()) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "URL: " + address + " names no snapshot; an address is s3://BUCKET/SNAPSHOT.");
+                    "URL: " + address + " has no snapshot name; expected s3://BUCKET/SNAPSHOT.");
         }
         return new BucketSource(SnapshotStore.at(folder.substring(0, name)), folder.substring(name + 1));
     }

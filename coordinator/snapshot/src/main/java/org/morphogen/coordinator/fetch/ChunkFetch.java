@@ -69,8 +69,8 @@ final class ChunkFetch {
             if (!isRight(out.truncate(bytes)) && !isRight(out.truncate(0))) {
                 out.truncate(0);
                 throw FailureReason.SNAPSHOT_INVALID.because(source + chunk.file()
-                        + " is not the file that the manifest names: its checksum is wrong, twice. Fetch the rest from"
-                        + " somewhere else; what is done is kept.");
+                        + " does not match the manifest: its checksum was wrong on both attempts. Fetch the rest"
+                        + " from another source; progress is kept.");
             }
             out.force(true);
         }

@@ -29,7 +29,7 @@ public record FetchFolder(Path target) {
     public void requireNew() {
         if (Files.exists(target)) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "out: " + target + " is there already and is never overwritten; name another folder.");
+                    "out: " + target + " already exists and will not be overwritten; specify another folder.");
         }
     }
 

@@ -28,8 +28,8 @@ final class Retries {
     void pauseAfter(IOException failure, String what) {
         if (++failures == most) {
             throw FailureReason.UNAVAILABLE
-                    .because(what + " does not come: " + failure.getClass().getSimpleName() + ", "
-                            + failure.getMessage() + ". Give the same command again later; what is done is kept.")
+                    .because("Cannot download " + what + ": " + failure.getClass().getSimpleName() + ", "
+                            + failure.getMessage() + ". Rerun the command later; progress is kept.")
                     .causedBy(failure);
         }
         try {

@@ -19,7 +19,7 @@ import org.morphogen.failure.FailureReason;
  */
 record SnapshotAddress(URI folder, Duration timeout) implements SnapshotSource {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final String RIGHT_ADDRESS = "The address is that of the folder with the manifest.";
+    private static final String RIGHT_ADDRESS = "The URL must point to the folder that contains the manifest.";
     private static final int TOO_MANY_REQUESTS = 429;
 
     /** Parses an address: {@code https://}, {@code http://} or {@code file:}, or else a path. */
@@ -80,7 +80,7 @@ record SnapshotAddress(URI folder, Duration timeout) implements SnapshotSource {
                 || status == TOO_MANY_REQUESTS) {
             throw new IOException("HTTP status " + status);
         }
-        throw FailureReason.SETTINGS_INVALID.because("URL: the server refuses " + folder.resolve(file)
+        throw FailureReason.SETTINGS_INVALID.because("URL: the server refused " + folder.resolve(file)
                 + " with HTTP status " + status + ". " + RIGHT_ADDRESS);
     }
 

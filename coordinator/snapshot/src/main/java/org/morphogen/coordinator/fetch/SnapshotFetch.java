@@ -115,7 +115,7 @@ public final class SnapshotFetch {
     private MorphogenException failed(IOException e) {
         return FailureReason.STORAGE_FAILED
                 .because("Cannot write " + folder + ": " + e.getMessage()
-                        + ". Give the same command again when that is mended; what is done is kept.")
+                        + ". Fix that, then rerun the command; progress is kept.")
                 .causedBy(e);
     }
 
@@ -126,7 +126,7 @@ public final class SnapshotFetch {
             if (!ManifestCodec.digest(fetched).equals(digest)) {
                 throw FailureReason.SNAPSHOT_INVALID.because(source + Manifest.FILE + " has the digest "
                         + ManifestCodec.digest(fetched).hex() + ", not " + digest.hex()
-                        + ". It is another snapshot, or somebody has changed it.");
+                        + ". It is a different snapshot, or has been modified.");
             }
             Files.createDirectories(folder);
             DurableFile.write(file, fetched);
@@ -134,8 +134,8 @@ public final class SnapshotFetch {
         SnapshotDirectory begun = SnapshotDirectory.open(folder);
         if (!begun.digest().equals(digest)) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "digest: " + folder + " has the beginning of another snapshot, "
-                            + begun.digest().hex() + ". Remove that folder, or name another one with --out.");
+                    "digest: " + folder + " contains a partial download of another snapshot, "
+                            + begun.digest().hex() + ". Remove that folder, or specify another one with --out.");
         }
         return begun.manifest();
     }
@@ -145,7 +145,7 @@ public final class SnapshotFetch {
         if (!Sha256.of(fetched).equals(stated)) {
             throw FailureReason.SNAPSHOT_INVALID.because(
                     source + file
-                            + " is not the file that the manifest names. Fetch the rest from somewhere else; what is done is kept.");
+                            + " does not match the manifest. Fetch the rest from another source; progress is kept.");
         }
         DurableFile.write(folder.resolve(file), fetched);
     }
@@ -192,9 +192,9 @@ public final class SnapshotFetch {
         long free = Files.getFileStore(folder).getUsableSpace();
         if (bytes > free) {
             throw FailureReason.CAPACITY_LACKING
-                    .because("The snapshot takes " + (bytes >> 20) + " MiB more on the disk of " + folder
+                    .because("The snapshot needs " + (bytes >> 20) + " MiB more on the disk holding " + folder
                             + ", which has " + (free >> 20) + " MiB free.")
-                    .advising("Make room, and give the same command again.")
+                    .advising("Free up space, then rerun the command.")
                     .with("neededBytes", Long.toString(bytes));
         }
     }

@@ -19,7 +19,8 @@ record FolderStore(Path folder) implements SnapshotStore {
         return Files.isDirectory(folder)
                 ? Optional.empty()
                 : Optional.of(
-                        "The folder " + folder + " is not there; is its disk mounted? If it is, create the folder.");
+                        "The folder " + folder + " does not exist. Check that its disk is mounted; if it is,"
+                                + " create the folder.");
     }
 
     @Override

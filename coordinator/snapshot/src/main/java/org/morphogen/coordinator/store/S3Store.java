@@ -47,7 +47,7 @@ final class S3Store implements SnapshotStore {
         String bucket = address.getAuthority();
         if (bucket == null) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    address + " names no bucket; an address is s3://BUCKET or s3://BUCKET/PREFIX.");
+                    address + " has no bucket name; expected s3://BUCKET or s3://BUCKET/PREFIX.");
         }
         String path = address.getPath().replaceAll("^/+|/+$", "");
         S3Client client = S3Client.builder()
@@ -152,7 +152,7 @@ final class S3Store implements SnapshotStore {
         } catch (NoSuchKeyException e) {
             throw (IOException) new NoSuchFileException(e.getMessage()).initCause(e);
         } catch (SdkException e) {
-            throw new IOException("the object store refuses: " + e.getMessage(), e);
+            throw new IOException("object store request failed: " + e.getMessage(), e);
         }
     }
 

@@ -35,7 +35,7 @@ public interface SnapshotStore {
             return S3Store.open(new URI(address));
         } catch (URISyntaxException e) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(address + " is no address of a bucket: " + e.getMessage() + ".")
+                    .because(address + " is not a valid bucket URL: " + e.getMessage() + ".")
                     .causedBy(e);
         }
     }

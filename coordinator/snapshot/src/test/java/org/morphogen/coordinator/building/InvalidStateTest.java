@@ -36,7 +36,8 @@ class InvalidStateTest {
     @Test
     void otherFilesAreNeitherExportNorGenesis() {
         for (String text : List.of("", "address,balance\n", "\u00d8gethdbdumq")) {
-            fails(text.getBytes(StandardCharsets.ISO_8859_1)).hasMessageContaining("is neither what 'geth db export");
+            fails(text.getBytes(StandardCharsets.ISO_8859_1)).hasMessageContaining("is neither the output of 'geth"
+                    + " db export");
         }
     }
 
@@ -44,7 +45,7 @@ class InvalidStateTest {
     void cutExportsNameThePlace() {
         byte[] export = STATE.export();
         fails(Arrays.copyOf(export, export.length / 2))
-                .hasMessageMatching("(?s).*cut off.*entry \\d+, byte \\d+.*")
+                .hasMessageMatching("(?s).*truncated.*entry \\d+, byte \\d+.*")
                 .hasMessageContaining("Export the state again");
     }
 
@@ -80,12 +81,12 @@ class InvalidStateTest {
     void wrongValuesAreFound() {
         List<Entry> accounts = new ArrayList<>(STATE.accountEntries());
         accounts.set(3, new Entry(accounts.get(3).key(), new byte[] {1, 2}));
-        fails(SyntheticState.export(accounts)).hasMessageContaining("entry 4 (account) has a value that is none");
+        fails(SyntheticState.export(accounts)).hasMessageContaining("entry 4 (account) has a malformed value");
 
         List<Entry> codes = new ArrayList<>(STATE.codeEntries());
         codes.set(0, new Entry(codes.getFirst().key(), new byte[] {1, 2}));
         fails(SyntheticState.export(STATE.accountEntries(), STATE.slotEntries(), codes))
-                .hasMessageContaining("does not have the hash under which it stands");
+                .hasMessageContaining("does not match the hash it is stored under");
     }
 
     /** Slots that no account has any more are no part of the state; nodes keep some. */
@@ -113,17 +114,19 @@ class InvalidStateTest {
             delimiter = '|',
             value = {
                 "{} | alloc: is missing",
-                "{\"alloc\":{}} | has no account",
+                "{\"alloc\":{}} | has no accounts",
                 "{\"alloc\":{\"12\":{\"balance\":\"1\"}}} | address: is not 40 hex digits",
                 "{\"alloc\":{\"@\":{\"balance\":\"999999999999999999999999999999999999999999999999999999999999999999999999999999\"}}} | eeff00112233: balance: must be below 2^256",
                 "{\"accounts\":{}} | genesis.json",
-                "{\"alloc\":{\"@\":{\"storage\":{\"0x1\":\"0x0\",\"0x01\":\"0x2\"}}}} | eeff00112233: slot 0x0000000000000000000000000000000000000000000000000000000000000001 stands twice",
+                "{\"alloc\":{\"@\":{\"storage\":{\"0x1\":\"0x0\",\"0x01\":\"0x2\"}}}} | eeff00112233: slot"
+                        + " 0x0000000000000000000000000000000000000000000000000000000000000001 appears twice",
                 "{\"alloc\":{\"@\":{\"balance\":\"x\"}}} | balance: is neither",
                 "{\"alloc\":{\"@\":{\"balance\":\"1\",\"code\":\"0x1\"}}} | code: is not an even number",
-                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"storage\":{\"0x1\":5}}}} | value: is not text",
-                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"storage\":{\"x\":\"0x1\"}}}} | slot: is not up to 64 hex digits",
+                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"storage\":{\"0x1\":5}}}} | value: is not a string",
+                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"storage\":{\"x\":\"0x1\"}}}} | slot: must be at most 64"
+                        + " hex digits",
                 "{\"alloc\":{\"@\":{\"balance\":\"1\",\"code\":\"0x01\",\"storge\":{}}}} | storge",
-                "{\"alloc\":{\"@\":{\"balance\":\"1\"},\"0x@\":{\"balance\":\"1\"}}} | eeff00112233: stands twice",
+                "{\"alloc\":{\"@\":{\"balance\":\"1\"},\"0x@\":{\"balance\":\"1\"}}} | eeff00112233: appears twice",
                 "{\"alloc\":{\"@\":{\"balance\":\"1\"} | is not JSON",
             })
     void wrongGenesisFilesAreRefused(String json, String reason) {

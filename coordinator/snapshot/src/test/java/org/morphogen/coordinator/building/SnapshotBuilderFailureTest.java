@@ -41,7 +41,7 @@ class SnapshotBuilderFailureTest {
                 .hasMessageContaining("3 errors")
                 .hasMessageContaining("a.csv line 2: address: is not 40 hex digits")
                 .hasMessageContaining("a.csv line 4: balance: is neither")
-                .hasMessageContaining("b.jsonl line 1: key: is not text");
+                .hasMessageContaining("b.jsonl line 1: key: is not a string");
     }
 
     @Test
@@ -67,9 +67,9 @@ class SnapshotBuilderFailureTest {
                         Plans.plan(Plans.table(folder, "accounts", "account-32", "a.csv", csv.toString())),
                         FailureReason.REQUEST_INVALID)
                 .hasMessageContaining("2 errors")
-                .hasMessageContaining("a.csv line 20002: address 0x%040x stands in line 2750 already".formatted(0xabc))
+                .hasMessageContaining("a.csv line 20002: address 0x%040x already appears on line 2750".formatted(0xabc))
                 .hasMessageContaining(
-                        "a.csv line 20003: address 0x%040x stands in line 20001 already".formatted(19_999));
+                        "a.csv line 20003: address 0x%040x already appears on line 20001".formatted(19_999));
     }
 
     /** The errors are sorted by line, in whatever order the placement finds them. */
@@ -83,7 +83,7 @@ class SnapshotBuilderFailureTest {
         }
         String[] lines = IntStream.range(102, 122)
                 .mapToObj(line ->
-                        "line " + line + ": key 0x%02x stands in line %d already".formatted(line - 102, line - 100))
+                        "line " + line + ": key 0x%02x already appears on line %d".formatted(line - 102, line - 100))
                 .toArray(String[]::new);
 
         fails(
@@ -100,7 +100,7 @@ class SnapshotBuilderFailureTest {
 
         fails(Plans.plan(Plans.table(folder, "blobs", "bytes-32", "b.csv", csv)), FailureReason.REQUEST_INVALID)
                 .hasMessageContaining("49 errors")
-                .hasMessageContaining("line 3: key 0x01 stands in line 2 already");
+                .hasMessageContaining("line 3: key 0x01 already appears on line 2");
     }
 
     @Test
@@ -124,7 +124,7 @@ class SnapshotBuilderFailureTest {
         Path out = Files.createDirectory(folder.resolve("snapshot"));
         TablePlan table = Plans.table(folder, "accounts", "account-32", "a.csv", "address,balance\n");
 
-        assertThatThrownBy(() -> Plans.build(Plans.plan(table), out)).hasMessageContaining("is there already");
+        assertThatThrownBy(() -> Plans.build(Plans.plan(table), out)).hasMessageContaining("already exists");
         assertThat(Plans.names(out)).isEmpty();
     }
 

@@ -200,7 +200,7 @@ class SnapshotStateTest {
     void whatDoesNotBelongToTheRootIsFound() throws IOException {
         Path root = copy("root");
         edit(root, "\"stateRoot\" : \"0x..", "\"stateRoot\" : \"0x11");
-        assertThatThrownBy(() -> prove(root)).hasMessageContaining("a piece of a trie is missing or damaged");
+        assertThatThrownBy(() -> prove(root)).hasMessageContaining("a trie piece is missing or damaged");
 
         Path balance = copy("balance");
         Path chunk = balance.resolve("accounts/way-2/chunk-00000.rows");

@@ -98,7 +98,7 @@ class StoppedBuildTest {
         Bytes withoutCode = new Bytes("state", SyntheticState.export(state.accountEntries(), state.slotEntries()));
         Path out = folder.resolve("snapshot");
         assertThatThrownBy(() -> SnapshotBuilder.build(StateSnapshots.plan(withoutCode), out, 2, BuildListener.SILENT))
-                .hasMessageContaining("Name a file that has it with --code");
+                .hasMessageContaining("Rerun the command with --code");
 
         Bytes code = new Bytes("code", SyntheticState.export(state.codeEntries()));
         Stopping second = new Stopping("none");
@@ -129,7 +129,7 @@ class StoppedBuildTest {
         assertThat(second.steps).doesNotContain("READING accounts");
         SnapshotBlock other = new SnapshotBlock.WithRootOfState(8, Bytes32.ZERO);
         assertThatThrownBy(() -> SnapshotBuilder.build(SnapshotPlan.ofState(other, plan), out, 2, BuildListener.SILENT))
-                .hasMessageContaining("the unfinished build is of block 7");
+                .hasMessageContaining("the unfinished build is for block 7");
     }
 
     @Test

@@ -76,7 +76,7 @@ class StoppedReadingTest {
         int afterLastEntryOfAccounts = SyntheticState.export(STATE.accountEntries()).length;
         for (int bytes : new int[] {afterLastEntryOfAccounts, EXPORT.length - 10, 2 << 20, 1000, 0}) {
             assertThatThrownBy(() -> build(pipe(Arrays.copyOf(EXPORT, bytes)), Integer.MAX_VALUE))
-                    .hasMessageMatching(".*(cut off|is neither).*");
+                    .hasMessageMatching(".*(truncated|is neither).*");
         }
 
         assertWhole(pipe(EXPORT));
@@ -128,7 +128,7 @@ class StoppedReadingTest {
         stop(pipe(damaged), 3);
 
         assertThatThrownBy(() -> build(pipe(EXPORT), Integer.MAX_VALUE))
-                .hasMessageContaining("differs from what the stopped build has read");
+                .hasMessageContaining("differs from what the interrupted build read");
         assertWhole(pipe(EXPORT));
     }
 

@@ -148,7 +148,7 @@ class SnapshotFetchTest {
         WorkFolder.remove(out());
         Files.write(crowded.resolve(Manifest.OVERFLOW_FILE), new byte[] {1, 2, 4});
         assertThatThrownBy(() -> SnapshotFetch.fetch(crowded.toString(), digest, out(), 4, BuildListener.SILENT))
-                .hasMessageContaining("overflow is not the file");
+                .hasMessageContaining("overflow does not match the manifest");
         assertThat(out()).doesNotExist();
     }
 
@@ -254,7 +254,7 @@ class SnapshotFetchTest {
         try (FaultyWebServer server = new FaultyWebServer(snapshot(), (file, request, length) -> Answer.GOOD)) {
             nobody = server.address();
         }
-        assertFails(nobody, FailureReason.UNAVAILABLE, "manifest.json does not come");
+        assertFails(nobody, FailureReason.UNAVAILABLE, "Cannot download " + nobody + "manifest.json");
         assertThat(folder).isEmptyDirectory();
     }
 }

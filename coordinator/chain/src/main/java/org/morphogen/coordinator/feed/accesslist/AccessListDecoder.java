@@ -44,7 +44,7 @@ public final class AccessListDecoder {
                     list.updates,
                     raw);
         } catch (RlpException | IllegalArgumentException e) {
-            throw new InvalidJsonException("accessList: is no block access list: " + e.getMessage());
+            throw new InvalidJsonException("accessList: is not a valid block access list: " + e.getMessage());
         }
     }
 

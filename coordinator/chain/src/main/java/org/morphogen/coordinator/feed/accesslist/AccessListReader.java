@@ -82,15 +82,16 @@ public final class AccessListReader {
                 if (list.isPresent()) {
                     problem = Optional.of(
                             "answers " + request.method()
-                                    + " with a block access list that does not have the hash in the block's header. Upgrade it, or check its disk.");
+                                    + " with a block access list that does not match the hash in the block's"
+                                    + " header. Upgrade it, or check its disk.");
                 }
             } catch (MorphogenException e) {
                 if (!(e.getCause() instanceof InvalidJsonException unusable)) {
                     return new Outcome.Missing(
-                            "does not complete " + request.method() + ". Check that it runs and can be reached.");
+                            "does not complete " + request.method() + ". Check that it is running and reachable.");
                 }
                 problem = problem.or(() -> Optional.of("answers " + request.method()
-                        + " with what is no block access list (" + unusable.getMessage() + "). Upgrade it."));
+                        + " with a malformed block access list (" + unusable.getMessage() + "). Upgrade it."));
             }
         }
         return new Outcome.Missing(problem.orElse("serves no block access list, or none that old. " + ADVICE));

@@ -23,7 +23,7 @@ public final class AccountAddress implements Comparable<AccountAddress> {
      */
     public static AccountAddress of(byte[] bytes) {
         if (bytes.length != LENGTH) {
-            throw new IllegalArgumentException("must be 20 bytes, are " + bytes.length);
+            throw new IllegalArgumentException("must be 20 bytes, got " + bytes.length);
         }
         return new AccountAddress(bytes.clone());
     }

@@ -80,7 +80,7 @@ public record BlockChanges(
     private static <T> void checkOrder(String name, List<T> list, Comparator<T> order) {
         for (int i = 1; i < list.size(); i++) {
             if (order.compare(list.get(i - 1), list.get(i)) >= 0) {
-                throw new IllegalArgumentException(name + ": not in order, or with duplicates");
+                throw new IllegalArgumentException(name + ": must be sorted and free of duplicates");
             }
         }
     }

@@ -91,7 +91,7 @@ public final class BlockHeaderReader {
             throw new InvalidJsonException("transactions: is missing");
         }
         if (withdrawalsRoot != null && withdrawals.isEmpty() != withdrawalsRoot.equals(EMPTY_ROOT)) {
-            throw new InvalidJsonException("withdrawals: are not those that withdrawalsRoot tells");
+            throw new InvalidJsonException("withdrawals: do not match withdrawalsRoot");
         }
     }
 

@@ -29,10 +29,10 @@ public record RawBlock(Optional<ByteString> header, Optional<ByteString> accessL
             return;
         }
         if (!hash(header.get()).equals(block.hash())) {
-            throw new InvalidJsonException("header: does not have the block's hash");
+            throw new InvalidJsonException("header: does not match the block hash");
         }
         if (accessList.isPresent() && !accessList.map(RawBlock::hash).equals(HeaderRlp.accessListHash(header.get()))) {
-            throw new InvalidJsonException("accessList: does not have the hash that the header states");
+            throw new InvalidJsonException("accessList: does not match the hash in the header");
         }
     }
 

@@ -15,7 +15,7 @@ public record Withdrawal(AccountAddress address, BigInteger wei) {
     public static BigInteger gwei(BigInteger wei) {
         BigInteger[] parts = wei.divideAndRemainder(WEI_PER_GWEI);
         if (parts[1].signum() != 0) {
-            throw new IllegalArgumentException("wei: no withdrawal pays a fraction of a Gwei");
+            throw new IllegalArgumentException("wei: must be a whole number of Gwei");
         }
         return parts[0];
     }

@@ -74,7 +74,7 @@ public final class Json {
     /** Returns the parser's current JSON string. */
     public static String text(String path, JsonParser parser) throws IOException {
         if (parser.currentToken() != JsonToken.VALUE_STRING) {
-            throw new InvalidJsonException(path + ": is not text");
+            throw new InvalidJsonException(path + ": is not a string");
         }
         return parser.getText();
     }
@@ -98,7 +98,7 @@ public final class Json {
      */
     public static void once(String path, boolean before) throws InvalidJsonException {
         if (before) {
-            throw new InvalidJsonException(path + ": stands twice");
+            throw new InvalidJsonException(path + ": appears twice");
         }
     }
 

@@ -58,7 +58,7 @@ public final class JsonHex {
         byte[] bytes = bytes(path, text);
         if (bytes.length != AccountAddress.LENGTH) {
             throw new InvalidJsonException(
-                    path + ": '" + PrintableText.of(text) + "' is no address: not 0x and 40 hex digits");
+                    path + ": '" + PrintableText.of(text) + "' is not an address: expected 0x and 40 hex digits");
         }
         return AccountAddress.of(bytes);
     }

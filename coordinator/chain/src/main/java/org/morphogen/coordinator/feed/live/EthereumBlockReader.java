@@ -120,7 +120,7 @@ public final class EthereumBlockReader implements AutoCloseable {
             return List.of(scope.select(listed(header)
                     .orElseThrow(() -> e.reason()
                             .because("The trace of block " + header.block().number()
-                                    + " does not lead to its state root, and cannot be repaired: " + e.getMessage())
+                                    + " does not produce its state root and cannot be repaired: " + e.getMessage())
                             .causedBy(e))));
         }
     }
@@ -154,7 +154,7 @@ public final class EthereumBlockReader implements AutoCloseable {
                             header, new RawBlock(rawHeader(header), Optional.of(found.rlp())));
                     if (listProblem.isPresent()) {
                         LOG.info(
-                                "Blocks are read from their access lists again, from block {} on",
+                                "Using access lists again from block {}",
                                 header.block().number());
                     }
                     listProblem = Optional.empty();
@@ -172,7 +172,7 @@ public final class EthereumBlockReader implements AutoCloseable {
     private Optional<BlockChanges> unlisted(BlockHeader header, String what) {
         if (!listProblem.equals(Optional.of(what))) {
             LOG.warn(
-                    "Blocks are traced from block {} on, which is slower: execution client {} {}",
+                    "Falling back to tracing from block {}, which is slower: execution client {} {}",
                     header.block().number(),
                     node,
                     what);
@@ -235,9 +235,9 @@ public final class EthereumBlockReader implements AutoCloseable {
     /** Creates the failure to throw if the execution client's chain ends before the newest applied block. */
     MorphogenException shorter(long newest, long applied) {
         return node.unavailable(
-                "has block " + newest + " for its newest, and block " + applied
-                        + " was taken before: it lags behind, or has lost blocks",
-                "Nothing is undone; the feed goes on once the execution client has caught up, or has other blocks in their place.",
+                "has block " + newest + " as its head, but block " + applied
+                        + " was already applied: it lags behind or has lost blocks",
+                "Nothing is undone; the feed resumes once the execution client catches up or replaces those blocks.",
                 null);
     }
 
@@ -251,7 +251,7 @@ public final class EthereumBlockReader implements AutoCloseable {
             case RpcAnswer.Refusal<Optional<BlockHeader>> refusal -> throw refused("block " + number, refusal);
             case RpcAnswer.Result<Optional<BlockHeader>>(Optional<BlockHeader> header) -> {
                 if (header.isPresent() && header.get().block().number() != number) {
-                    throw node.unavailable("sent block " + header.get().block().number() + " for " + number, null);
+                    throw node.unavailable("sent block " + header.get().block().number() + " instead of " + number, null);
                 }
                 yield header;
             }

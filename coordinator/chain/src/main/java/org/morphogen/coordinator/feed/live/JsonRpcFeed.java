@@ -97,7 +97,7 @@ public final class JsonRpcFeed implements NodeFeed {
     @Override
     public FeedStep next(List<BlockInfo> applied, ChangeScope scope, Duration wait) throws InterruptedException {
         if (applied.isEmpty()) {
-            throw new IllegalArgumentException("applied: must hold the newest block at least");
+            throw new IllegalArgumentException("applied: must contain at least the newest block");
         }
         RetryBudget budget = new RetryBudget(wait);
         for (long poll = 0; ; poll++) {
@@ -256,7 +256,8 @@ public final class JsonRpcFeed implements NodeFeed {
             }
             return Optional.of(
                     new FeedStep.TooDeep("block " + applied.getFirst().number()
-                            + ", the oldest that undoing can go back to, is not on the execution client's chain: a reorg went"
+                            + ", the oldest available for rollback, is not on the execution client's chain: a"
+                            + " reorg went"
                             + " deeper than that, or the execution client belongs to another network"));
         }
         BlockInfo to = fork.shared().get();

@@ -61,9 +61,9 @@ public final class RawBlockReader {
         try {
             return block.size() == 1
                     ? joined(hash, block.getFirst(), answers.getLast().result().orElseThrow())
-                    : new Outcome.Missing("answers " + BLOCK + " with nothing", false);
+                    : new Outcome.Missing("answers " + BLOCK + " with an empty result", false);
         } catch (RlpException e) {
-            return new Outcome.Missing("answers " + BLOCK + " with what is no block", false);
+            return new Outcome.Missing("answers " + BLOCK + " with a malformed block", false);
         }
     }
 
@@ -79,7 +79,7 @@ public final class RawBlockReader {
         whole.expectEnd();
         byte[] header = parts.item();
         if (!Keccak256.of(header).equals(hash)) {
-            return new Outcome.Missing("answers " + BLOCK + " with a block of another hash", false);
+            return new Outcome.Missing("answers " + BLOCK + " with a block that has the wrong hash", false);
         }
         int transactions = 0;
         for (RlpReader each = parts.list(); each.hasNext(); each.skip()) {
@@ -91,7 +91,7 @@ public final class RawBlockReader {
         }
         List<byte[]> bare = receipts.stream().map(RawBlockReader::unwrapped).toList();
         if (!HeaderRlp.commitsTo(UnsafeByteOperations.unsafeWrap(header), bare)) {
-            return new Outcome.Missing("answers " + RECEIPTS + " with receipts that do not fit the header", false);
+            return new Outcome.Missing("answers " + RECEIPTS + " with receipts that do not match the header", false);
         }
         byte[] list = Rlp.list(bare.stream().map(Rlp::string).toArray(byte[][]::new));
         return new Outcome.Found(UnsafeByteOperations.unsafeWrap(Rlp.list(block, list)));

@@ -53,7 +53,7 @@ public final class StateLookup implements AutoCloseable {
     public BlockInfo blockWith(Bytes32 stateRoot) {
         BlockInfo newest = ask(List.of(RpcCall.newestHeader()), BlockHeaderReader::ofNode)
                 .getFirst()
-                .orElseThrow(() -> node.unavailable("has no block", null))
+                .orElseThrow(() -> node.unavailable("has no blocks", null))
                 .block();
         long oldest = Math.max(0, newest.number() - SEARCHED_BLOCKS);
         for (long last = newest.number(); last >= oldest; last -= HEADERS_PER_CALL) {
@@ -67,8 +67,9 @@ public final class StateLookup implements AutoCloseable {
                         + " execution client's blocks from " + oldest + " to " + newest.number()
                         + " has the state root "
                         + stateRoot
-                        + ", which the input proves. Did the export run to its end? One that was interrupted looks whole. Is the execution client in sync, and on the same chain? For an older block, name it with"
-                        + " --block-number and --block-hash."));
+                        + ", which was computed from the input. Check that the export finished (an interrupted one"
+                        + " looks complete) and that the execution client is in sync and on the same chain. For an"
+                        + " older block, pass --block-number and --block-hash."));
     }
 
     /** Returns the block with this number on the execution client's chain, or empty if there is none yet. */
@@ -138,7 +139,8 @@ public final class StateLookup implements AutoCloseable {
     private MorphogenException refused(RpcCall call, RpcAnswer.Refusal<?> refusal) {
         return node.unavailable(
                 "refused " + call.method() + " with " + refusal.explained(),
-                "Code needs a geth that serves its debug calls (--http.api eth,debug) and has the state's contracts.",
+                "Fetching code requires a geth that serves the debug API (--http.api eth,debug) and has the"
+                        + " state's contracts.",
                 null);
     }
 

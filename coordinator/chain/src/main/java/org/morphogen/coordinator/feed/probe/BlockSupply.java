@@ -24,8 +24,8 @@ public record BlockSupply(Level level, String description, String advice) {
     private static final String NO_BLOCKS = ", so this party serves wallets no blocks or receipts.";
 
     private static final String METHOD_ADVICE =
-            "Start geth or reth with --http.api eth,debug,web3, and let it sync; upgrade another client. Until"
-                    + " then wallets take blocks from the other party, or need --upstream.";
+            "Start geth or reth with --http.api eth,debug,web3, and let it sync; upgrade any other client. Until"
+                    + " then, wallets get blocks from the other party, or need --upstream.";
 
     /** How much the client supplies. */
     public enum Level {
@@ -97,7 +97,7 @@ public record BlockSupply(Level level, String description, String advice) {
                 Level.PRUNED,
                 "It lacks the body or the receipts of block " + number + ", and wallets may ask for the last "
                         + SERVED_BLOCKS + " blocks.",
-                "Have it keep the bodies and receipts of that many blocks; if it has just synced, wait a day.");
+                "Configure it to keep the bodies and receipts of that many blocks; if it has just synced, wait a day.");
     }
 
     /** Whether the client supplies the newest blocks. */

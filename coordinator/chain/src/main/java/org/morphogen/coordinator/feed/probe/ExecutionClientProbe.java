@@ -130,7 +130,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
     }
 
     private BlockHeader newest() throws InterruptedException {
-        return blocks.newest().orElseThrow(() -> node.unavailable("has no block", "Let it sync.", null));
+        return blocks.newest().orElseThrow(() -> node.unavailable("has no blocks", "Let it sync.", null));
     }
 
     private Optional<JsonNode> call(String method) throws InterruptedException {
@@ -177,7 +177,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
                     "client",
                     call("web3_clientVersion")
                             .map(name -> PrintableText.of(name.asText()))
-                            .orElse("not told; add web3 to --http.api"));
+                            .orElse("not reported; add web3 to --http.api"));
             Optional<JsonNode> chain = call("eth_chainId");
             if (chain.isEmpty()) {
                 lacks.add("It does not serve eth_chainId. " + DEBUG_ADVICE);
@@ -187,7 +187,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
             BlockHeader head = newest();
             facts.put("newest block", Long.toString(head.block().number()));
             if (isSyncing()) {
-                warnings.add("It is still syncing or indexing. Its state is complete once eth_syncing says false.");
+                warnings.add("It is still syncing or indexing. Its state is complete once eth_syncing returns false.");
             }
             batches();
             feeds(head);
@@ -198,7 +198,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
                     fork.map(next -> next.time() + (next.known() ? ", known to this release" : ", unknown"))
                             .orElse("none announced"));
             fork.filter(next -> !next.known())
-                    .ifPresent(next -> warnings.add(next.warning() + " Upgrade Morphogen before."));
+                    .ifPresent(next -> warnings.add(next.warning() + " Upgrade Morphogen before then."));
         }
 
         private static String chain(String id) {
@@ -261,7 +261,8 @@ public final class ExecutionClientProbe implements AutoCloseable {
             reach(
                     head,
                     Math.max(0, base),
-                    "geth has lists only of blocks that it has run itself: let it run longer, or start it with --gcmode archive");
+                    "geth has access lists only for blocks that it executed itself: let it run longer, or start it"
+                            + " with --gcmode archive");
         }
 
         private Optional<String> accessListProblem(BlockHeader head) throws InterruptedException {
@@ -304,7 +305,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
             }
             if (!hasState(head)) {
                 return Optional.of(
-                        "It does not tell state at a block's hash (EIP-1898), which traces need. Upgrade it.");
+                        "It does not serve state by block hash (EIP-1898), which traces need. Upgrade it.");
             }
             facts.put("traces", tracing.isByHash() ? "by debug_traceBlockByHash" : "by debug_traceBlockByNumber");
             facts.put(

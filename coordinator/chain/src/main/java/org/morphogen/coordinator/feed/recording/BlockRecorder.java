@@ -66,7 +66,7 @@ public final class BlockRecorder {
             return record(new ArrayList<>(List.of(base)), upTo, lines(out));
         } catch (FileAlreadyExistsException e) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("recorded blocks: " + file + " exists already; name a new file.")
+                    .because("recorded blocks: " + file + " already exists; specify a new file.")
                     .causedBy(e);
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
@@ -124,7 +124,7 @@ public final class BlockRecorder {
         }
         if (chain.isEmpty()) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "recorded blocks: " + file + " has no block. Remove it, to begin a new recording.");
+                    "recorded blocks: " + file + " has no blocks. Remove it to start a new recording.");
         }
         return new ArrayList<>(chain.subList(Math.max(0, chain.size() - WINDOW), chain.size()));
     }
@@ -153,7 +153,7 @@ public final class BlockRecorder {
                     window.subList(window.indexOf(last) + 1, window.size()).clear();
                 case FeedStep.TooDeep(String why) ->
                     throw FailureReason.UNAVAILABLE.because(
-                            "The recording cannot go on: " + why + ". Start a new one.");
+                            "The recording cannot continue: " + why + ". Start a new one.");
                 case FeedStep.Nothing _ -> {
                     return window.getLast();
                 }

@@ -73,7 +73,7 @@ public final class CompressedBlock {
     public static CompressedBlock parse(byte[] bytes) {
         ArchivedHeader header = ArchivedHeader.read(bytes)
                 .filter(read -> read.bytes() == bytes.length)
-                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("These bytes are no compressed block."));
+                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("The data is not a compressed block."));
         return new CompressedBlock(header, bytes.clone());
     }
 
@@ -86,7 +86,7 @@ public final class CompressedBlock {
             if (changes.block().equals(header.block()) && changes.parentHash().equals(header.parentHash())) {
                 return changes;
             }
-            throw new InvalidJsonException("is another block");
+            throw new InvalidJsonException("it contains a different block");
         } catch (IOException | IllegalArgumentException | MorphogenException e) {
             throw FailureReason.REQUEST_INVALID
                     .because("The record of block " + header.block().number() + " is damaged: " + e.getMessage() + ".")

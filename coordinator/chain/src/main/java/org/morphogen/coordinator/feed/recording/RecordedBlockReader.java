@@ -124,7 +124,7 @@ final class RecordedBlockReader implements AutoCloseable {
             }
             return Optional.of(reader.read(parser));
         } catch (JsonEOFException e) {
-            throw invalid(index, "ends in the middle; if it is the last line, remove it or record again", e);
+            throw invalid(index, "is truncated; if it is the last line, remove it or record again", e);
         } catch (InvalidJsonException e) {
             throw invalid(index, String.valueOf(e.getMessage()), e);
         } catch (JacksonException e) {

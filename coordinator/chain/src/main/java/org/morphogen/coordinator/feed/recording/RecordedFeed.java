@@ -45,7 +45,7 @@ public final class RecordedFeed implements BlockFeed {
     @Override
     public FeedStep next(List<BlockInfo> applied, ChangeScope scope, Duration wait) throws InterruptedException {
         if (applied.isEmpty()) {
-            throw new IllegalArgumentException("applied: must hold the newest block at least");
+            throw new IllegalArgumentException("applied: must contain at least the newest block");
         }
         if (!Objects.equals(tip, applied.getLast().hash())) {
             Optional<FeedStep> step = seek(applied);
@@ -86,7 +86,7 @@ public final class RecordedFeed implements BlockFeed {
             return Optional.of(
                     new FeedStep.TooDeep("line " + (cursor + 1) + " of the recorded blocks has the parent block "
                             + (header.block().number() - 1) + " " + header.parentHash()
-                            + ", which is none of the applied blocks that undoing can go back to"));
+                            + ", which is not among the applied blocks available for rollback"));
         }
         if (!header.isChildOf(parent.get())) {
             throw blocks.invalid(

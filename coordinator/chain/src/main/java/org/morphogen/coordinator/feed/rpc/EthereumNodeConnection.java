@@ -24,7 +24,7 @@ public final class EthereumNodeConnection implements AutoCloseable {
     private static final int OK = 200;
     private static final int FORBIDDEN = 403;
     private static final String PORT_ADVICE =
-            "Check that it runs, and that the URL names its port for JSON-RPC, usually 8545.";
+            "Check that it is running and that the URL points to its JSON-RPC port, usually 8545.";
 
     private final EthereumNodeUrl url;
     private final FeedLimits limits;
@@ -60,8 +60,9 @@ public final class EthereumNodeConnection implements AutoCloseable {
     public MorphogenException unavailable(String did, @Nullable Throwable cause) {
         return unavailable(
                 did,
-                "Check that it runs and can be reached, and that it accepts batches of "
-                        + "JSON-RPC and serves debug_traceBlockByHash or debug_traceBlockByNumber (geth: --http.api eth,debug,web3, and a --rpc.batch-request-limit of "
+                "Check that it is running and reachable, accepts JSON-RPC batches and serves"
+                        + " debug_traceBlockByHash or debug_traceBlockByNumber (geth: --http.api eth,debug,web3,"
+                        + " and a --rpc.batch-request-limit of "
                         + RpcCall.MAX_BATCH_CALLS + " or more).",
                 cause);
     }
@@ -90,7 +91,7 @@ public final class EthereumNodeConnection implements AutoCloseable {
         if (status == FORBIDDEN) {
             throw unavailable(
                     "answered with HTTP status " + FORBIDDEN,
-                    "geth does so to a host name that it was not told: add the name to its list, as in --http.vhosts localhost,"
+                    "geth rejects unknown host names: add this one to its allowlist, as in --http.vhosts localhost,"
                             + url.target().getHost() + ".",
                     null);
         }
@@ -107,16 +108,16 @@ public final class EthereumNodeConnection implements AutoCloseable {
             case ReplyTooLargeException large -> unavailable("sent an unusable reply: " + large.getMessage(), large);
             case InvalidJsonException bad -> unavailable("sent an unusable reply: " + bad.getMessage(), bad);
             case JacksonException broken ->
-                unavailable("sent broken JSON: " + PrintableText.of(broken.getOriginalMessage()), PORT_ADVICE, broken);
+                unavailable("sent malformed JSON: " + PrintableText.of(broken.getOriginalMessage()), PORT_ADVICE, broken);
             case ConnectException refused ->
                 unavailable(
-                        "did not complete the request: there is no connection",
-                        "Check that it runs and can be reached at that host and port (geth: --http).",
+                        "did not complete the request: cannot connect",
+                        "Check that it is running and reachable at that host and port (geth: --http).",
                         refused);
             case IOException lost ->
                 unavailable(
                         "did not complete the request: the connection was closed",
-                        "Check that it runs, and any proxy before it.",
+                        "Check that it and any proxy in front of it are running.",
                         lost);
             default -> unavailable("sent a reply that could not be processed", failed);
         };

@@ -40,7 +40,7 @@ public final class RpcReplyReader<T> {
                 reader.answer(parser, true);
             }
             if (parser.nextToken() != null) {
-                throw new InvalidJsonException("reply: something follows it");
+                throw new InvalidJsonException("reply: has trailing data");
             }
             return reader.all();
         }
@@ -56,7 +56,7 @@ public final class RpcReplyReader<T> {
             // with a single error without an id.
             Collections.fill(answers, answer);
         } else if (fields.id < 0 || fields.id >= answers.size() || answers.get(fields.id) != null) {
-            throw new InvalidJsonException("reply: an id is missing, unknown or there twice");
+            throw new InvalidJsonException("reply: an id is missing, unknown or duplicated");
         } else {
             answers.set(fields.id, answer);
         }

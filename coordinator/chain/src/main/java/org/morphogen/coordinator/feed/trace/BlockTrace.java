@@ -44,7 +44,7 @@ public record BlockTrace(BlockDiffs diffs, List<Optional<Bytes32>> transactions)
     BlockChanges changes(BlockHeader header, StateOverrides known) throws InvalidJsonException {
         if (!fits(header.transactions())) {
             throw new InvalidJsonException(
-                    "trace: is not that of block " + header.block().number() + ": its transactions are others");
+                    "trace: does not match block " + header.block().number() + ": the transactions differ");
         }
         return diffs.changes(header, known);
     }

@@ -130,7 +130,7 @@ public final class CreationTracer {
             }
         }
         throw node.unavailable(
-                "does not trace the creations of block " + header.block().number() + why,
+                "failed to trace contract creations in block " + header.block().number() + why,
                 "If it took too long, raise geth's WriteTimeout to 60 s.",
                 null);
     }

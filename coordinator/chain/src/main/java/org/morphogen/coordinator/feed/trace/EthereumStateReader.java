@@ -44,11 +44,11 @@ final class EthereumStateReader {
             "A trace needs the state before its block: if the block is old, " + OLD_STATE;
 
     private static final String AT_BLOCK_HASH =
-            " at a block's hash (EIP-1898) and still has the state of that block: " + OLD_STATE;
+            " by block hash (EIP-1898) and still has the state of that block: " + OLD_STATE;
     private static final String ACCOUNT_ADVICE = "Accounts whose new value is not in the trace need an execution client"
             + " that serves eth_getBalance, eth_getTransactionCount and eth_getCode" + AT_BLOCK_HASH;
     private static final String STORAGE_ADVICE =
-            "Tries of storage slots need an execution client that serves eth_getStorageAt" + AT_BLOCK_HASH;
+            "Storage tries need an execution client that serves eth_getStorageAt" + AT_BLOCK_HASH;
 
     private static final int CALLS_FOR_ACCOUNT = 3;
     private static final int CALLS_WITHOUT_CODE = 2;
@@ -178,7 +178,7 @@ final class EthereumStateReader {
     }
 
     private MorphogenException unusable(Exception unfit) {
-        return node.unavailable("sent what cannot be used: " + unfit.getMessage(), unfit);
+        return node.unavailable("sent unusable data: " + unfit.getMessage(), unfit);
     }
 
     private long timestamp(BlockHeader header) {
@@ -209,6 +209,6 @@ final class EthereumStateReader {
 
     private MorphogenException lacking(BlockHeader header, String what, String answered, String advice) {
         return node.unavailable(
-                "answered for " + what + " at block " + header.block().number() + " with " + answered, advice, null);
+                "answered a request for " + what + " at block " + header.block().number() + " with " + answered, advice, null);
     }
 }

@@ -119,7 +119,8 @@ public final class TraceReader {
         Optional<Set<AccountAddress>> created = creations.created(header);
         if (created.isEmpty() && !warned) {
             LOG.warn(
-                    "Execution client {} traces the creations of block {} neither by a script nor with callTracer. The block is repaired without them, which may miss an account.",
+                    "Execution client {} cannot trace contract creations in block {} with either a script or"
+                            + " callTracer. The block is repaired without them, which may miss an account.",
                     node,
                     header.block().number());
         }

@@ -168,7 +168,7 @@ final class TransactionDiffReader {
                 return Optional.ofNullable(codeHash).map(AccountCode::ofHash).or(() -> Optional.ofNullable(code));
             }
             if (!code.hash().equals(codeHash) && !StorageWords.isZero(codeHash)) {
-                throw new InvalidJsonException(path + ": codeHash is not that of code");
+                throw new InvalidJsonException(path + ": codeHash does not match code");
             }
             return Optional.of(new AccountCode(codeHash, code.mayDelegate(), code.whole()));
         }

@@ -243,14 +243,14 @@ class AccessListFeedTest {
     void anEntryWithoutItsValueIsNamedAndTheBlockIsTraced() throws Exception {
         served.put("eth_getBlockAccessList", JSON.readTree(GETH_LIST_JSON.replace("postNonce", "nonce")));
 
-        assertTraced("answers eth_getBlockAccessList with what is no block access list", "lacks value or postNonce");
+        assertTraced("answers eth_getBlockAccessList with a malformed block access list", "lacks value or postNonce");
     }
 
     @Test
     void aListThatDoesNotFitItsHeaderIsNamedOnceAndTheBlockIsTraced() throws Exception {
         served.put("debug_dbGet", hex(Rlp.list()));
 
-        assertTraced("answers debug_dbGet with a block access list that does not have the hash in the block's header");
+        assertTraced("answers debug_dbGet with a block access list that does not match the hash in the block's header");
     }
 
     @Test
@@ -338,7 +338,7 @@ class AccessListFeedTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"33ff, 30ff, accessList: does not have the hash", "0b0b, 0b0c, header: does not have the block's hash"})
+    @CsvSource({"33ff, 30ff, accessList: does not match the hash", "0b0b, 0b0c, header: does not match the block hash"})
     void aRecordingThatWasChangedIsRefused(String from, String to, String why) throws Exception {
         serveAs("debug_dbGet");
         Path file = folder.resolve("blocks.jsonl");

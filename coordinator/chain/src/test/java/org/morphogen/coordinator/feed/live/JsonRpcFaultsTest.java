@@ -60,21 +60,21 @@ public class JsonRpcFaultsTest {
                 "401 | | HTTP status 401",
                 "302 | | HTTP status 302",
                 "200 | | is not a JSON object",
-                "200 | <html>busy</html> | broken JSON",
-                "200 | [{'id':0,'result | broken JSON",
+                "200 | <html>busy</html> | malformed JSON",
+                "200 | [{'id':0,'result | malformed JSON",
                 "200 | [] | lacks the answer",
                 "200 | {} | neither result nor error",
                 "200 | 17 | is not a JSON object",
                 "200 | [17] | is not a JSON object",
                 "200 | {'id':null,'error':{'code':-32600,'message':'no batches'}} | error -32600, 'no batches'",
-                "200 | [{'id':0,'result':null},{'id':0,'result':null}] | an id is missing, unknown or there twice",
-                "200 | [{'id':9,'result':null}] | an id is missing, unknown or there twice",
-                "200 | [{'id':'0','result':null}] | an id is missing, unknown or there twice",
+                "200 | [{'id':0,'result':null},{'id':0,'result':null}] | an id is missing, unknown or duplicated",
+                "200 | [{'id':9,'result':null}] | an id is missing, unknown or duplicated",
+                "200 | [{'id':'0','result':null}] | an id is missing, unknown or duplicated",
                 "200 | [{'id':0,'result':{}}] | number: is missing",
                 "200 | [{'id':0,'result':{'number':'0x00ffffffffffffffff'}}] | number: must be below 2^63",
-                "200 | [{'id':0,'result':{'number':null}}] | number: is not text",
-                "200 | [{'id':99999999999,'result':null}] | broken JSON",
-                "200 | [] [] | something follows it",
+                "200 | [{'id':0,'result':{'number':null}}] | number: is not a string",
+                "200 | [{'id':99999999999,'result':null}] | malformed JSON",
+                "200 | [] [] | has trailing data",
             })
     void reportsWhatIsWrongWithTheReplyAndGoesOnAfterwards(int status, String body, String why)
             throws InterruptedException {
@@ -101,7 +101,7 @@ public class JsonRpcFaultsTest {
 
         assertUnavailable(
                 catchThrowable(() -> feed.next(APPLIED, ChangeScope.ACCOUNTS, Duration.ZERO)),
-                "withdrawals: are not those that withdrawalsRoot tells");
+                "withdrawals: do not match withdrawalsRoot");
     }
 
     @ParameterizedTest
@@ -146,7 +146,7 @@ public class JsonRpcFaultsTest {
 
         assertUnavailable(
                 catchThrowable(() -> feed.next(APPLIED, ChangeScope.ACCOUNTS, Duration.ZERO)),
-                "its transactions are others");
+                "the transactions differ");
     }
 
     @Test
@@ -215,7 +215,7 @@ public class JsonRpcFaultsTest {
         try (JsonRpcFeed lost = new JsonRpcFeed(url, JsonRpcFeedTest.limits(1))) {
             assertUnavailable(
                     catchThrowable(() -> lost.next(APPLIED, ChangeScope.ACCOUNTS, Duration.ofMillis(150))),
-                    "Check that it runs and can be");
+                    "Check that it is running and reachable");
         }
     }
 

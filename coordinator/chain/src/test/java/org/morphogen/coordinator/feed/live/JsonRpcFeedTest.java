@@ -139,8 +139,8 @@ public class JsonRpcFeedTest {
         assertThatThrownBy(() -> feed.next(applied, ChangeScope.ACCOUNTS, Duration.ofMillis(50)))
                 .isInstanceOfSatisfying(
                         MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(FailureReason.UNAVAILABLE))
-                .hasMessageContaining("has block 12 for its newest, and block 15 was taken before")
-                .hasMessageContaining("goes on once the execution client has caught up");
+                .hasMessageContaining("has block 12 as its head, but block 15 was already applied")
+                .hasMessageContaining("resumes once the execution client catches up");
         node.serve(CHAIN);
         assertThat(appended(feed.next(applied, ChangeScope.ACCOUNTS, LONG))).isEqualTo(Chains.info('a', 16));
     }

@@ -247,9 +247,9 @@ class UnknownAccountsTest {
         serve(diff(DELEGATED, "'X':{'nonce':6}"));
         node.doesNotKnow("eth_getCode");
 
-        assertUnavailable("answered for account state at block 11 with error -32601");
+        assertUnavailable("answered a request for account state at block 11 with error -32601");
         assertUnavailable(
-                "serves eth_getBalance, eth_getTransactionCount and eth_getCode at a block's hash (EIP-1898)");
+                "serves eth_getBalance, eth_getTransactionCount and eth_getCode by block hash (EIP-1898)");
     }
 
     @Test
@@ -271,7 +271,7 @@ class UnknownAccountsTest {
                 "'0x1' | '0x10000000000000000' | '0x' | nonce: must be below 2^64",
                 "'0x1' | '0x1' | '0x123' | code: has an odd number",
                 "'0x1' | '0x1' | null | account state at block 11 with null",
-                "17 | '0x1' | '0x' | account state: is not text",
+                "17 | '0x1' | '0x' | account state: is not a string",
             })
     void refusesWhatIsNoAccount(String balance, String nonce, String code, String why) {
         serve(diff(DELEGATED, "'X':{'nonce':6}"));

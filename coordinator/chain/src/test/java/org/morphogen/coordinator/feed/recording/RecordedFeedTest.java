@@ -139,14 +139,14 @@ class RecordedFeedTest {
             value = {
                 "[] | slots: is not a JSON object",
                 "null | slots: is not a JSON object",
-                "{},'slots':{} | slots: stands twice",
-                "{'0x12':{}} | is no address",
+                "{},'slots':{} | slots: appears twice",
+                "{'0x12':{}} | is not an address",
                 "{'A':[]} | is not a JSON object",
-                "{'A':{'0x1':5}} | is not text",
+                "{'A':{'0x1':5}} | is not a string",
                 "{'A':{'0x1':'5'}} | is not 0x and hex digits",
                 "{'A':{'1':'0x5'}} | is not 0x and hex digits",
-                "{'A':{'0x1':'0x5','0x01':'0x6'}} | 0x01: stands twice",
-                "{'A':{'0x1':'0x5'},'A':{'0x1':'0x5'}} | 0x1: stands twice",
+                "{'A':{'0x1':'0x5','0x01':'0x6'}} | 0x01: appears twice",
+                "{'A':{'0x1':'0x5'},'A':{'0x1':'0x5'}} | 0x1: appears twice",
             })
     void reportsSlotsThatCannotBeUsed(String slots, String why) throws IOException {
         assertInvalid(lineWith("[]", ",'slots':" + slots.replace("A", Chains.address(10))), "line 1: ", why);

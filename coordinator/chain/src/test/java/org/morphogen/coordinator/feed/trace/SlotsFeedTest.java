@@ -195,8 +195,8 @@ class SlotsFeedTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "17 | storage: is not text",
-                "{} | storage: is not text",
+                "17 | storage: is not a string",
+                "{} | storage: is not a string",
                 "'0x' | storage: is not 0x and 1 to 64 hex digits",
                 "'zz' | storage: 'zz' is not 0x and hex digits",
                 "'0x00000000000000000000000000000000000000000000000000000000000000001' | 1 to 64 hex digits",
@@ -355,8 +355,8 @@ class SlotsFeedTest {
     }
 
     private void assertLacking(String answered) {
-        assertUnavailable("answered for storage at block 11 with " + answered);
-        assertUnavailable("serves eth_getStorageAt at a block's hash (EIP-1898)");
+        assertUnavailable("answered a request for storage at block 11 with " + answered);
+        assertUnavailable("serves eth_getStorageAt by block hash (EIP-1898)");
         assertUnavailable("follow an archive node (geth: --gcmode archive), or publish a snapshot of a newer block");
     }
 

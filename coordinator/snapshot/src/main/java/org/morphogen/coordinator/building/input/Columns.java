@@ -41,7 +41,7 @@ public record Columns(Set<Column> required, Set<Column> optional) {
 
     /** Returns the error message for a field of the input whose name is none of these columns. */
     String unknown(String name) {
-        return "'" + PrintableText.of(name) + "' is none of " + this;
+        return "'" + PrintableText.of(name) + "' is not one of " + this;
     }
 
     /** Returns the columns' names for error messages, in a fixed order. */

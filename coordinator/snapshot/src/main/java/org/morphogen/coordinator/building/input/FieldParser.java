@@ -30,7 +30,7 @@ final class FieldParser {
             throw invalid(
                     column,
                     "is neither a decimal number nor 0x and hex digits"
-                            + (column == Column.BALANCE ? "; give all digits of the amount in wei" : ""));
+                            + (column == Column.BALANCE ? "; write out the full amount in wei" : ""));
         }
         return text.length() <= LONG_DIGITS ? BigInteger.valueOf(Long.parseLong(text)) : new BigInteger(text);
     }
@@ -70,7 +70,7 @@ final class FieldParser {
         String text = fields.text(column);
         String digits = isPrefixed(text) ? text.substring(2) : text;
         if (digits.length() > WORD_DIGITS || !isHex(digits)) {
-            throw invalid(column, "is not up to 64 hex digits");
+            throw invalid(column, "must be at most 64 hex digits");
         }
         return Bytes32.parse("0".repeat(WORD_DIGITS - digits.length()) + digits);
     }

@@ -87,10 +87,10 @@ public final class GenesisAccounts {
         if (allocs != 1) {
             error(
                     allocs == 0
-                            ? "alloc: is missing. Give the genesis.json of geth or Besu, not a chain spec or a state dump"
-                            : "alloc: stands twice");
+                            ? "alloc: is missing. Use a geth or Besu genesis.json, not a chain spec or a state dump"
+                            : "alloc: appears twice");
         } else if (parser.nextToken() != null) {
-            error("something follows the JSON object");
+            error("has trailing data after the JSON object");
         }
     }
 
@@ -148,7 +148,7 @@ public final class GenesisAccounts {
             case "storage" -> storage(address);
             default -> {
                 if (FIELDS.stream().anyMatch(known -> FieldNames.resembles(name, known))) {
-                    throw FieldParser.invalid(PrintableText.of(name), "is none of " + String.join(", ", FIELDS));
+                    throw FieldParser.invalid(PrintableText.of(name), "is not one of " + String.join(", ", FIELDS));
                 }
                 parser.skipChildren();
             }

@@ -34,7 +34,7 @@ public enum InputFormat {
         return Arrays.stream(values())
                 .filter(format -> format.text.equals(text))
                 .findFirst()
-                .orElseThrow(() -> invalid("format: '" + PrintableText.of(text) + "' is none of " + names() + "."));
+                .orElseThrow(() -> invalid("format: '" + PrintableText.of(text) + "' is not one of " + names() + "."));
     }
 
     /** Derives the format from the extension of a file name; fails with SETTINGS_INVALID for an unknown extension. */

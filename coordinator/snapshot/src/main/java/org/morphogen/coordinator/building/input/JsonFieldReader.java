@@ -34,8 +34,8 @@ final class JsonFieldReader {
         boolean number = column.isNumber() && parser.currentToken() == JsonToken.VALUE_NUMBER_INT;
         if (!text && !number) {
             parser.skipChildren();
-            return column.text() + ": is not " + (column.isNumber() ? "text or a whole number" : "text");
+            return column.text() + ": is not " + (column.isNumber() ? "a string or an integer" : "a string");
         }
-        return fields.set(column, parser.getText().strip()) ? "" : column.text() + ": stands twice";
+        return fields.set(column, parser.getText().strip()) ? "" : column.text() + ": appears twice";
     }
 }

@@ -39,14 +39,15 @@ public final class SavedOverflow {
         byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
         if (!Sha256.of(bytes).equals(stated.get())) {
             throw FailureReason.SNAPSHOT_INVALID.because(
-                    file + " is missing or damaged. Take the snapshot from where it came again.");
+                    file + " is missing or damaged. Fetch the snapshot again from its source.");
         }
         try {
             Overflow overflow = Overflow.decode(bytes);
             for (OverflowEntry entry : overflow.entries()) {
                 var _ = entry.within(snapshot.manifest()
                         .table(entry.table())
-                        .orElseThrow(() -> new IllegalArgumentException("overflow: an entry is of no table")));
+                        .orElseThrow(() -> new IllegalArgumentException("overflow: an entry refers to an"
+                                + " unknown table")));
             }
             return overflow;
         } catch (IllegalArgumentException e) {

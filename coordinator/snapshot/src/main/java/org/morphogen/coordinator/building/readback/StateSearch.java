@@ -46,7 +46,7 @@ final class StateSearch implements AutoCloseable {
                 .filter(trie -> trie.hasSlots() == ofSlots)
                 .findFirst()
                 .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
-                        "state: " + tables.snapshot().folder() + " is a snapshot without the state of a chain."));
+                        "state: " + tables.snapshot().folder() + " is a snapshot without chain state."));
     }
 
     /** Finds all of the state; returns the code, which must be closed before this search. */
@@ -65,8 +65,8 @@ final class StateSearch implements AutoCloseable {
     void requireCodes(long found) {
         if (found != codeHashes.size()) {
             throw FailureReason.SNAPSHOT_INVALID.because(
-                    "In " + tables.snapshot().folder() + ", the code of " + (codeHashes.size() - found)
-                            + " hashes is missing, of " + codeHashes.size() + " that accounts have.");
+                    "In " + tables.snapshot().folder() + ", code is missing for " + (codeHashes.size() - found)
+                            + " of the " + codeHashes.size() + " code hashes that accounts refer to.");
         }
     }
 
@@ -87,7 +87,7 @@ final class StateSearch implements AutoCloseable {
             return AccountLeaf.ofStored(leaf);
         } catch (RlpException e) {
             throw FailureReason.SNAPSHOT_INVALID.because(
-                    "In " + tables.snapshot().folder() + ", the trie of accounts has a leaf that is none: "
+                    "In " + tables.snapshot().folder() + ", the account trie has a malformed account: "
                             + e.getMessage() + ".");
         }
     }

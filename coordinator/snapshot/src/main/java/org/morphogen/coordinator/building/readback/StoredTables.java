@@ -106,7 +106,7 @@ final class StoredTables {
                         .mapToObj(way -> place(table, way, table.addressing().row(way, key))))
                 .collect(Collectors.joining(", "));
         return FailureReason.SNAPSHOT_INVALID.because("In " + snapshot.folder() + ", " + what
-                + " is missing or damaged. It must be in one of these rows: " + places + ".");
+                + " is missing or damaged. It should be in one of these rows: " + places + ".");
     }
 
     /** Returns the name of a row for messages. */

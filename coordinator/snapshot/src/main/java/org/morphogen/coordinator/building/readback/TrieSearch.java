@@ -61,7 +61,7 @@ final class TrieSearch implements AutoCloseable {
                         .map(leaves -> new FoundGroup(new FoundItem(key, item), leaves)),
                 found,
                 (key, top) -> {
-                    throw tables.missing("a piece of a trie", key, branches, groupTable);
+                    throw tables.missing("a trie piece", key, branches, groupTable);
                 });
     }
 

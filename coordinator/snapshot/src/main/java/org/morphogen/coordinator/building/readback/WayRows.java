@@ -52,7 +52,7 @@ final class WayRows implements AutoCloseable {
         FileChannel file = open(chunk);
         while (into.hasRemaining()) {
             if (file.read(into, skipped * table.rowBytes() + into.position()) < 0) {
-                throw FailureReason.SNAPSHOT_INVALID.because(snapshot.path(chunk.file()) + " is cut off.");
+                throw FailureReason.SNAPSHOT_INVALID.because(snapshot.path(chunk.file()) + " is truncated.");
             }
         }
         return rows;

@@ -137,7 +137,7 @@ public final class RecordFile implements AutoCloseable {
         try {
             while (buffer.hasRemaining()) {
                 if (channel.read(buffer, at + buffer.position()) < 0) {
-                    throw new IOException("a file of the unfinished build is cut off");
+                    throw new IOException("a file of the unfinished build is truncated");
                 }
             }
         } catch (IOException e) {

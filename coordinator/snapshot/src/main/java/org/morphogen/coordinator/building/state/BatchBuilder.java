@@ -61,7 +61,7 @@ final class BatchBuilder {
                 buildPart(first, end, prefix == wholeTrie);
             } catch (RlpException e) {
                 throw invalid(
-                        first, "or one of the next " + (end - first) + " has a value that is none: " + e.getMessage());
+                        first, "or one of the next " + (end - first) + " has a malformed value: " + e.getMessage());
             }
         }
     }
@@ -92,7 +92,7 @@ final class BatchBuilder {
     private int valueBytes(int entry) {
         int bytes = entries.contentBytes(entry);
         if (bytes == 0 || bytes > MAX_VALUE_BYTES) {
-            throw invalid(entry, "has a value of " + bytes + " bytes, which none can have");
+            throw invalid(entry, "has a value of " + bytes + " bytes, which is not a valid length");
         }
         return bytes;
     }
@@ -103,7 +103,7 @@ final class BatchBuilder {
             try {
                 account = AccountLeaf.ofStored(entries.content(entry));
             } catch (RlpException e) {
-                throw invalid(entry, "has a value that is none: " + e.getMessage());
+                throw invalid(entry, "has a malformed value: " + e.getMessage());
             }
             if (!account.storageRoot().equals(AccountLeaf.EMPTY_ROOT)) {
                 built.contracts().add(entries.key(entry), account.storageRoot().bytes());
@@ -123,7 +123,7 @@ final class BatchBuilder {
         for (int entry = 0; entry < entries.count(); entry++) {
             keccak.hash(entries.contents(), entries.contentAt(entry), entries.contentBytes(entry), hash, 0);
             if (!Arrays.equals(hash, entries.key(entry))) {
-                throw invalid(entry, "does not have the hash under which it stands");
+                throw invalid(entry, "does not match the hash it is stored under");
             }
         }
     }

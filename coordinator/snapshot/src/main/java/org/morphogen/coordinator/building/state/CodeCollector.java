@@ -139,10 +139,10 @@ public final class CodeCollector implements AutoCloseable {
     public void finish() throws IOException {
         if (!missing.isEmpty()) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("code: the code of " + missing.size() + " hashes is missing, among them "
+                    .because("code: no code found for " + missing.size() + " hashes, including "
                             + missing.iterator().next()
-                            + ". Name a file that has it with --code, or an execution client with --ethereum-node, and give"
-                            + " the same command again; what is done is kept.")
+                            + ". Rerun the command with --code or --ethereum-node to supply it from a file or an"
+                            + " execution client; progress is kept.")
                     .with("missing", Long.toString(missing.size()));
         }
         try (RecordWriter pages = new RecordWriter(files.records(StateTables.CODE))) {

@@ -41,9 +41,9 @@ final class ContractRoots implements TrieAssembler.Tries {
         if (!Arrays.equals(contracts.content(), built.root().bytes())) {
             throw FailureReason.REQUEST_INVALID.because("state: the slots of the account whose address has the hash "
                     + trie.contract().orElseThrow() + " have the storage root " + built.root()
-                    + ", but the account names " + Bytes32.of(contracts.content())
-                    + ". If a pipe broke, send the same bytes again. Else the input is damaged, or the execution client went on while it"
-                    + " was exported: stop it, and export the state again.");
+                    + ", but the account has " + Bytes32.of(contracts.content())
+                    + ". If a pipe broke, send the same bytes again. Otherwise the input is damaged, or the"
+                    + " execution client kept running during the export: stop it and export the state again.");
         }
         advance();
     }
@@ -70,8 +70,8 @@ final class ContractRoots implements TrieAssembler.Tries {
         if (more) {
             throw FailureReason.REQUEST_INVALID.because("state: the slots of the account whose address has the hash "
                     + Bytes32.of(contracts.key())
-                    + " are missing. If a pipe broke, send the same bytes again. Else the file was cut off, or is the export"
-                    + " of an execution client that is not in sync: export the state again.");
+                    + " are missing. If a pipe broke, send the same bytes again. Otherwise the file is truncated,"
+                    + " or was exported from an execution client that is not in sync: export the state again.");
         }
     }
 

@@ -44,7 +44,7 @@ public record ExportSurvey(long leaves, long codes, List<Bytes32> codeSample) {
                     : Optional.empty();
         } catch (RlpException | EOFException | ZipException e) {
             throw FailureReason.REQUEST_INVALID
-                    .because(file + " is damaged or cut off.")
+                    .because(file + " is damaged or truncated.")
                     .advising("Export the state again, or copy the file again.")
                     .causedBy(e);
         }

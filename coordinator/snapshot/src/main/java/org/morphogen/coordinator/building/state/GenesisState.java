@@ -78,7 +78,7 @@ final class GenesisState implements StateSource {
         byte[] content = accounts.content();
         String account = in.name() + ": account 0x" + HexFormat.of().formatHex(content, 0, ADDRESS_BYTES);
         if (Arrays.equals(lastAccount, key)) {
-            throw FailureReason.REQUEST_INVALID.because(account + ": stands twice.");
+            throw FailureReason.REQUEST_INVALID.because(account + ": appears twice.");
         }
         lastAccount = key;
         AccountLeaf leaf = AccountLeaf.ofStored(Arrays.copyOfRange(content, ADDRESS_BYTES, content.length));
@@ -146,7 +146,7 @@ final class GenesisState implements StateSource {
                 byte[] key = Arrays.copyOfRange(slots.key(), Bytes32.LENGTH, 2 * Bytes32.LENGTH);
                 if (Arrays.equals(key, last)) {
                     throw FailureReason.REQUEST_INVALID.because(name + ": slot 0x"
-                            + HexFormat.of().formatHex(slots.content(), 0, Bytes32.LENGTH) + " stands twice.");
+                            + HexFormat.of().formatHex(slots.content(), 0, Bytes32.LENGTH) + " appears twice.");
                 }
                 last = key;
                 word(slots).ifPresent(word -> trie.add(key, word));

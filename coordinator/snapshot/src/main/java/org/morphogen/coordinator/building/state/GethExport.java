@@ -78,7 +78,7 @@ final class GethExport implements StateSource {
             all.skip();
             next = all.position();
         } catch (RlpException e) {
-            throw invalid("is no export of geth's database: " + e.getMessage());
+            throw invalid("is not a geth database export: " + e.getMessage());
         }
     }
 
@@ -179,7 +179,7 @@ final class GethExport implements StateSource {
             return 1;
         }
         if (first >= LIST) {
-            throw invalid("has a list where a string must be");
+            throw invalid("has a list where a string is expected");
         }
         next++;
         int length = first - SHORT_STRING;
@@ -205,7 +205,7 @@ final class GethExport implements StateSource {
         while (limit - next < bytes) {
             if (!fill()) {
                 throw cutOff(
-                        "ends within an entry, so it was cut off", "Export the state again, or copy the file again");
+                        "is truncated in the middle of an entry", "Export the state again, or copy the file again");
             }
         }
     }
@@ -240,7 +240,7 @@ final class GethExport implements StateSource {
     /** Does not advise a new export after a broken pipe, because that would be read from its start. */
     private MorphogenException cutOff(String what, String adviceForFile) {
         String adviceForPipe =
-                "Give the same command and send the same bytes again; a build from standard input goes on where it was";
+                "Rerun the command and send the same bytes again; a build from standard input resumes where it stopped";
         return invalid(what + ". " + (in.isPipe() ? adviceForPipe : adviceForFile));
     }
 

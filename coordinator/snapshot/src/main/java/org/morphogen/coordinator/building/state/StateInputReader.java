@@ -131,7 +131,7 @@ final class StateInputReader implements AutoCloseable {
         TrieCounts slotCounts = slots.tries().finish();
         slots.roots().requireAll();
         BuiltTrie accountTrie = world.built.orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
-                "state: has no account. Export the state of an execution client that is in sync."));
+                "state: has no accounts. Export the state of an execution client that is in sync."));
         writers.finish();
 
         return new StateSummary(

@@ -34,7 +34,7 @@ public final class StateInputs {
                 return new GenesisState(in, folder);
             }
             throw FailureReason.REQUEST_INVALID.because(
-                    in.name() + ": is neither what 'geth db export snapshot' writes nor a genesis file in JSON.");
+                    in.name() + ": is neither the output of 'geth db export snapshot' nor a JSON genesis file.");
         } catch (IOException | RuntimeException e) {
             in.close();
             throw e;

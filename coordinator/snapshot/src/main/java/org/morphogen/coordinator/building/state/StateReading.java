@@ -64,7 +64,8 @@ public record StateReading(BuildFiles files, BuildJournal journal, int limit, bo
         if (saved.isPresent() && !source.moveTo(saved.get().place().bookmark())) {
             journal.undo(STEP);
             throw FailureReason.REQUEST_INVALID.because(
-                    "state: the input differs from what the stopped build has read, so one of both is damaged. Give the same command again; it will read from the start.");
+                    "state: the input differs from what the interrupted build read, so one of the two is damaged."
+                            + " Rerun the command; it will read from the start.");
         }
         return saved;
     }

@@ -31,7 +31,7 @@ final class BucketReader {
         ByteBuffer into = ByteBuffer.wrap(bytes, 0, length);
         while (into.hasRemaining()) {
             if (file.read(into, regionAt + into.position()) < 0) {
-                throw new IOException("a file of the unfinished build is cut off");
+                throw new IOException("a file of the unfinished build is truncated");
             }
         }
         last = last.length < rows ? new int[rows] : last;

@@ -59,7 +59,7 @@ record RowCount(TableLayout table, long records, long perWay) {
     void requireIndexable() {
         if (records > CandidateRows.MAX || CandidateRows.WAYS * perWay > CandidateRows.MAX) {
             throw FailureReason.REQUEST_INVALID.because("table: " + table.name() + " has " + records
-                    + " keys, more than a table of this version can have.");
+                    + " keys, more than this release supports in one table.");
         }
     }
 
@@ -77,7 +77,7 @@ record RowCount(TableLayout table, long records, long perWay) {
             throw FailureReason.CAPACITY_LACKING
                     .because("Placing the " + records + " keys of " + table.name() + " takes " + (heapBytes() >> 20)
                             + " MiB of heap; this process may use " + (maxHeap >> 20)
-                            + " MiB. Give the same command again with a larger -Xmx; what is done is kept.")
+                            + " MiB. Rerun the command with a larger -Xmx; progress is kept.")
                     .with("neededBytes", Long.toString(heapBytes()));
         }
     }

@@ -65,7 +65,7 @@ public final class TableNeeds {
         if (chunks > MAX_CHUNKS) {
             throw FailureReason.SETTINGS_INVALID
                     .because("chunk-rows: the tables would have " + chunks + " chunks, more than the " + MAX_CHUNKS
-                            + " that a manifest holds; set more rows.")
+                            + " that a manifest can hold; increase --chunk-rows.")
                     .with("chunks", Long.toString(chunks))
                     .with("limit", Long.toString(MAX_CHUNKS));
         }
@@ -75,9 +75,9 @@ public final class TableNeeds {
         long free = Files.getFileStore(folder).getUsableSpace();
         if (bytes > free) {
             throw FailureReason.CAPACITY_LACKING
-                    .because("The tables take " + (bytes >> 20) + " MiB more on the disk of " + folder + ", which has "
+                    .because("The tables need " + (bytes >> 20) + " MiB more on the disk holding " + folder + ", which has "
                             + (free >> 20)
-                            + " MiB free. Make room, and give the same command again; what is done is kept.")
+                            + " MiB free. Free up space, then rerun the command; progress is kept.")
                     .with("neededBytes", Long.toString(bytes));
         }
     }

@@ -68,7 +68,7 @@ public final class BuildWorkers implements AutoCloseable {
         } catch (OutOfMemoryError e) {
             awaitAll(parts);
             throw FailureReason.CAPACITY_LACKING.because(
-                    "threads: the system started only " + parts.size() + " of " + threads + "; set fewer.");
+                    "threads: the system started only " + parts.size() + " of " + threads + "; use fewer threads.");
         }
         awaitAll(parts).ifPresent(failed -> {
             throw rethrown(failed);

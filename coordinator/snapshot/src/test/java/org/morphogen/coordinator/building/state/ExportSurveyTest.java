@@ -53,7 +53,7 @@ class ExportSurveyTest {
     void namesAFileThatIsCutOff() throws IOException {
         Path file = Files.write(folder.resolve("state.rlp.gz"), new byte[] {0x1f, (byte) 0x8b, 8});
 
-        assertThatThrownBy(() -> ExportSurvey.of(file)).hasMessageContaining("state.rlp.gz is damaged or cut off");
+        assertThatThrownBy(() -> ExportSurvey.of(file)).hasMessageContaining("state.rlp.gz is damaged or truncated");
     }
 
     private Path export(int accounts, int codes, int slots) throws IOException {
