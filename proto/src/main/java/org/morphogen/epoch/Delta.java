@@ -34,7 +34,7 @@ public record Delta(DeltaHeader header, OverflowChange overflow, Map<ChunkId, De
         Map<ChunkId, DeltaPiece> byChunk = new HashMap<>();
         for (DeltaPiece piece : pieces) {
             if (byChunk.put(piece.chunk(), piece) != null) {
-                throw new IllegalArgumentException("pieces: chunk " + piece.chunk() + " twice");
+                throw new IllegalArgumentException("pieces: chunk " + piece.chunk() + " appears twice");
             }
         }
         return new Delta(header, overflow, byChunk);
@@ -52,17 +52,17 @@ public record Delta(DeltaHeader header, OverflowChange overflow, Map<ChunkId, De
             DeltaPiece piece = unstated.remove(stated.chunk());
             if (piece == null) {
                 if (held.contains(stated.chunk())) {
-                    throw new IllegalArgumentException("pieces: that of chunk " + stated.chunk() + " is missing");
+                    throw new IllegalArgumentException("pieces: the piece for chunk " + stated.chunk() + " is missing");
                 }
             } else if (!piece.within(table(manifest, stated.chunk().table()))
                     .digest()
                     .equals(stated)) {
                 throw new IllegalArgumentException(
-                        "pieces: that of chunk " + stated.chunk() + " does not have the digest that the header states");
+                        "pieces: the piece for chunk " + stated.chunk() + " does not match the digest in the header");
             }
         }
         if (!unstated.isEmpty()) {
-            throw new IllegalArgumentException("pieces: the header states none for "
+            throw new IllegalArgumentException("pieces: the header lists no piece for "
                     + unstated.keySet().iterator().next());
         }
     }

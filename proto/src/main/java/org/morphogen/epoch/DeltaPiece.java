@@ -45,7 +45,7 @@ public final class DeltaPiece {
      */
     public DeltaPiece within(TableManifest table) {
         if (chunk.way() >= table.ways() || chunk.index() >= table.geometry().chunksPerWay()) {
-            throw invalid(chunk, "is of a chunk that the table does not have");
+            throw invalid(chunk, "refers to a chunk that the table does not have");
         }
         if (row(count() - 1) >= table.geometry().rows(chunk.index())) {
             throw invalid(chunk, "has a row past the chunk's end");
@@ -109,6 +109,6 @@ public final class DeltaPiece {
     }
 
     static IllegalArgumentException invalid(ChunkId chunk, String what) {
-        return new IllegalArgumentException("pieces: that of chunk " + chunk + " " + what);
+        return new IllegalArgumentException("pieces: the piece for chunk " + chunk + " " + what);
     }
 }

@@ -38,7 +38,7 @@ final class EntryReader {
         requireBytes(Integer.BYTES + Short.BYTES);
         int row = entries.getInt();
         if (row <= lastRow) {
-            throw invalid("has rows that do not ascend");
+            throw invalid("has rows that are not in ascending order");
         }
         lastRow = row;
         add((long) row << Integer.SIZE | entries.position());
@@ -81,7 +81,7 @@ final class EntryReader {
 
     private void requireBytes(int bytes) {
         if (entries.remaining() < bytes) {
-            throw invalid("has no whole entries");
+            throw invalid("has a truncated entry");
         }
     }
 

@@ -34,7 +34,7 @@ public record OverflowChange(List<OverflowEntry> leaving, List<OverflowEntry> en
         }
         List<OverflowEntry> after = new ArrayList<>(without(before.entries(), leaving));
         if (after.size() != before.entries().size() - leaving.size()) {
-            throw new IllegalArgumentException("overflow: lacks an entry that leaves");
+            throw new IllegalArgumentException("overflow: an entry to be removed is missing");
         }
         after.addAll(entering);
         return Overflow.of(after).orElseThrow(() -> new IllegalArgumentException("overflow: is too long"));

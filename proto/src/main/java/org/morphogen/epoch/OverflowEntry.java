@@ -85,7 +85,7 @@ public final class OverflowEntry implements Comparable<OverflowEntry> {
         } else if (schema instanceof BytesN bytes && content.length <= bytes.capacityBytes()) {
             bytes.encode(tag, content, row, 0);
         } else {
-            throw new IllegalArgumentException("overflow: an entry is no row of " + schema.name());
+            throw new IllegalArgumentException("overflow: an entry is not a valid row of " + schema.name());
         }
         return row;
     }

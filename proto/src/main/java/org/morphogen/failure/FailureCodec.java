@@ -129,7 +129,7 @@ public final class FailureCodec {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 && (description.contains("deadline exceeded after")
                         || description.startsWith("ClientCall started after"))) {
-            return "there is no answer in time: the process hangs or is overloaded, or the network drops its packets";
+            return "the call timed out: the process is hung or overloaded, or the network is dropping packets";
         }
         if (status.getCause() instanceof UnknownHostException) {
             return description + ": this machine is offline, or the name is wrong";
@@ -144,7 +144,7 @@ public final class FailureCodec {
     private static String whyNoConnection(@Nullable Throwable cause) {
         String text = cause == null ? "" : String.valueOf(cause.getMessage());
         if (cause instanceof ConnectException && text.contains("refused")) {
-            return ", because nothing listens there";
+            return ", because nothing is listening there";
         }
         if (cause instanceof ClosedChannelException || text.contains("reset") || text.contains("Broken pipe")) {
             return ", because it was reset: the network is down, or the process has stopped";
@@ -152,7 +152,8 @@ public final class FailureCodec {
         if (cause instanceof SocketException || text.contains("timed out") || text.contains("unreachable")) {
             return ", because the host is unreachable. Check that this machine is online";
         }
-        return ". If something listens there, one side speaks TLS and the other does not, or it is another program";
+        return ". If something is listening there, one side speaks TLS and the other does not, or it is a"
+                + " different program";
     }
 
     private static FailureReason nearest(Status.Code code) {

@@ -9,16 +9,17 @@ import java.util.Optional;
  */
 public enum FailureReason {
     /** A DPF key that does not parse: unknown version, wrong length, impossible field. */
-    KEY_MALFORMED(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Send DPF keys as docs/protocol.md encodes them."),
+    KEY_MALFORMED(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Encode DPF keys as specified in docs/protocol.md."),
     /** A DPF key made for the other party. */
     KEY_OF_OTHER_PARTY(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Send each party the keys that were made for it."),
     /** A DPF key whose tree depth is not that of the table. */
     KEY_DEPTH_WRONG(
-            Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Make keys for the rows per way that the manifest states."),
+            Status.Code.INVALID_ARGUMENT, AskNext.NONE,
+                    "Generate keys for the number of rows per way in the manifest."),
     /** A request that violates the protocol in another way; the message names the field. */
-    REQUEST_INVALID(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Correct what the message names."),
+    REQUEST_INVALID(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Correct the request and try again."),
     /** More keys, ranges or bytes in one request than the server accepts. */
-    REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Split the batch; the facts state the limit."),
+    REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Split the batch; the error's facts give the limit."),
     /** A table that the generation does not have. */
     TABLE_UNKNOWN(Status.Code.NOT_FOUND, AskNext.NONE, "Ask for a table that the manifest lists."),
     /** A way outside the table's ways. */
@@ -32,7 +33,7 @@ public enum FailureReason {
     GENERATION_UNKNOWN(
             Status.Code.FAILED_PRECONDITION,
             AskNext.ANOTHER_REPLICA,
-            "Read the cluster view again; the facts name what is served."),
+            "Read the cluster view again; the error's facts show what is served."),
     /** An epoch outside the window. */
     EPOCH_OUTSIDE_WINDOW(
             Status.Code.OUT_OF_RANGE,
@@ -45,21 +46,22 @@ public enum FailureReason {
             "Read the cluster view again and ask for an epoch that it lists."),
     /** A delta or a rewind that does not fit the node's current epoch. */
     EPOCH_MISMATCH(
-            Status.Code.FAILED_PRECONDITION, AskNext.NONE, "Continue from the node's head, which the facts state."),
+            Status.Code.FAILED_PRECONDITION, AskNext.NONE,
+                    "Continue from the node's head, given in the error's facts."),
     /** The server has as much work as it accepts. */
-    BUSY(Status.Code.RESOURCE_EXHAUSTED, AskNext.ANOTHER_PROCESS, "Wait and ask again, or ask another replica."),
+    BUSY(Status.Code.RESOURCE_EXHAUSTED, AskNext.ANOTHER_PROCESS, "Retry later, or try another replica."),
     /** The deadline passed before the answer was ready. */
     DEADLINE_PASSED(
             Status.Code.DEADLINE_EXCEEDED,
             AskNext.ANOTHER_PROCESS,
-            "Ask with a longer deadline, or when the party is less loaded."),
+            "Retry with a longer deadline, or when the party is less busy."),
     /** The client cancelled the query. */
     QUERY_CANCELLED(Status.Code.CANCELLED, AskNext.NONE, "Send the query again if you still need the answer."),
     /** No replica of some shard, or no coordinator, could be reached. */
     UNAVAILABLE(
             Status.Code.UNAVAILABLE,
             AskNext.ANOTHER_PROCESS,
-            "Check that the party's processes run and can be reached; then ask again."),
+            "Check that the party's processes are running and reachable, then try again."),
     /** The server has nothing to serve yet, or its scan engine has failed. */
     NOT_SERVING(
             Status.Code.UNAVAILABLE,
@@ -70,32 +72,33 @@ public enum FailureReason {
     PARTIES_DISAGREE(
             Status.Code.FAILED_PRECONDITION,
             AskNext.NONE,
-            "Ask again in a minute: after a reorg, one party may be ahead for a moment. If it lasts, trust"
+            "Try again in a minute: after a reorg, one party may briefly be ahead. If this persists, trust"
                     + " neither party and inform both operators, who must publish the same snapshot."),
     /** One party is so far behind that the other party's window no longer includes any block that it has. */
     PARTY_LAGS(
             Status.Code.UNAVAILABLE,
             AskNext.NONE,
-            "Ask again later. If it lasts, inform the operator of the party that the facts name."),
+            "Try again later. If this persists, inform the operator of the lagging party."),
     /** A party's answer or view contradicts what it published or what the protocol allows. */
     PARTY_MISBEHAVES(Status.Code.DATA_LOSS, AskNext.NONE, "Do not trust this party's answers; inform its operator."),
     /** A Merkle proof that does not lead from the block's state root to the answer. */
     PROOF_INVALID(
             Status.Code.DATA_LOSS,
             AskNext.NONE,
-            "Do not use the answer: one of the parties lies or is damaged. Inform their operators."),
+            "Do not use the answer: one of the parties is dishonest or has corrupt data. Inform their operators."),
     /** A round that the party does not have. */
     ROUND_UNKNOWN(Status.Code.NOT_FOUND, AskNext.ANOTHER_REPLICA, "Start the round; it may have ended."),
     /** A round whose name stands for another round, or a publisher who has published something else. */
     ROUND_DIFFERS(
-            Status.Code.ALREADY_EXISTS, AskNext.NONE, "Use a new name for each round, and publish once in a round."),
+            Status.Code.ALREADY_EXISTS, AskNext.NONE,
+                    "Use a new name for each round, and publish only once per round."),
     /** A publication for a round that no longer waits for that publisher. */
     ROUND_FINISHED(Status.Code.FAILED_PRECONDITION, AskNext.NONE, "Publish in the next round."),
     /** A control call from a coordinator that no longer leads. */
     STALE_TERM(
             Status.Code.FAILED_PRECONDITION,
             AskNext.ANOTHER_COORDINATOR,
-            "Stop: another coordinator leads now; the facts state its term."),
+            "Stop: another coordinator is now the leader; the error's facts give its term."),
     /** A command from another cluster than the one whose rows the node holds. */
     OTHER_CLUSTER(
             Status.Code.FAILED_PRECONDITION,
@@ -111,12 +114,12 @@ public enum FailureReason {
     NOT_LEADER(
             Status.Code.FAILED_PRECONDITION,
             AskNext.ANOTHER_COORDINATOR,
-            "Ask the leader; the facts name its endpoint if there is one."),
+            "Ask the leader; the error's facts give its endpoint if there is one."),
     /** A call that the caller has no permission for. */
     NOT_ALLOWED(
             Status.Code.PERMISSION_DENIED,
             AskNext.NONE,
-            "Call with what the message asks for; 'Who may do what' in docs/operating/cluster.md has the roles."),
+            "Use the required credentials; for the roles, see 'Who may do what' in docs/operating/cluster.md."),
     /** A snapshot or snapshot file that does not exist. */
     SNAPSHOT_UNKNOWN(
             Status.Code.NOT_FOUND, AskNext.NONE, "Put the snapshot into the coordinator's snapshot directory."),
@@ -143,7 +146,7 @@ public enum FailureReason {
     RELEASE_TOO_OLD(
             Status.Code.UNIMPLEMENTED,
             AskNext.ANOTHER_PROCESS,
-            "Upgrade that process, or use the program of its release; 'morphogen admin nodes' shows versions.");
+            "Upgrade that process, or use the same release as it does; 'morphogen admin nodes' shows versions.");
 
     /** Other processes that may answer a request that one process has refused. */
     private enum AskNext {

@@ -6,7 +6,7 @@ import java.util.Locale;
 /** The checksum in the case of an address's letters (EIP-55). */
 public final class AddressChecksum {
     /** What to tell a person. It does not offer the fitting case, which would make the typo look right. */
-    public static final String MISFIT = "the checksum in its mixed case (EIP-55) does not fit; look for a typo";
+    public static final String MISFIT = "the checksum (EIP-55) does not match; check for a typo";
 
     private AddressChecksum() {}
 

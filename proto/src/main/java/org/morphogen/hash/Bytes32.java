@@ -35,7 +35,7 @@ public final class Bytes32 {
      */
     public static Bytes32 of(byte[] bytes) {
         if (bytes.length != LENGTH) {
-            throw new IllegalArgumentException("must be 32 bytes, are " + bytes.length);
+            throw new IllegalArgumentException("must be 32 bytes, not " + bytes.length);
         }
         return new Bytes32(bytes.clone());
     }

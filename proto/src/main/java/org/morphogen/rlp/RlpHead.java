@@ -43,7 +43,7 @@ record RlpHead(boolean isList, int bytes, int contentBytes) {
             return checked(new RlpHead(isList, 1 + lengthBytes, contentBytes), maxItemBytes);
         }
         if (first == SHORT_STRING + 1 && offset + 1 < end && (from[offset + 1] & 0xff) < SHORT_STRING) {
-            throw new RlpException("a byte that stands for itself has a head");
+            throw new RlpException("a single byte below 0x80 has a length prefix");
         }
         return checked(new RlpHead(isList, 1, length), maxItemBytes);
     }
@@ -63,7 +63,7 @@ record RlpHead(boolean isList, int bytes, int contentBytes) {
             }
         }
         if (length <= LONGEST_SHORT) {
-            throw new RlpException("a short item has a long head");
+            throw new RlpException("a short item has a long-form length prefix");
         }
         return (int) length;
     }
@@ -76,6 +76,6 @@ record RlpHead(boolean isList, int bytes, int contentBytes) {
     }
 
     private static RlpException tooLong(int maxItemBytes) {
-        return new RlpException("an item is longer than the " + maxItemBytes + " bytes that are there for it");
+        return new RlpException("an item is longer than the " + maxItemBytes + " bytes available");
     }
 }

@@ -90,7 +90,7 @@ public final class RlpReader {
         RlpHead head = head();
         if (head.isList() != isList) {
             throw new RlpException(
-                    isList ? "a string stands where a list must be" : "a list stands where a string must be");
+                    isList ? "expected a list, found a string" : "expected a string, found a list");
         }
         int content = next + head.bytes();
         next += head.itemBytes();

@@ -51,7 +51,7 @@ public final class FileParts implements Iterator<ByteString>, AutoCloseable {
     @Override
     public ByteString next() {
         if (next.isEmpty()) {
-            throw new NoSuchElementException("the file has ended");
+            throw new NoSuchElementException("unexpected end of file");
         }
         ByteString part = next;
         next = read();

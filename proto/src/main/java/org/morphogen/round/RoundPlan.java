@@ -42,10 +42,10 @@ public record RoundPlan(List<String> publishers, int valueBytes, Duration keep) 
         }
         publishers.forEach(publisher -> requireName("publishers", publisher));
         if (new HashSet<>(publishers).size() < publishers.size()) {
-            throw invalid("publishers: one is named twice");
+            throw invalid("publishers: a publisher is listed twice");
         }
         if (valueBytes < 0 || valueBytes > MAX_VALUE_BYTES) {
-            throw invalid("value bytes: must be 0 to " + MAX_VALUE_BYTES + ", are " + valueBytes);
+            throw invalid("value bytes: must be 0 to " + MAX_VALUE_BYTES + ", not " + valueBytes);
         }
         if (keep.isNegative() || keep.isZero() || keep.compareTo(LONGEST) > 0) {
             throw invalid("keep: a round is kept for up to " + LONGEST.toDays() + " days");
@@ -76,7 +76,7 @@ public record RoundPlan(List<String> publishers, int valueBytes, Duration keep) 
     public static void requireName(String what, String name) {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > MAX_NAME_BYTES || name.chars().anyMatch(Character::isISOControl)) {
-            throw invalid(what + ": a name has 1 to " + MAX_NAME_BYTES + " bytes and no control characters");
+            throw invalid(what + ": a name must have 1 to " + MAX_NAME_BYTES + " bytes and no control characters");
         }
     }
 

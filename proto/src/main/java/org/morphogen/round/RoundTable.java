@@ -72,7 +72,7 @@ public final class RoundTable {
                 return new RoundTable(records, shape, master, attempt, records.count() - distinct.length, solved.get());
             }
         }
-        throw FailureReason.INTERNAL.because("The round's table could not be made in " + MAX_ATTEMPTS + " attempts.");
+        throw FailureReason.INTERNAL.because("The round's table could not be built in " + MAX_ATTEMPTS + " attempts.");
     }
 
     /**

@@ -133,6 +133,6 @@ public record BinsN(int rowBytes) implements RowSchema {
         return items(row)
                 .filter(items -> !items.isEmpty())
                 .map(RowItems::new)
-                .orElseThrow(() -> RowFields.misbehaves("items", "are none that a row of " + name() + " can have"));
+                .orElseThrow(() -> RowFields.misbehaves("items", "are not valid for a row of " + name()));
     }
 }

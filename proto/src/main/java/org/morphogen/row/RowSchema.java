@@ -102,8 +102,8 @@ public sealed interface RowSchema permits Account32, BytesN, BinsN {
     private static RowSchema parseWithWidth(String name) {
         Matcher widened = RowFields.NAME_WITH_WIDTH.matcher(name);
         if (!widened.matches()) {
-            throw FailureReason.REQUEST_INVALID.because("schema: no such schema; there are account-32, bytes-N and"
-                    + " bins-N, N being 32 to 4096 in steps of 16");
+            throw FailureReason.REQUEST_INVALID.because("schema: no such schema; use account-32, bytes-N or bins-N,"
+                    + " where N is 32 to 4096 in steps of 16");
         }
         int rowBytes = Integer.parseInt(widened.group(2));
         return widened.group(1).equals("bins") ? new BinsN(rowBytes) : new BytesN(rowBytes);

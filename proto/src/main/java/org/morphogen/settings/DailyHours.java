@@ -15,7 +15,7 @@ public record DailyHours(LocalTime from, LocalTime to) {
     public DailyHours {
         if (from.equals(to)) {
             throw new IllegalArgumentException(
-                    "hours that begin when they end are none; leave the setting out for all day");
+                    "the start and end times must differ; omit the setting to allow the whole day");
         }
     }
 
@@ -33,7 +33,7 @@ public record DailyHours(LocalTime from, LocalTime to) {
     }
 
     private static String wrong(String text) {
-        return "'" + text + "' is not a time of the day such as 01:00-05:00";
+        return "'" + text + "' is not a time range such as 01:00-05:00";
     }
 
     /** Returns whether a moment lies in these hours. */

@@ -16,7 +16,7 @@ public final class NameSuggestion {
     public static String suggestion(String typed, Collection<String> known) {
         return of(typed, known)
                 .map(name -> "; did you mean '" + name + "'?")
-                .orElse("; known are " + String.join(", ", known));
+                .orElse("; expected one of " + String.join(", ", known));
     }
 
     /**

@@ -68,7 +68,7 @@ final class ScalarParser {
                 return finite(text);
             }
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a number that fits", e);
+            throw new IllegalArgumentException("'" + text + "' is not a valid number or is out of range", e);
         }
         throw new IllegalStateException("settings cannot hold a " + type);
     }
@@ -111,6 +111,6 @@ final class ScalarParser {
                 Arrays.stream(type.getEnumConstants())
                         .map(c -> ((Enum<?>) c).name().toLowerCase(Locale.ROOT))
                         .toList());
-        throw new IllegalArgumentException("'" + text + "' is none of " + all);
+        throw new IllegalArgumentException("'" + text + "' is not one of " + all);
     }
 }

@@ -76,7 +76,7 @@ public final class SettingsFile {
                 if (parser.isCurrentAlias()) {
                     throw FailureReason.SETTINGS_INVALID.because(file + ": '*" + parser.getText() + "' in line "
                             + parser.currentTokenLocation().getLineNr()
-                            + ": settings files have no aliases; write the value out.");
+                            + ": YAML aliases are not supported; write the value out.");
                 }
             }
         }

@@ -34,11 +34,11 @@ public final class TextFile {
             String text = charset.newDecoder().decode(bytes).toString();
             return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
         } catch (NoSuchFileException e) {
-            throw new IOException("it is not there", e);
+            throw new IOException("no such file", e);
         } catch (AccessDeniedException e) {
-            throw new IOException("this user may not read it", e);
+            throw new IOException("permission denied", e);
         } catch (CharacterCodingException e) {
-            throw new IOException("it is not text in UTF-8; save it as that", e);
+            throw new IOException("it is not UTF-8 text; save it as UTF-8", e);
         }
     }
 }

@@ -92,7 +92,7 @@ final class ValueReader {
             return text;
         }
         if (!text.equals("~") && !text.startsWith("~/")) {
-            throw new IllegalArgumentException("only ~/ stands for a home folder; write the path out");
+            throw new IllegalArgumentException("only ~/ expands to a home folder; write the path out");
         }
         if (!Path.of(home).isAbsolute()) {
             throw new IllegalArgumentException("this user has no home folder for ~; write the path out");

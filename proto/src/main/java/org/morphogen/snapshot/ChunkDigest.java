@@ -136,7 +136,7 @@ public final class ChunkDigest {
             while (done < count) {
                 int some = channel.read(buffer.clear().limit(Math.min(BUFFER_BYTES, count - done)), from + done);
                 if (some < 0) {
-                    throw new IOException("the file became shorter while it was read");
+                    throw new IOException("the file was truncated while being read");
                 }
                 part.update(buffer.flip());
                 done += some;

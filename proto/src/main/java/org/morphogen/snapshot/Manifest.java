@@ -78,7 +78,7 @@ public record Manifest(
             throw new IllegalArgumentException("renewAt: must be after block " + block.number() + ", is " + renewAt);
         }
         if (tables.isEmpty() || tables.size() > MAX_TABLES) {
-            throw new IllegalArgumentException("tables: must be 1 to " + MAX_TABLES + ", are " + tables.size());
+            throw new IllegalArgumentException("tables: must be 1 to " + MAX_TABLES + ", not " + tables.size());
         }
         if (overflow.isPresent() && saved.isEmpty()) {
             throw new IllegalArgumentException("overflow: only a snapshot that was saved from a running party has one");

@@ -67,7 +67,7 @@ public final class SnapshotDirectory {
         }
         ManifestFile first = ManifestFile.read(file);
         if (!first.digest().equals(manifest().saved().get().first())) {
-            throw invalid(Manifest.FIRST_FILE + " is not the one that the manifest names");
+            throw invalid(Manifest.FIRST_FILE + " does not match the manifest");
         }
         return first;
     }
@@ -123,7 +123,7 @@ public final class SnapshotDirectory {
                 throw invalid(file + " has " + Files.size(path) + " bytes, not " + bytes);
             }
             if (!digest.of(path).equals(stated)) {
-                throw invalid(file + " does not have the checksum that the manifest states");
+                throw invalid(file + " does not match the checksum in the manifest");
             }
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED

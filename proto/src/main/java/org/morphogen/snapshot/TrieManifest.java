@@ -30,7 +30,7 @@ public record TrieManifest(
     public TrieManifest {
         require(TableManifest.isName(name), "name: 1 to 32 lower-case letters, digits and dashes");
         require(LEAVES.contains(leaves), "leaves: '" + leaves + "' is neither account nor slot");
-        require(!branches.equals(groups), "groups: stand in the same table as the branches");
+        require(!branches.equals(groups), "groups: must not be in the same table as the branches");
         require(limit >= MIN_LIMIT, "limit: " + limit + " is below " + MIN_LIMIT);
         require(levels >= MIN_LEVELS && levels <= MAX_LEVELS, "levels: " + levels + " is not between 8 and 64");
     }

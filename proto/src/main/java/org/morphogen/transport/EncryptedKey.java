@@ -31,8 +31,8 @@ final class EncryptedKey {
             throw unusable(
                     setting,
                     file,
-                    "is encrypted. Write its pass phrase into a file that only this process's user can read, and name that"
-                            + " file in passphraseFile, beside privateKey");
+                    "is encrypted. Put its passphrase in a file that only this process's user can read, and set"
+                            + " passphraseFile, next to privateKey, to that file");
         }
         EncryptedPrivateKeyInfo key = parse(setting, file, encrypted);
         try {
@@ -45,7 +45,9 @@ final class EncryptedKey {
             return key.getKeySpec(cipher);
         } catch (GeneralSecurityException e) {
             throw unusable(
-                    setting, file, "does not open: its pass phrase is not the first line of " + passphraseFile.get());
+                    setting,
+                    file,
+                    "cannot be decrypted with the passphrase on the first line of " + passphraseFile.get());
         }
     }
 
@@ -56,7 +58,7 @@ final class EncryptedKey {
             throw unusable(
                     setting,
                     file,
-                    "is broken, or encrypted in a way that Java does not know. To encrypt it again:"
+                    "is corrupt, or uses encryption that Java does not support. To re-encrypt it:"
                             + " openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out " + file.getFileName());
         }
     }

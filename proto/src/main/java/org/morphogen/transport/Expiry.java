@@ -74,14 +74,17 @@ public final class Expiry {
             long days = Duration.between(now, end.at()).toDays();
             if (end.at().isAfter(now)) {
                 LOG.warn(
-                        "{}: {} ends in {} days, at {}. Replace the file; it is read at once",
+                        "{}: {} expires in {} days, at {}. Replace the file; it is reloaded automatically",
                         end.setting(),
                         file,
                         days,
                         end.at());
             } else {
                 LOG.error(
-                        "{}: {} has ended at {}. Replace the file; it is read at once", end.setting(), file, end.at());
+                        "{}: {} expired at {}. Replace the file; it is reloaded automatically",
+                        end.setting(),
+                        file,
+                        end.at());
             }
             return new End(end.setting(), end.validity(), today);
         });

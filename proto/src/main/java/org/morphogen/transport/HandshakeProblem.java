@@ -28,7 +28,7 @@ public final class HandshakeProblem {
     public HandshakeProblem(
             String trustedSetting, Optional<Path> trusted, String ownSetting, Optional<Path> certificate) {
         this.authorities = trusted.map(file -> "among those in " + file + " (" + trustedSetting + ")")
-                .orElse("known to Java, and " + trustedSetting + " names no other");
+                .orElse("known to Java, and " + trustedSetting + " is not set");
         this.own = certificate
                 .map(file -> "it does not accept the certificate of this process, " + file + " (" + ownSetting + ")")
                 .orElse("it asks for a certificate, and this process has none (" + ownSetting + ")");
@@ -49,18 +49,18 @@ public final class HandshakeProblem {
         String message = String.valueOf(cause.getMessage());
         return switch (cause) {
             case CertificateExpiredException ignored ->
-                Optional.of("its certificate has expired (" + message + "); renew the file that it is in, there");
+                Optional.of("its certificate has expired (" + message + "); renew it on that server");
             case CertificateNotYetValidException ignored ->
-                Optional.of("its certificate is not valid yet (" + message + "); compare the clocks");
+                Optional.of("its certificate is not valid yet (" + message + "); check the clocks on both machines");
             case CertPathBuilderException ignored -> Optional.of("the CA of its certificate is not " + authorities);
             case CertPathValidatorException ignored
             when message.contains("signature") ->
-                Optional.of("its certificate names a CA, but was signed by another of that name, which is not "
+                Optional.of("its certificate was signed by a CA that has a trusted CA's name but is not "
                         + authorities);
             case CertificateException ignored
             when message.startsWith("No ") || message.startsWith("Failed to verify") ->
                 Optional.of("its certificate is for another name or address (" + message
-                        + "); call it by a name that the certificate has, or give it one with this name");
+                        + "); connect using a name in the certificate, or reissue the certificate for this name");
             case SSLException ignored -> refusal(message);
             default -> Optional.empty();
         };

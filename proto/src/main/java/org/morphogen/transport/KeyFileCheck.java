@@ -19,7 +19,7 @@ final class KeyFileCheck {
     static void check(Path privateKey) {
         if (isPublic(privateKey) && WARNED.add(privateKey)) {
             LOG.warn(
-                    "tls.privateKey: every user of this machine can read {}, and so act as this process."
+                    "tls.privateKey: every user of this machine can read {} and impersonate this process."
                             + " Run: chmod o-rwx {}",
                     privateKey,
                     privateKey);

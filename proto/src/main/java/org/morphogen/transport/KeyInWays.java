@@ -34,7 +34,7 @@ public record KeyInWays(ByteString key, int ways) {
         ByteString key = ByteString.EMPTY;
         for (PlainEntry entry : entries) {
             if (Integer.compareUnsigned(entry.getShared(), key.size()) > 0) {
-                throw FailureReason.REQUEST_INVALID.because("shared: is more than the key before has.");
+                throw FailureReason.REQUEST_INVALID.because("shared: exceeds the length of the previous key.");
             }
             key = key.substring(0, entry.getShared()).concat(entry.getSuffix());
             if (key.isEmpty() || key.size() > BytesN.MAX_KEY_BYTES) {

@@ -88,7 +88,7 @@ final class NettyChannels implements ChannelFactory {
                     .orElseGet(() -> NettyChannelBuilder.forAddress(to.host(), to.port()));
         } catch (IllegalArgumentException e) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(to + " cannot be connected to: it is not a host name or address.")
+                    .because(to + " is not a host name or address.")
                     .with("endpoint", to.toString())
                     .causedBy(e);
         }

@@ -140,7 +140,7 @@ public final class PartyHeader {
     private static MorphogenException wrongParty(String expected, @Nullable String found) {
         String shown = found == null ? "none" : found.matches("[01]") ? found : "something else";
         return FailureReason.PARTY_MISBEHAVES
-                .because("this server should be of party " + expected + " and states " + shown
+                .because("this server should belong to party " + expected + " but reports " + shown
                         + "; no query was sent to it. One process must not serve both parties: check the endpoints.")
                 .with("expected", expected)
                 .with("found", shown);

@@ -48,7 +48,7 @@ public final class PemFiles {
         byte[] bytes = read(setting, file);
         String text = COMMENT.matcher(text(bytes)).replaceAll("");
         if (text.contains("PRIVATE KEY") && !text.contains("BEGIN CERTIFICATE")) {
-            throw unusable(setting, file, "has a private key where a certificate belongs");
+            throw unusable(setting, file, "contains a private key instead of a certificate");
         }
         try {
             List<X509Certificate> certificates = CertificateFactory.getInstance("X.509")
@@ -61,7 +61,7 @@ public final class PemFiles {
                 return certificates;
             }
         } catch (GeneralSecurityException e) {
-            throw unusable(setting, file, "has no certificate in PEM form, or a broken one: " + e.getMessage());
+            throw unusable(setting, file, "has no certificate in PEM form, or a corrupt one: " + e.getMessage());
         }
         throw unusable(setting, file, "has no certificate in PEM form");
     }
@@ -87,7 +87,7 @@ public final class PemFiles {
     }
 
     private static MorphogenException damaged(String setting, Path file) {
-        return unusable(setting, file, "is cut short or broken after a line with BEGIN. Copy it again");
+        return unusable(setting, file, "is truncated or corrupt after a BEGIN line. Copy it again");
     }
 
     /** Decodes UTF-8, or the UTF-16 that PowerShell writes. Comments may be in any encoding, so nothing is refused. */
@@ -116,9 +116,10 @@ public final class PemFiles {
                     setting,
                     file,
                     text.contains("DEK-Info:")
-                            ? "is encrypted in OpenSSL's old way. To encrypt it again:"
+                            ? "uses OpenSSL's legacy encryption. To re-encrypt it:"
                                     + " openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out " + file.getFileName()
-                            : "has no whole private key in PEM form (PKCS#8, PKCS#1 or SEC 1). To convert another key:"
+                            : "has no complete private key in PEM form (PKCS#8, PKCS#1 or SEC 1). To convert"
+                                    + " another key:"
                                     + " openssl pkcs8 -topk8 -nocrypt -in OLD -out " + file.getFileName());
         }
         byte[] encoded = decode(setting, file, pem.group(2));
@@ -135,7 +136,7 @@ public final class PemFiles {
             }
         } catch (GeneralSecurityException e) {
             // The exception may quote the key.
-            throw unusable(setting, file, "is broken, or not the key of " + certificateFile);
+            throw unusable(setting, file, "is corrupt, or not the key of " + certificateFile);
         }
         throw unusable(setting, file, "is not the key of " + certificateFile);
     }
@@ -185,7 +186,7 @@ public final class PemFiles {
                     file,
                     e instanceof AccessDeniedException
                             ? "belongs to another user; this process's user must be able to read it"
-                            : "cannot be read: " + (Files.exists(file) ? e.getMessage() : "it is not there"));
+                            : "cannot be read: " + (Files.exists(file) ? e.getMessage() : "no such file"));
         }
     }
 

@@ -98,7 +98,7 @@ public final class ReloadingFiles<T> {
             content = reader.get();
             read = now;
             broken = List.of();
-            LOG.info("Read {} again, since it has changed", files);
+            LOG.info("Reloaded {} after a change", files);
             whenChanged.run();
         } catch (RuntimeException e) {
             // Files are replaced one after the other, so the first failure may mean that the last one is still to come.
@@ -107,7 +107,7 @@ public final class ReloadingFiles<T> {
             if (again) {
                 reported = LocalDate.now(ZoneOffset.UTC);
                 LOG.error(
-                        "{} has changed and cannot be used; what it said before stays in force. {}", files, reason(e));
+                        "{} has changed and cannot be used; keeping the previous contents. {}", files, reason(e));
             }
         }
     }

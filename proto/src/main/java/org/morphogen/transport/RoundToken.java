@@ -61,8 +61,9 @@ public final class RoundToken {
                                 && reading.contains(call.getMethodDescriptor().getFullMethodName()))) {
                     throw FailureReason.NOT_ALLOWED.because(
                             isReader
-                                    ? "This token is for reading rounds alone."
-                                    : "Rounds of this party need its token for them. Ask its operator, and set roundToken.");
+                                    ? "This token only allows reading rounds."
+                                    : "This party requires a valid token for rounds. Ask its operator for one, and"
+                                            + " set roundToken.");
                 }
                 return next.startCall(call, headers);
             }

@@ -32,7 +32,7 @@ public record SocksProxy(Endpoint endpoint) {
 
     public SocksProxy {
         if (!endpoint.isLoopback() && IpLiteral.parse(endpoint.host()).isEmpty()) {
-            throw invalid("name the proxy by its IP address, since no host name is resolved without it");
+            throw invalid("specify the proxy by its IP address, since host names are resolved only through the proxy");
         }
         if (endpoint.port() == 0) {
             throw invalid(FORM);
@@ -43,10 +43,11 @@ public record SocksProxy(Endpoint endpoint) {
     public static SocksProxy parse(String text) {
         String url = text.strip().toLowerCase(Locale.ROOT).replaceFirst("/$", "");
         if (url.contains("@")) {
-            throw invalid("leave out user and password. Each peer gets random ones, by which Tor separates circuits");
+            throw invalid(
+                    "leave out user and password. Each peer gets random ones, which Tor uses to isolate circuits");
         }
         if (!url.startsWith(SCHEME)) {
-            throw invalid(FORM + ". The h says that the proxy resolves names");
+            throw invalid(FORM + ". The h means that the proxy resolves names");
         }
         Endpoint endpoint;
         try {
@@ -80,7 +81,7 @@ public record SocksProxy(Endpoint endpoint) {
         return chosenMethod() == BY_PASSWORD
                 ? Optional.empty()
                 : Optional.of(
-                        "The proxy " + this + " takes no SOCKS credentials, so both parties and the relay may"
+                        "The proxy " + this + " does not accept SOCKS credentials, so both parties and the relay may"
                                 + " share one Tor circuit and see the same exit. In Tor, remove PreferSOCKSNoAuth from SocksPort.");
     }
 
@@ -109,18 +110,18 @@ public record SocksProxy(Endpoint endpoint) {
     private MorphogenException unavailable(String why) {
         return FailureReason.UNAVAILABLE
                 .because("The proxy " + this + " " + why + ", and nothing is sent without it.")
-                .advising("Check that it runs at that port. Tor's is usually 9050, and Tor Browser's 9150.");
+                .advising("Check that it is running on that port. Tor's is usually 9050, and Tor Browser's 9150.");
     }
 
     /** Returns what to tell the user if the proxy takes no connection. */
     public String isAway() {
-        return "the proxy " + this + " cannot be reached, and nothing is sent without it. Check that it runs";
+        return "the proxy " + this + " cannot be reached, and nothing is sent without it. Check that it is running";
     }
 
     /** Returns what to tell the user if the proxy has not connected to a peer. */
     public String didNotConnect(Endpoint peer) {
         return "the proxy " + this + " did not connect to it. Check that it speaks SOCKS5 without a password, and "
-                + (peer.isLoopback() ? "note that Tor reaches no loopback address" : "that the address is right");
+                + (peer.isLoopback() ? "note that Tor cannot reach loopback addresses" : "that the address is right");
     }
 
     /** Returns the same, but names the proxy's reply if the SOCKS library's failure has one. */
@@ -131,7 +132,7 @@ public record SocksProxy(Endpoint endpoint) {
         }
         int code = Integer.parseInt(reply.group(1)) & 0xff;
         return "the proxy " + this + " did not connect to it (SOCKS reply " + code + "): " + meaning(code)
-                + (peer.isLoopback() ? ". Note that Tor reaches no loopback address" : "");
+                + (peer.isLoopback() ? ". Note that Tor cannot reach loopback addresses" : "");
     }
 
     /** The codes up to 8 are those of RFC 1928, section 6. Tor sends the others with ExtendedErrors. */
@@ -140,14 +141,14 @@ public record SocksProxy(Endpoint endpoint) {
             case 1 -> "it reports a general failure. Try again, and see its log";
             case 2 -> "its rules or the exit policy forbid the address. Use port 443, or an onion service";
             case 3 -> "the network is unreachable. Check that this machine is online";
-            case 4 -> "the host is unreachable. Try again; if it lasts, check the address";
+            case 4 -> "the host is unreachable. Try again; if this persists, check the address";
             case 5 -> "the host refused the connection. Check the port";
             case 6, 0xf7 -> "the attempt timed out. Try again";
             case 7, 8 -> "it does not support this command or kind of address. Use Tor's SocksPort";
             case 0xf0 -> "there is no such onion service, or it is offline. Check the address";
             case 0xf1 -> "the onion service's descriptor is invalid. Inform its operator";
             case 0xf2, 0xf3 -> "the onion service did not answer. Try again";
-            case 0xf4, 0xf5 -> "the onion service wants a valid client key. Ask its operator for one";
+            case 0xf4, 0xf5 -> "the onion service requires a valid client key. Ask its operator for one";
             case 0xf6 -> "the onion address is malformed. Check it for a typo";
             default -> "the reply is unknown. See the proxy's log";
         };

@@ -62,7 +62,7 @@ public final class SslContexts {
             return builder.build();
         } catch (SSLException | IllegalArgumentException e) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("tls: the PEM files do not make a TLS identity: " + e.getMessage() + ".")
+                    .because("tls: the PEM files do not form a valid TLS identity: " + e.getMessage() + ".")
                     .causedBy(e);
         }
     }

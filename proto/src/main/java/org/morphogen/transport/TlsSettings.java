@@ -20,19 +20,20 @@ public record TlsSettings(
 
         @Setting("Private key of the certificate, PEM.") Optional<Path> privateKey,
 
-        @Setting("File with the pass phrase of the private key, if that is encrypted.")
+        @Setting("File with the passphrase for the private key, if it is encrypted.")
         Optional<Path> passphraseFile,
 
-        @Setting("Certificates that sign those of the servers that this process calls, PEM.")
+        @Setting("CA certificates for verifying the servers that this process connects to, PEM.")
         Optional<Path> trusted,
 
         @Setting(
-                "Certificates that sign those of the party's processes and administrators, who may command this process as"
+                "CA certificates for verifying the party's processes and administrators, who may control"
+                        + " this process as"
                         + " their role allows, PEM. Never a public CA.")
         Optional<Path> members,
 
         @Setting(
-                value = "Call others with TLS although no file is set, and trust what Java trusts.",
+                value = "Connect with TLS even if no file is set, using Java's default trust store.",
                 byDefault = "false")
         boolean publicTrust) {
 
@@ -46,18 +47,18 @@ public record TlsSettings(
 
     public TlsSettings {
         if (publicTrust && trusted.isPresent()) {
-            throw new IllegalArgumentException("publicTrust and trusted exclude each other; set one");
+            throw new IllegalArgumentException("publicTrust and trusted are mutually exclusive; set only one");
         }
         if (members.isPresent() && certificate.isEmpty()) {
             throw new IllegalArgumentException(
-                    "members: needs certificate and privateKey too; without them, everybody on this"
-                            + " machine may command the process");
+                    "members: needs certificate and privateKey too; without them, anyone on this machine can"
+                            + " control the process");
         }
         if (certificate.isPresent() != privateKey.isPresent()) {
             throw new IllegalArgumentException("certificate and privateKey go together; set both or neither");
         }
         if (passphraseFile.isPresent() && privateKey.isEmpty()) {
-            throw new IllegalArgumentException("passphraseFile: needs privateKey, the key that it opens");
+            throw new IllegalArgumentException("passphraseFile: needs privateKey, the key that it decrypts");
         }
     }
 

@@ -12,15 +12,15 @@ import org.morphogen.settings.Setting;
  * @param token what the party has given to this client
  */
 public record TrustSettings(
-        @Setting("Certificates that sign those of the party's servers, PEM.")
+        @Setting("CA certificates for verifying the party's servers, PEM.")
         Optional<Path> trusted,
 
         @Setting(
-                value = "The party's servers have certificates of a public CA: trust what Java trusts.",
+                value = "Use Java's default trust store, for a party with certificates from a public CA.",
                 byDefault = "false")
         boolean publicTrust,
 
-        @Setting(value = "Token that the party has given to this client, if it answers only some.", secret = true)
+        @Setting(value = "Access token for this client, if the party requires one.", secret = true)
         Optional<String> token) {
 
     /** Plain text, which is allowed only on loopback. */
@@ -28,7 +28,7 @@ public record TrustSettings(
 
     public TrustSettings {
         if (publicTrust && trusted.isPresent()) {
-            throw new IllegalArgumentException("publicTrust and trusted exclude each other; set one");
+            throw new IllegalArgumentException("publicTrust and trusted are mutually exclusive; set only one");
         }
     }
 

@@ -71,7 +71,7 @@ public record AccountLeaf(long nonce, BigInteger balance, Bytes32 storageRoot, B
             return usual;
         }
         if (item.length != Bytes32.LENGTH || (stored && Bytes32.of(item).equals(usual))) {
-            throw new RlpException("an account has a hash that is none, or that must be left out");
+            throw new RlpException("an account has a malformed hash, or one that must be omitted");
         }
         return Bytes32.of(item);
     }

@@ -31,7 +31,8 @@ public record Branch(long weight, Nibbles skipped, List<NodeReference> children)
         children = List.copyOf(children);
         if (skipped.length() > MAX_SKIPPED) {
             throw FailureReason.REQUEST_INVALID.because("Keys of leaves share " + skipped.length()
-                    + " nibbles below a branch, which no two hashes do. Check that the leaves' keys are hashes.");
+                    + " nibbles below a branch, which is implausible for hashes. Check that the leaves' keys"
+                    + " are hashes.");
         }
     }
 

@@ -147,7 +147,7 @@ public record ChangeList(Bytes32 blockHash, SortedMap<Key, Optional<Account>> ac
         boolean hasOtherStorage =
                 storageRoot.filter(root -> !root.equals(AccountLeaf.EMPTY_ROOT)).isPresent();
         if (slots.isEmpty() == hasOtherStorage) {
-            throw new RlpException("a change list's slots do not fit their storage root");
+            throw new RlpException("a change list's slots are inconsistent with their storage root");
         }
         return new Account(
                 nonce, balance, storageRoot, codeHash, slots.isEmpty() ? Collections.emptySortedMap() : slots);
@@ -157,7 +157,7 @@ public record ChangeList(Bytes32 blockHash, SortedMap<Key, Optional<Account>> ac
         Key key = new Key(reader.string());
         if (key.bytes.length != Key.BYTES
                 || (!earlier.isEmpty() && earlier.lastKey().compareTo(key) >= 0)) {
-            throw new RlpException("a change list's keys must have " + Key.BYTES + " bytes, and ascend");
+            throw new RlpException("a change list's keys must have " + Key.BYTES + " bytes and be in ascending order");
         }
         return key;
     }

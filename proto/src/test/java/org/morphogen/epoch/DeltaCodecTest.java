@@ -74,7 +74,7 @@ class DeltaCodecTest {
         Delta other = Delta.of(header, OverflowChange.NONE, List.of(Entries.piece(ONE, 5), Entries.piece(TWO, 0, 255)));
         assertThatThrownBy(() -> other.check(MANIFEST, Set.of())).hasMessageContaining("digest");
         Delta more = Delta.of(header, OverflowChange.NONE, List.of(Entries.piece(new ChunkId("accounts", 1, 0), 5)));
-        assertThatThrownBy(() -> more.check(MANIFEST, Set.of())).hasMessageContaining("states none");
+        assertThatThrownBy(() -> more.check(MANIFEST, Set.of())).hasMessageContaining("lists no piece");
         List<DeltaPiece> twice = List.of(Entries.piece(ONE, 1), Entries.piece(ONE, 2));
         assertThatThrownBy(() -> Delta.of(header, OverflowChange.NONE, twice)).hasMessageContaining("twice");
     }
@@ -91,7 +91,7 @@ class DeltaCodecTest {
     void whatEntersTheOverflowMustFitItsTable() {
         refusesEntering(new OverflowEntry("blobs", 0, 1, new byte[18]), "no table blobs");
         refusesEntering(new OverflowEntry("accounts", 384, 1, new byte[18]), "past the end");
-        refusesEntering(new OverflowEntry("accounts", 0, 1, new byte[17]), "no row of account-32");
+        refusesEntering(new OverflowEntry("accounts", 0, 1, new byte[17]), "not a valid row of account-32");
     }
 
     private static void refusesEntering(OverflowEntry entry, String why) {

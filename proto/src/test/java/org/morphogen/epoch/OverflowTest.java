@@ -101,7 +101,7 @@ class OverflowTest {
         }
         assertThat(OverflowChange.between(list(entry(1)), list(entry(1)))).isEqualTo(OverflowChange.NONE);
         OverflowChange gone = new OverflowChange(List.of(entry(2)), List.of());
-        assertThatThrownBy(() -> gone.applyTo(list(entry(1)))).hasMessageContaining("lacks an entry");
+        assertThatThrownBy(() -> gone.applyTo(list(entry(1)))).hasMessageContaining("to be removed is missing");
     }
 
     @Test

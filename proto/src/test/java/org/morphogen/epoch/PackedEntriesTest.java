@@ -71,12 +71,12 @@ class PackedEntriesTest {
         assertThat(read("00000005 0002 0000 0001 ff 0009 0001 ff").count()).isEqualTo(1);
         assertThat(read("00000005 0001 0000 0009 ff00000000000000ff").count()).isEqualTo(1);
 
-        assertRefused("whole", "");
-        assertRefused("whole", "00000005 00");
-        assertRefused("whole", "00000005 0001 0000");
-        assertRefused("whole", "00000005 0001 0000 0002 ff");
-        assertRefused("whole", "00000005 0002 0000 0001 ff");
-        assertRefused("whole", "00000005 0001 0000 0001 ff ff");
+        assertRefused("truncated entry", "");
+        assertRefused("truncated entry", "00000005 00");
+        assertRefused("truncated entry", "00000005 0001 0000");
+        assertRefused("truncated entry", "00000005 0001 0000 0002 ff");
+        assertRefused("truncated entry", "00000005 0002 0000 0001 ff");
+        assertRefused("truncated entry", "00000005 0001 0000 0001 ff ff");
         assertRefused("nothing", "00000005 0000");
         assertRefused("ascend", "00000005 0001 0000 0001 ff 00000005 0001 0000 0001 ff");
         assertRefused("ascend", "00000005 0001 0000 0001 ff 00000004 0001 0000 0001 ff");

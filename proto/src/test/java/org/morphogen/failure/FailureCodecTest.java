@@ -212,7 +212,7 @@ final class FailureCodecTest {
                 .asRuntimeException();
 
         assertThat(FailureCodec.fromStatus("Coordinator c", thrown).getMessage())
-                .contains("nothing listens there")
+                .contains("nothing is listening there")
                 .doesNotContain("TLS");
     }
 }

@@ -46,9 +46,9 @@ class RlpTest {
 
     @ParameterizedTest
     @CsvSource({
-        "8100, a byte that stands for itself has a head",
-        "817f, a byte that stands for itself has a head",
-        "b80100, a short item has a long head",
+        "8100, a single byte below 0x80 has a length prefix",
+        "817f, a single byte below 0x80 has a length prefix",
+        "b80100, a short item has a long-form length prefix",
         "f800, a length begins with a zero",
         "b90038, a length begins with a zero",
         "b9, a length is cut off",
@@ -72,8 +72,8 @@ class RlpTest {
 
     @Test
     void refusesAnotherKindAMissingItemAndBytesLeftOver() {
-        assertThatThrownBy(() -> new RlpReader(bytes("c0")).string()).hasMessageStartingWith("a list stands");
-        assertThatThrownBy(() -> new RlpReader(bytes("80")).list()).hasMessageStartingWith("a string stands");
+        assertThatThrownBy(() -> new RlpReader(bytes("c0")).string()).hasMessageStartingWith("expected a string");
+        assertThatThrownBy(() -> new RlpReader(bytes("80")).list()).hasMessageStartingWith("expected a list");
         assertThatThrownBy(() -> new RlpReader(new byte[0]).skip()).hasMessageStartingWith("an item is missing");
         assertThatThrownBy(() -> new RlpReader(bytes("80")).expectEnd()).hasMessageStartingWith("bytes are left");
     }

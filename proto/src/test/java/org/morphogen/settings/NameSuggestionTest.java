@@ -28,7 +28,7 @@ final class NameSuggestionTest {
     void listsAllNamesWhenNoneIsNear() {
         assertThat(NameSuggestion.of("snapshotFolder", KNOWN)).isEmpty();
         assertThat(NameSuggestion.suggestion("snapshotFolder", KNOWN))
-                .isEqualTo("; known are coordinators, lookupDeadline, maxAttempts, tls");
+                .isEqualTo("; expected one of coordinators, lookupDeadline, maxAttempts, tls");
     }
 
     @Test

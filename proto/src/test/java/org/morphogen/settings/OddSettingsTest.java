@@ -39,7 +39,7 @@ final class OddSettingsTest {
                     .append("*a%d, ".formatted(i - 1).repeat(9))
                     .append("x]\n");
         }
-        assertThat(refusal(bomb.toString())).contains("settings files have no aliases");
+        assertThat(refusal(bomb.toString())).contains("YAML aliases are not supported");
     }
 
     @Test

@@ -135,8 +135,8 @@ final class SettingsFileTest {
                 .contains("nane: unknown key; did you mean 'name'?")
                 .contains("name: is missing (Name of the node.)")
                 .contains("data: is missing")
-                .contains("port: 'seven' is not a number that fits")
-                .contains("engine: 'warp' is none of vector, scalar")
+                .contains("port: 'seven' is not a valid number or is out of range")
+                .contains("engine: 'warp' is not one of vector, scalar")
                 .contains("pause: '3 weeks' is not a duration")
                 .contains("on: 'yes please' is neither true nor false")
                 .contains("peers[0]: '127.0.0.1' is not host:port")
@@ -144,7 +144,7 @@ final class SettingsFileTest {
                 .contains("memory.limt: unknown key; did you mean 'limit'?")
                 .contains("memory.limit: '5 parsecs' is not a size")
                 .contains("spare: must hold keys and values")
-                .contains("zzzzzzzzzzzz: unknown key; known are name, data, port")
+                .contains("zzzzzzzzzzzz: unknown key; expected one of name, data, port")
                 .doesNotContain("peers[1]");
     }
 
@@ -154,8 +154,8 @@ final class SettingsFileTest {
             value = {
                 "port: [1]|port: must be a single value",
                 "port: {a: 1}|port: must be a single value",
-                "port: 2147483648|port: '2147483648' is not a number that fits",
-                "port: 1.5|port: '1.5' is not a number that fits",
+                "port: 2147483648|port: '2147483648' is not a valid number or is out of range",
+                "port: 1.5|port: '1.5' is not a valid number or is out of range",
                 "peers: 127.0.0.1:1|peers: must be a list",
                 "share: 1.5|share: at most 1",
                 "memory: []|memory: must hold keys and values",

@@ -25,7 +25,7 @@ class SocksProxyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "socks5://127.0.0.1:9050, The h says",
+        "socks5://127.0.0.1:9050, The h means",
         "127.0.0.1:9050, write socks5h://HOST:PORT",
         "socks5h://127.0.0.1, write socks5h://HOST:PORT",
         "socks5h://127.0.0.1:0, write socks5h://HOST:PORT",

@@ -120,7 +120,7 @@ final class ChangedCertificatesTest {
                 move(next.certificateFile(), members);
                 ReloadingFiles.checkAll();
                 assertThatThrownBy(() -> calls.readRows(ReadRowsRequest.getDefaultInstance()))
-                        .hasMessageContaining("does not count here");
+                        .hasMessageContaining("is not accepted here");
             } finally {
                 open.shutdownNow();
             }

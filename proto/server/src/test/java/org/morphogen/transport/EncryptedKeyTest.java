@@ -80,16 +80,16 @@ final class EncryptedKeyTest {
 
         assertThat(failure(() -> new EchoServer(plain)))
                 .hasMessageStartingWith("tls.privateKey: " + key + " is encrypted.")
-                .hasMessageContaining("name that file in passphraseFile");
+                .hasMessageContaining("set passphraseFile, next to privateKey, to that file");
         Files.writeString(passphraseFile, "wrong secret");
         assertThat(failure(() -> new EchoServer(settings)))
                 .hasMessageContaining(
-                        key + " does not open: its pass phrase is not the first line of " + passphraseFile)
+                        key + " cannot be decrypted with the passphrase on the first line of " + passphraseFile)
                 .hasMessageNotContaining("wrong secret")
                 .hasNoCause();
         Files.delete(passphraseFile);
         assertThat(failure(() -> new EchoServer(settings)))
-                .hasMessageContaining("tls.passphraseFile: " + passphraseFile + " cannot be read: it is not there");
+                .hasMessageContaining("tls.passphraseFile: " + passphraseFile + " cannot be read: no such file");
         assertThat(failure(() -> GrpcChannels.checkClient(settings))).hasMessageContaining("tls.passphraseFile");
     }
 
@@ -103,7 +103,7 @@ final class EncryptedKeyTest {
     @Test
     void saysHowToEncryptAKeyThatJavaCannotOpen() {
         assertThat(failure(() -> open("openssl-scrypt.key", "for tests")))
-                .hasMessageContaining("encrypted in a way that Java does not know")
+                .hasMessageContaining("uses encryption that Java does not support")
                 .hasMessageContaining("openssl pkcs8 -topk8 -v2 aes-256-cbc");
     }
 

@@ -57,13 +57,13 @@ final class PemFilesTest {
                         pem(keys("RSA", 1024).getPrivate()),
                         "not the key of",
                         key.substring(0, 60),
-                        "no whole private key",
+                        "no complete private key",
                         key.replaceFirst("\n", "\n="),
                         "Copy it again",
                         key.replaceFirst("\n", "\nDEK-Info: AES-128-CBC,00\n"),
-                        "OpenSSL's old way",
+                        "OpenSSL's legacy encryption",
                         key + certificate.substring(0, 60),
-                        "cut short")
+                        "truncated")
                 .forEach((rest, why) -> assertThatThrownBy(
                                 () -> read((certificate + rest).getBytes(StandardCharsets.UTF_8)))
                         .isInstanceOf(MorphogenException.class)

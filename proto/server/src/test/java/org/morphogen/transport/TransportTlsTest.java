@@ -66,7 +66,7 @@ final class TransportTlsTest {
     void aCertificateOfAnotherAuthorityMakesNoPartyMember() {
         assertThat(server.isMember(foreigner)).isFalse();
         assertThat(failure(FailureReason.NOT_ALLOWED, () -> server.callPartyOnly(foreigner, DATA)))
-                .hasMessageContaining("does not count here: it must be issued by a CA");
+                .hasMessageContaining("is not accepted here: it must be issued by a CA");
     }
 
     @Test
@@ -92,11 +92,11 @@ final class TransportTlsTest {
                 authority.issue("expired", "127.0.0.1", Instant.now().minus(1, ChronoUnit.DAYS));
 
         assertThat(failure(FailureReason.NOT_ALLOWED, () -> server.callPartyOnly(expired, DATA)))
-                .hasMessageContaining("The certificate OU=coordinator,CN=expired has expired at");
+                .hasMessageContaining("The certificate OU=coordinator,CN=expired expired at");
         try (EchoServer old = new EchoServer(expired)) {
             assertThat(failure(FailureReason.UNAVAILABLE, () -> old.callOpen(onlyTrusting)))
                     .hasMessageContaining("its certificate has expired")
-                    .hasMessageContaining("renew the file that it is in, there");
+                    .hasMessageContaining("renew it on that server");
         }
     }
 

@@ -17,9 +17,9 @@ public final class HttpFailures {
             case ReplyTooLargeException e -> String.valueOf(e.getMessage());
             case HttpTimeoutException e -> "no reply in time";
             case ConnectException e -> "no connection";
-            case SSLException e -> "the TLS handshake fails";
+            case SSLException e -> "the TLS handshake failed";
             case JacksonException e -> "the reply is not the expected JSON";
-            default -> "the connection has ended";
+            default -> "the connection was closed";
         };
     }
 }

@@ -69,15 +69,15 @@ final class NodeParser {
             return new Leaf(path, value);
         }
         Child below = child(items.getLast(), end);
-        require(!path.isEmpty() && end < KEY_NIBBLES, "an extension has no path, or too long a one");
-        require(below.exists(), "nothing is below an extension");
+        require(!path.isEmpty() && end < KEY_NIBBLES, "an extension's path is empty or too long");
+        require(below.exists(), "an extension has no child");
         return new Extension(path, below);
     }
 
     private static Child child(byte[] item, int depth) {
         RlpReader reader = new RlpReader(item);
         if (reader.nextIsList()) {
-            require(item.length < Bytes32.LENGTH, "a node stands within its parent though it is large");
+            require(item.length < Bytes32.LENGTH, "an embedded node is too large");
             return new Child(Optional.empty(), Optional.of(parse(item, depth)));
         }
         byte[] hash = reader.string();

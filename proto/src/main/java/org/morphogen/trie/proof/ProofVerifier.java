@@ -69,7 +69,8 @@ public final class ProofVerifier {
                 return Optional.empty();
             }
             TrieNode child = next.node().orElseGet(() -> listed(next.hash().orElseThrow()));
-            NodeParser.require(child instanceof Fork || !(node instanceof Extension), "no fork is below an extension");
+            NodeParser.require(child instanceof Fork || !(node instanceof Extension),
+                    "an extension's child is not a fork");
             node = child;
         }
     }
@@ -78,8 +79,8 @@ public final class ProofVerifier {
     private TrieNode listed(Bytes32 hash) {
         NodeParser.require(nodes.hasNext(), "a node is missing");
         byte[] node = nodes.next();
-        NodeParser.require(Keccak256.of(node).equals(hash), "a node has another hash than its parent says");
-        NodeParser.require(depth == 0 || node.length >= Bytes32.LENGTH, "a small node does not stand in its parent");
+        NodeParser.require(Keccak256.of(node).equals(hash), "a node does not match the hash in its parent");
+        NodeParser.require(depth == 0 || node.length >= Bytes32.LENGTH, "a small node is not embedded in its parent");
         return NodeParser.parse(node, depth);
     }
 

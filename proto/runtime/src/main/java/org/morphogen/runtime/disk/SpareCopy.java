@@ -33,7 +33,7 @@ public final class SpareCopy {
         try {
             if (copy.isPresent() && (own.isEmpty() || differInOneByte(own.get(), copy.get()))) {
                 DurableFile.write(file, copy.get());
-                LOG.warn("{} was damaged, and is restored from its copy. Check this machine's disk.", file);
+                LOG.warn("{} was damaged and has been restored from its copy. Check this machine's disk.", file);
             } else if (own.isPresent() && (copy.isEmpty() || !Arrays.equals(own.get(), copy.get()))) {
                 ChecksummedFile.write(copyOf(file), own.get());
             }

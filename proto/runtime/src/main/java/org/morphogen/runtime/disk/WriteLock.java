@@ -45,7 +45,7 @@ public final class WriteLock implements AutoCloseable {
             throw e;
         }
         channel.close();
-        throw FailureReason.CHANGE_IN_PROGRESS.because("out: another command is making " + target + ".");
+        throw FailureReason.CHANGE_IN_PROGRESS.because("out: another command is writing " + target + ".");
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class PeriodicTask implements AutoCloseable {
                 LOG.debug("Task {} was interrupted", thread.getName());
             } catch (RuntimeException e) {
                 if (!closed) {
-                    LOG.error("Task {} failed, and is tried again", thread.getName(), e);
+                    LOG.error("Task {} failed and will be retried", thread.getName(), e);
                 }
             }
         }
@@ -59,7 +59,7 @@ public final class PeriodicTask implements AutoCloseable {
         thread.interrupt();
         try {
             if (!thread.join(CLOSE_TIMEOUT)) {
-                LOG.warn("Task {} did not end in time", thread.getName());
+                LOG.warn("Task {} did not stop in time", thread.getName());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -115,7 +115,7 @@ public final class MonitoringServer implements AutoCloseable {
         String path = exchange.getRequestURI().getPath();
         Supplier<MonitoringPage> page = pages.get(path);
         if (page == null) {
-            return MonitoringPage.plain(NOT_FOUND, "There are " + String.join(", ", pages.keySet()) + ".\n");
+            return MonitoringPage.plain(NOT_FOUND, "Available pages: " + String.join(", ", pages.keySet()) + ".\n");
         }
         if (!exchange.getRequestMethod().equals("GET")) {
             return MonitoringPage.plain(METHOD_NOT_ALLOWED, "Only GET is supported.\n");
@@ -128,7 +128,7 @@ public final class MonitoringServer implements AutoCloseable {
             // Prevents DNS rebinding, by which another site could read these pages.
             return MonitoringPage.plain(
                     FORBIDDEN,
-                    "Call this machine localhost, by its address, or by its name in the setting advertise.\n");
+                    "Host not allowed. Use localhost, an IP address, or the name in the 'advertise' setting.\n");
         }
         try {
             return page.get();
@@ -136,7 +136,7 @@ public final class MonitoringServer implements AutoCloseable {
             return MonitoringPage.plain(UNAVAILABLE, e.explain() + "\n");
         } catch (RuntimeException e) {
             LOG.error("The page {} failed", path, e);
-            return MonitoringPage.plain(FAILED, "This page has failed; the process's log says why.\n");
+            return MonitoringPage.plain(FAILED, "Cannot render this page; see the process's log.\n");
         }
     }
 

@@ -30,10 +30,10 @@ import org.morphogen.transport.Validity;
 public final class ProcessMetrics {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final MultiGauge certificates = MultiGauge.builder("morphogen.certificate.days")
-            .description("Days until a file's first certificate ends; negative once it has.")
+            .description("Days until the earliest certificate expiry in a file; negative once expired.")
             .register(registry);
     private final MultiGauge warningPeriods = MultiGauge.builder("morphogen.certificate.warning.days")
-            .description("Days before its end by which a file's first certificate should have been renewed.")
+            .description("Days before expiry at which a file's earliest-expiring certificate is overdue for renewal.")
             .register(registry);
 
     /** Creates the metrics of a process that keeps its files in this folder. */
@@ -48,7 +48,7 @@ public final class ProcessMetrics {
         new DiskSpaceMetrics(folder.toFile()).bindTo(registry);
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             Gauge.builder("jvm.gc.seconds", collector, one -> one.getCollectionTime() / 1e3)
-                    .description("Seconds that this garbage collector has taken since the start.")
+                    .description("Seconds spent in this garbage collector since startup.")
                     .tag("gc", collector.getName())
                     .register(registry);
         }

@@ -45,7 +45,7 @@ public record CsvHeader(long line, String text, char delimiter, List<String> nam
     public static CsvHeader require(BufferedReader in, CsvColumns columns) throws IOException {
         return find(in, columns)
                 .orElseThrow(() -> new BadText(
-                        1, "is no header; one must name the columns " + String.join(", ", columns.required())));
+                        1, "expected a header with the columns " + String.join(", ", columns.required())));
     }
 
     /** Returns a column's place in a row, or -1. */
@@ -83,21 +83,21 @@ public record CsvHeader(long line, String text, char delimiter, List<String> nam
         for (String column : Stream.concat(columns.required().stream(), columns.optional().stream())
                 .toList()) {
             if (place(column) != names.lastIndexOf(FieldNames.normal(column))) {
-                throw new BadText(line, "header: " + column + " stands twice");
+                throw new BadText(line, "header: " + column + " appears twice");
             }
             for (String name : names) {
                 if (place(column) < 0 && FieldNames.resembles(name, column)) {
                     throw new BadText(
                             line,
-                            "header: '" + PrintableText.of(name) + "' would be skipped; call it " + column
-                                    + ", or something unlike that");
+                            "header: '" + PrintableText.of(name) + "' would be skipped; rename it to " + column
+                                    + " or to something clearly different");
                 }
             }
         }
         for (int i = 0; i < above.size(); i++) {
             if (isRow(cells(above.get(i), delimiter), columns)) {
                 throw new BadText(
-                        i + 1L, "looks like a row, but the header is in line " + line + "; move it down, or remove it");
+                        i + 1L, "looks like a row, but the header is on line " + line + "; move it down, or remove it");
             }
         }
     }

@@ -65,7 +65,7 @@ public final class CsvTable {
     }
 
     private BadText unclosed() {
-        return new BadText(line, "has a quote that is not closed, or text after a closing one");
+        return new BadText(line, "has a quote that is not closed, or text after a closing quote");
     }
 
     private boolean areBlankFrom(int first) {
@@ -86,7 +86,7 @@ public final class CsvTable {
     public Optional<String> misfit() {
         int width = header.names().size();
         return cells.size() < width || !areBlankFrom(width)
-                ? Optional.of("has " + cells.size() + " fields, not " + width + " as the header")
+                ? Optional.of("has " + cells.size() + " fields, but the header has " + width)
                 : Optional.empty();
     }
 

@@ -58,7 +58,7 @@ public final class TextReader extends Reader {
         in.reset();
         String hex = HexFormat.of().formatHex(first);
         if (hex.matches("(504b0304|d0cf11e0|1f8b).*")) {
-            throw new BadText(1, "begins a workbook or an archive, not text; save it as CSV");
+            throw new BadText(1, "looks like a workbook or an archive, not text; save it as CSV");
         }
         // Two characters must fit, since damaged UTF-8 may also begin with zeros.
         if (hex.matches("(?!0{8})((0000....){1,2}|..000000(....0000)?)")) {

@@ -67,20 +67,20 @@ class CsvTableTest {
     @Test
     void linesAreCountedAsAnEditorDoes() throws IOException {
         assertThat(rows("title\r\naddress,balance,note\r\n\r\n0xaa,1,\"two\r\nlines\"\r\n0xbb,2,000,x", UTF_8))
-                .containsExactly("0xaa=1", "6 has 4 fields, not 3 as the header");
+                .containsExactly("0xaa=1", "6 has 4 fields, but the header has 3");
     }
 
     @Test
     void whatCouldLoseDataIsRefused() {
         assertThatThrownBy(() -> rows("0xaa,1\n" + CLEAN, UTF_8)).hasMessageStartingWith("line 1: looks like a row");
-        assertThatThrownBy(() -> rows("address,balance,Nonces\n", UTF_8)).hasMessageContaining("call it nonce");
+        assertThatThrownBy(() -> rows("address,balance,Nonces\n", UTF_8)).hasMessageContaining("rename it to nonce");
         assertThatThrownBy(() -> rows(CLEAN + "\"0xcc,3\n0xdd,4\n", UTF_8))
                 .hasMessageStartingWith("line 4: has a quote that is not closed");
         assertThatThrownBy(() -> rows("address,balance,note\n0xaa,5,\"Bob\n0xbb,7,\"Al\"\n", UTF_8))
                 .hasMessageStartingWith("line 2: has a quote");
         assertThatThrownBy(() -> rows("address,balance\n0xaa,\"12\"34", UTF_8))
                 .hasMessageStartingWith("line 2: has a quote");
-        assertThatThrownBy(() -> rows("address,balance,nocne\n", UTF_8)).hasMessageContaining("call it nonce");
+        assertThatThrownBy(() -> rows("address,balance,nocne\n", UTF_8)).hasMessageContaining("rename it to nonce");
         assertThatThrownBy(() -> rows("PK\u0003\u0004", UTF_8)).hasMessageContaining("save it as CSV");
     }
 

@@ -41,7 +41,7 @@ public final class LookupVerdict {
         boolean rowsDiffer =
                 condition.getProblemsList().stream().anyMatch(problem -> problem.getKind() == Problem.Kind.ROWS_DIFFER);
         return tried(status)
-                + (condition.getFollowsNoChain() ? " This party follows no chain; set 'ethereumNode'." : "")
+                + (condition.getFollowsNoChain() ? " This party is not following a chain; set 'ethereumNode'." : "")
                 + (rowsDiffer ? " Some lookups fail, because rows differ." : "");
     }
 
@@ -55,7 +55,8 @@ public final class LookupVerdict {
                 + (condition.hasBlockAgeSeconds()
                         ? ", which is " + age(Duration.ofSeconds(condition.getBlockAgeSeconds())) + " old."
                         : ".");
-        String own = condition.hasProbes() ? probes.getOwnNotChecked() : "this coordinator's release makes no lookups";
+        String own = condition.hasProbes() ? probes.getOwnNotChecked() :
+                "this coordinator's release does not run test lookups";
         if (!own.isEmpty()) {
             boolean otherAnswers =
                     condition.hasProbes() && probes.getOtherNotChecked().isEmpty();

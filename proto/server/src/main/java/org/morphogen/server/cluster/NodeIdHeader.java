@@ -33,7 +33,7 @@ public final class NodeIdHeader {
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
                 if (headers.containsKey(HEADER) && !nodeId.equals(headers.get(HEADER))) {
-                    throw FailureReason.REQUEST_INVALID.because("This address leads to " + nodeId
+                    throw FailureReason.REQUEST_INVALID.because("This address belongs to " + nodeId
                             + ". Give each node its own clients.advertise and web.advertise.");
                 }
                 return next.startCall(call, headers);

@@ -58,7 +58,8 @@ record BoundedRequest<Q>(Optional<Q> message, Optional<MorphogenException> refus
             return new BoundedRequest<>(Optional.of(parse(parser, in, wireBytes)), Optional.empty(), wireBytes);
         } catch (IOException e) {
             return refused(
-                    FailureReason.REQUEST_INVALID.because("The message is not a request of this call."), wireBytes);
+                    FailureReason.REQUEST_INVALID.because("The message is not a valid request for this call."),
+                    wireBytes);
         }
     }
 

@@ -22,7 +22,7 @@ import org.morphogen.server.fairness.Peer;
  */
 public record Caller(Set<Role> roles, String name, String problem) {
     /** Anybody on this machine, who may do everything where plain text is spoken. */
-    public static final Caller LOCAL = new Caller(EnumSet.allOf(Role.class), "somebody on this machine", "");
+    public static final Caller LOCAL = new Caller(EnumSet.allOf(Role.class), "a local caller", "");
 
     /** Somebody without a certificate. */
     public static final Caller STRANGER = new Caller(Set.of(), "an unauthenticated caller", "");

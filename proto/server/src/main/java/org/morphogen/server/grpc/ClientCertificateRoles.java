@@ -40,8 +40,8 @@ final class ClientCertificateRoles {
         authorities.stream()
                 .filter(known::contains)
                 .forEach(authority -> LOG.warn(
-                        "tls.members: {} has {}, which Java trusts by default. If it gives certificates to others than your"
-                                + " party, they may be able to command this process: name a CA of your own",
+                        "tls.members: {} has {}, which Java trusts by default. If it issues certificates outside"
+                                + " your party, their holders may be able to control this process; use your own CA",
                         file,
                         authority.getSubjectX500Principal()));
     }
@@ -56,7 +56,7 @@ final class ClientCertificateRoles {
         X509Certificate certificate = chain.getFirst();
         String name = certificate.getSubjectX500Principal().getName();
         if (certificate.getNotAfter().toInstant().isBefore(Instant.now())) {
-            return stranger(name, "has expired at " + certificate.getNotAfter().toInstant());
+            return stranger(name, "expired at " + certificate.getNotAfter().toInstant());
         }
         if (authorities.isEmpty()) {
             return stranger(name, "cannot be checked here: the setting tls.members is missing");
@@ -70,7 +70,8 @@ final class ClientCertificateRoles {
         } catch (CertificateException e) {
             return stranger(
                     name,
-                    "does not count here: it must be issued by a CA in this process's setting tls.members, and valid for clients ("
+                    "is not accepted here: it must be issued by a CA in this process's setting tls.members and be"
+                            + " valid for client authentication ("
                             + e.getMessage() + ")");
         }
         Set<Role> roles = roles(name);

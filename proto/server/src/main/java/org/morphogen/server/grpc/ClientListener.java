@@ -95,7 +95,7 @@ public final class ClientListener {
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             if (!Caller.current().isMember()) {
                 throw FailureReason.NOT_ALLOWED.because("This port is for the party's own processes and administrators."
-                        + " Clients have another one; ask the operator for it.");
+                        + " Ask the operator for the client port.");
             }
             return next.startCall(call, headers);
         }

@@ -23,39 +23,40 @@ import org.morphogen.transport.TlsSettings;
  */
 public record ClientListenerSettings(
         @Setting(
-                "Address to listen on for clients, if 'clients' is set. The port of 'listen' is then for this party's processes and"
-                        + " administrators alone.")
+                "Address to listen on for clients, if 'clients' is set. The 'listen' port is then reserved for this"
+                        + " party's processes and administrators.")
         Endpoint listen,
 
         @Setting("Address at which clients reach this process, if it differs from clients.listen.")
         Optional<Endpoint> advertise,
 
-        @Setting("Certificate chain that clients see, PEM; usually of a public CA.")
+        @Setting("Certificate chain that clients see, PEM; usually from a public CA.")
         Optional<Path> certificate,
 
         @Setting("Private key of that certificate, PEM.") Optional<Path> privateKey,
 
-        @Setting("File with the pass phrase of that key, if it is encrypted.")
+        @Setting("File with the passphrase for that key, if it is encrypted.")
         Optional<Path> passphraseFile,
 
         @Setting(
-                "File with the clients that may ask: a line for each, with its name and its token. Each gets a fair share. None:"
-                        + " everybody may ask.")
+                "File of authorized clients, with one name and token per line. Each gets a fair share. If unset,"
+                        + " anyone may query.")
         Optional<Path> tokens,
 
         @Setting(
                 value =
-                        "Addresses or networks, such as 10.0.0.0/8, of proxies that name the client with the PROXY protocol."
-                                + " They must; others are not believed.",
+                        "Addresses or networks, such as 10.0.0.0/8, of proxies that identify the client with the"
+                                + " PROXY protocol. The header is required from these and trusted from no others.",
                 byDefault = "[]")
         List<String> proxies,
 
         @Setting(
-                "Bytes a second that this process sends to clients and browsers, who then take turns. Set it a little below"
-                        + " the process's part of your line. None: TCP divides the line among connections.")
+                "Maximum bytes per second sent to clients and browsers, shared fairly among them. Set it slightly"
+                        + " below this process's share of your bandwidth. If unset, TCP divides the bandwidth among"
+                        + " connections.")
         Optional<ByteSize> sendRate,
 
-        @Setting("Most bytes a second that one caller gets, over a minute; no limit if absent.")
+        @Setting("Maximum bytes per second sent to one caller, averaged over a minute; unlimited if unset.")
         Optional<ByteSize> callerSendRate) {
     private static final long MIN_RATE_BYTES = 64 << 10;
 
@@ -69,7 +70,7 @@ public record ClientListenerSettings(
         }
         if (advertise.isEmpty() && listen.isWildcard()) {
             throw new IllegalArgumentException(
-                    "advertise: must be set, since " + listen.host() + " is no address to call");
+                    "advertise: must be set, since " + listen.host() + " is a wildcard address");
         }
     }
 

@@ -162,9 +162,9 @@ public final class GrpcServers {
                 new ClientCertificateRoles(tls.members()).current());
         if (!self.isOneOf(role)) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "tls.certificate: " + certificate + ", of " + self.name() + ", "
+                    "tls.certificate: " + certificate + ", issued to " + self.name() + ", "
                             + (self.problem().isEmpty()
-                                    ? "names another role than " + role.name().toLowerCase(Locale.ROOT)
+                                    ? "does not have the role " + role.name().toLowerCase(Locale.ROOT)
                                     : self.problem())
                             + ".");
         }
@@ -186,8 +186,8 @@ public final class GrpcServers {
     private static void requireMembers(TlsSettings tls) {
         if (!tls.isEmpty() && tls.members().isEmpty()) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "tls.members: is missing, so nobody could command this process. Name the"
-                            + " CA of the party's own certificates.");
+                    "tls.members: is missing, so nobody could control this process. Set it to the CA that issues"
+                            + " the party's own certificates.");
         }
     }
 

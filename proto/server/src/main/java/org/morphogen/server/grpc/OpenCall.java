@@ -89,7 +89,7 @@ public final class OpenCall extends ServerStreamTracer {
 
     private void evict(Refusal refusal) {
         RefusalCounters.count(refusal);
-        reset("The server is full, and this client holds the most.");
+        reset("The server is at capacity, and this client is using the largest share.");
     }
 
     /** Sets what ends the call when a message outgrows {@link Limits#MAX_REQUEST_BYTES}. Without it, the call is reset. */
@@ -150,7 +150,7 @@ public final class OpenCall extends ServerStreamTracer {
     void endIfStalledSince(long nanos) {
         if (isStalledSince(nanos)) {
             RefusalCounters.count(Refusal.TIME);
-            reset("The client has neither read its answer nor completed its message for too long.");
+            reset("Timed out waiting for the client to read its response or finish its request.");
         }
     }
 

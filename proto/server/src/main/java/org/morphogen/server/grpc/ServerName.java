@@ -117,7 +117,7 @@ public final class ServerName implements ClientInterceptor {
         public void onHeaders(Metadata headers) {
             check();
             if (refused) {
-                call.cancel("the certificate has another name", null);
+                call.cancel("certificate name mismatch", null);
             } else {
                 super.onHeaders(headers);
             }
@@ -140,7 +140,7 @@ public final class ServerName implements ClientInterceptor {
             super.onClose(
                     refused
                             ? Status.UNAVAILABLE.withDescription(
-                                    "its certificate does not name it: it is that of " + shown.orElseThrow())
+                                    "its certificate does not name it: it was issued to " + shown.orElseThrow())
                             : status,
                     trailers);
         }

@@ -80,7 +80,7 @@ public final class Tokens implements ServerInterceptor {
                 .orElse(null);
         if (holder == null) {
             throw FailureReason.NOT_ALLOWED.because(
-                    "This party answers clients that have a token of it. Ask its operator for one, and set tls.token.");
+                    "This party requires a valid token. Ask its operator for one, and set tls.token.");
         }
         return Contexts.interceptCall(Peer.current().withToken(holder).in(Context.current()), call, headers, next);
     }

@@ -24,10 +24,10 @@ public final class ListenerMetrics {
                     .register(registry);
         }
         Gauge.builder("morphogen.connections.open", openConnections)
-                .description("Connections at all ports but that for monitoring.")
+                .description("Open connections on all ports except the monitoring port.")
                 .register(registry);
         Gauge.builder("morphogen.connections.limit", () -> limit)
-                .description("Connections that the process has heap and file descriptors for.")
+                .description("Maximum connections that the process's heap and file descriptors allow.")
                 .register(registry);
     }
 }

@@ -63,7 +63,7 @@ public final class PartEndpoint extends PartServiceGrpc.PartServiceImplBase {
     private void awaitTurn() {
         try {
             if (!turns.tryAcquire(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS)) {
-                throw FailureReason.BUSY.because("This process is sending as many parts of chunks as it may.");
+                throw FailureReason.BUSY.because("This process has reached its limit of concurrent chunk transfers.");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -103,7 +103,7 @@ final class SharedCall implements CallTransport {
     public void abort() {
         channel.eventLoop()
                 .execute(() -> fail(FailureReason.BUSY.because(
-                        "The server has dropped this call: it is full, or the client reads too slowly.")));
+                        "The server has dropped this call: it is at capacity, or the client is reading too slowly.")));
     }
 
     private Reply last(Optional<Failure> failure) {

@@ -89,7 +89,7 @@ final class SharedCalls implements WebConnection.Receiver {
 
     private void begin(SharedRequest request) {
         if (request.getCallId() <= lastId || open.size() >= Limits.MAX_CALLS_PER_CONNECTION) {
-            throw FailureReason.REQUEST_INVALID.because("Give calls rising ids, and keep at most "
+            throw FailureReason.REQUEST_INVALID.because("Use increasing call ids, and keep at most "
                     + Limits.MAX_CALLS_PER_CONNECTION + " open on a connection.");
         }
         lastId = request.getCallId();
@@ -104,7 +104,7 @@ final class SharedCalls implements WebConnection.Receiver {
             call.begin(calls.begin(channel, method, token, counted, call), request.getRequest());
         } else {
             call.fail(FailureReason.REQUEST_INVALID.because(
-                    "No such call can share this connection; docs/protocol.md lists them."));
+                    "This call is not available on a shared connection; see docs/protocol/services.md."));
         }
     }
 

@@ -87,16 +87,17 @@ final class WebHandshake extends ChannelInboundHandlerAdapter {
     private Optional<Refusal> refusal(FullHttpRequest request) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
         if (request.decoderResult().isFailure()) {
-            return Optional.of(new Refusal(HttpResponseStatus.BAD_REQUEST, "This is no request."));
+            return Optional.of(new Refusal(HttpResponseStatus.BAD_REQUEST, "Malformed HTTP request."));
         }
         if (!calls.has(method(request))) {
             return Optional.of(new Refusal(
-                    HttpResponseStatus.NOT_FOUND, "Browsers can make no such call here; docs/protocol.md lists them."));
+                    HttpResponseStatus.NOT_FOUND,
+                            "This call is not available to browsers here; see docs/protocol/services.md."));
         }
         if (!origin.isEmpty() && !origins.isEmpty() && !origins.contains(origin)) {
             return Optional.of(new Refusal(
                     HttpResponseStatus.FORBIDDEN,
-                    "This party answers the pages of some sites only; ask its operator."));
+                    "This party does not allow requests from this origin; ask its operator."));
         }
         if (!VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))
                 || !offered(request).contains(SUBPROTOCOL)) {

@@ -84,7 +84,7 @@ final class WebSocketFrameDecoder extends ByteToMessageDecoder {
                 || (second & MASKED) == 0
                 || remaining < 0
                 || (isControl && (remaining > MAX_CONTROL_BYTES || !endsMessage))) {
-            throw new CorruptedFrameException("no frame of a browser without extensions");
+            throw new CorruptedFrameException("invalid or unsupported WebSocket frame");
         }
         return true;
     }

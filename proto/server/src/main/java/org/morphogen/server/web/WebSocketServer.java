@@ -152,8 +152,8 @@ public final class WebSocketServer {
         if (identity.isEmpty() && !listen.isLoopback()) {
             throw FailureReason.SETTINGS_INVALID
                     .because(
-                            "web.listen: " + listen + " is not a loopback address, and browsers need a certificate of a"
-                                    + " public CA there: set clients.certificate, or use 127.0.0.1.")
+                            "web.listen: " + listen + " is not a loopback address, and browsers need a certificate"
+                                    + " from a public CA there: set clients.certificate, or use 127.0.0.1.")
                     .with("endpoint", listen.toString());
         }
         return identity.map(own -> SslContexts.withoutSessions(SslContextBuilder.forServer(own)));

@@ -17,21 +17,22 @@ import org.morphogen.transport.Endpoint;
  */
 public record WebSocketSettings(
         @Setting(
-                "Address to listen on for browsers, if 'web' is set. Certificate, tokens and rates are those of 'clients'.")
+                "Address to listen on for browsers, if 'web' is set. Uses the certificate, tokens and rates"
+                        + " from 'clients'.")
         Endpoint listen,
 
         @Setting("Address at which browsers reach this process, if it differs from web.listen.")
         Optional<Endpoint> advertise,
 
         @Setting(
-                value = "Sites whose pages may ask, such as https://wallet.example; none named: all may.",
+                value = "Allowed origins, such as https://wallet.example. If empty, all origins are allowed.",
                 byDefault = "[]")
         List<String> origins,
 
         @Setting(
                 value =
-                        "Addresses or networks, such as 10.0.0.0/8, of proxies that name the client with the PROXY protocol."
-                                + " They must; others are not believed.",
+                        "Addresses or networks, such as 10.0.0.0/8, of proxies that identify the client with the"
+                                + " PROXY protocol. The header is required from these and trusted from no others.",
                 byDefault = "[]")
         List<String> proxies) {
 
@@ -43,7 +44,7 @@ public record WebSocketSettings(
         var _ = new TrustedProxies(proxies);
         if (advertise.isEmpty() && listen.isWildcard()) {
             throw new IllegalArgumentException(
-                    "advertise: must be set, since " + listen.host() + " is no address to call");
+                    "advertise: must be set, since " + listen.host() + " is a wildcard address");
         }
         origins.stream().filter(origin -> !origin.matches(ORIGIN)).findFirst().ifPresent(wrong -> {
             throw new IllegalArgumentException(

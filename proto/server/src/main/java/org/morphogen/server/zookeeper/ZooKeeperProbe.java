@@ -34,7 +34,7 @@ final class ZooKeeperProbe {
     /** For a server to refuse this process's certificate, which it does after the handshake. */
     private static final int REFUSAL_MILLIS = 5_000;
 
-    private static final String UNKNOWN_HOST = "this machine knows no host of that name";
+    private static final String UNKNOWN_HOST = "its host name cannot be resolved";
     private static final String NO_TLS = "it speaks plain text, as 'morphogen zookeeper' does; remove"
             + " zookeeper.keyStore and zookeeper.trustStore, or name the server's secureClientPort";
 
@@ -84,7 +84,7 @@ final class ZooKeeperProbe {
     }
 
     private void logProblem(Endpoint server) {
-        problem(server).ifPresent(text -> LOG.warn("ZooKeeper server {}: {}. It is tried again.", server, text));
+        problem(server).ifPresent(text -> LOG.warn("ZooKeeper server {}: {}. Retrying.", server, text));
     }
 
     private boolean hasTls() {
@@ -104,7 +104,7 @@ final class ZooKeeperProbe {
             connect(socket, server);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(e instanceof UnknownHostException ? UNKNOWN_HOST : "nothing answers there");
+            return Optional.of(e instanceof UnknownHostException ? UNKNOWN_HOST : "it is not responding");
         }
     }
 

@@ -22,23 +22,23 @@ import org.morphogen.transport.Endpoint;
 public record ZooKeeperSettings(
         @Setting("ZooKeeper servers of this party.") List<Endpoint> servers,
 
-        @Setting(value = "Silence after which a process counts as dead.", byDefault = "10s")
+        @Setting(value = "Time without contact after which a process is considered dead.", byDefault = "10s")
         Duration sessionTimeout,
 
         @Setting("Certificate and key of this process in one PEM file; turns TLS on.")
         Optional<Path> keyStore,
 
-        @Setting("Certificates that sign the servers' certificates, PEM.")
+        @Setting("CA certificates for verifying the servers, PEM.")
         Optional<Path> trustStore,
 
         @Setting(
-                "Folder below which the party's records are, for an ensemble that others use too, such as /ethereum. None: at the"
-                        + " top.")
+                "Path under which the party keeps its records in a shared ensemble, such as /ethereum. If unset,"
+                        + " they are at the top level.")
         Optional<String> root,
 
         @Setting(
-                "File with a password, the same for all processes of the party. Records are then written so that only who has it"
-                        + " can read or change them: set it before the party starts for the first time.")
+                "File with a password, the same for all processes of the party. Records written with it cannot be"
+                        + " read or changed without it, so set it before the party's first start.")
         Optional<Path> passwordFile) {
 
     private static final Duration SHORTEST = Duration.ofSeconds(2);
@@ -56,7 +56,7 @@ public record ZooKeeperSettings(
             throw new IllegalArgumentException("servers: name at least one");
         }
         if (servers.stream().anyMatch(server -> server.port() == 0)) {
-            throw new IllegalArgumentException("servers: port 0 cannot be connected to");
+            throw new IllegalArgumentException("servers: cannot connect to port 0");
         }
         if (root.isPresent() && !root.get().matches("(/[A-Za-z0-9._-]+)+")) {
             throw new IllegalArgumentException("root: must be a path such as /ethereum");

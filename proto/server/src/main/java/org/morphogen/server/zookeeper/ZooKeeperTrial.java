@@ -34,7 +34,7 @@ public record ZooKeeperTrial(Endpoint server, Outcome outcome, String finding) {
                 .or(() -> session(settings, party, server))
                 .or(() -> probe.tlsProblem(server, true).map(refused))
                 .orElseGet(() -> new ZooKeeperTrial(
-                        server, Outcome.NOT_READY, "it opens no session, so it lacks a quorum or is another program"));
+                        server, Outcome.NOT_READY, "cannot open a session: it lacks a quorum or is not ZooKeeper"));
     }
 
     /** Does without Curator, which would retry, and create the path of {@code root}. */
@@ -50,7 +50,8 @@ public record ZooKeeperTrial(Endpoint server, Outcome outcome, String finding) {
             return Optional.of(new ZooKeeperTrial(
                     server,
                     Outcome.REFUSED,
-                    "its records have another password; give all processes the same zookeeper.passwordFile"));
+                    "its records are protected by a different password; give all processes the same"
+                            + " zookeeper.passwordFile"));
         } catch (KeeperException | IOException e) {
             return Optional.empty();
         } catch (InterruptedException e) {

@@ -52,7 +52,7 @@ final class ServerNameTest {
             required.set(true);
             call(server, client, own);
             assertThatThrownBy(() -> call(server, client, stolen))
-                    .hasMessageContaining("does not name it: it is that of OU=coordinator,CN=node-a");
+                    .hasMessageContaining("does not name it: it was issued to OU=coordinator,CN=node-a");
         }
     }
 
