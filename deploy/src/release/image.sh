@@ -26,9 +26,9 @@ layer() {
     paths="$paths${paths:+,}\"blobs/sha256/$digest\""
 }
 
-busybox=$(command -v busybox) || fail "busybox is missing, which the image's launcher needs; install it (package busybox-static)"
+busybox=$(command -v busybox) || fail "the image's launcher needs busybox, which is missing; install it (package busybox-static)"
 if ldd "$busybox" >/dev/null 2>&1; then
-    fail "$busybox needs libraries; install the package busybox-static"
+    fail "$busybox is dynamically linked; install the package busybox-static"
 fi
 layers= diffs= paths=
 
@@ -59,7 +59,7 @@ java_version=$(sed -n 's/^JAVA_RUNTIME_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/releas
 while read -r file; do
     file=${file#/usr}
     package=$(dpkg-query -S "$file" "/usr$file" 2>/dev/null | sed -n '1s/: .*//p')
-    [ -n "$package" ] || fail "no package of this machine has $file, so its licence is unknown"
+    [ -n "$package" ] || fail "no installed package owns $file, so its licence is unknown"
     doc=usr/share/doc/${package%:*}
     if [ ! -d "$base/$doc" ]; then
         mkdir -p "$base/$doc"

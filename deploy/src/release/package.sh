@@ -98,7 +98,7 @@ settle "$stage"
 if [ "${1:-}" != --no-cache ]; then
     "$stage/bin/morphogen" warm-up
     rm -f "$stage/cache/build.log"
-    [ -f "$stage/cache/classes.aot" ] || fail "the start-up caches could not be made"
+    [ -f "$stage/cache/classes.aot" ] || fail "the start-up caches could not be created"
 fi
 # The caches must be newer than the jars that they were made from.
 touch -h -d "$time" "$stage/SHA256SUMS" "$stage"

@@ -25,7 +25,7 @@ find_java25() {
             printf %s "$MORPHOGEN_JAVA_HOME"
             return 0
         fi
-        echo "morphogen: MORPHOGEN_JAVA_HOME is $MORPHOGEN_JAVA_HOME, which is no Java 25." >&2
+        echo "morphogen: MORPHOGEN_JAVA_HOME is $MORPHOGEN_JAVA_HOME, which is not Java 25." >&2
         return 1
     fi
     for candidate in "${JAVA_HOME:-}" "$(java_on_path || true)" /usr/lib/jvm/* /opt/java/* /opt/jdk* \

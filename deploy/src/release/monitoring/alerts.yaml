@@ -7,28 +7,28 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          action: "Start it again; it comes back from its disk. Lookups go on while another replica answers."
+          summary: "{{ $labels.instance }} is not responding"
+          action: "Restart it; it recovers from its disk. Lookups continue as long as another replica answers."
       - alert: MorphogenLookupsFail
         expr: max by (job) (morphogen_lookups_possible) == 0 or (max by (job) (morphogen_party_state{state="DOWN"}) == 1 unless on (job) morphogen_lookups_possible)
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "Clients cannot look up"
-          action: "morphogen admin status says which party is at fault, and the way back."
+          summary: "Lookups are failing"
+          action: "morphogen admin status shows which party is at fault, and how to recover."
       - alert: MorphogenBlockGrowsOld
         expr: min by (job) (morphogen_common_block_age_seconds) > 60
         for: 20s
         labels: { severity: warning }
         annotations:
-          summary: "The newest block of both parties is {{ $value }} s old; wallets refuse it from 120 s on"
-          action: "morphogen admin status says which party stands still, and why."
+          summary: "The newest block that both parties have is {{ $value }} s old; wallets refuse blocks older than 120 s"
+          action: "morphogen admin status shows which party has stalled, and why."
       - alert: MorphogenClientPortUnreachable
         expr: max by (job) (morphogen_party_problems{kind="CLIENT_PORT_UNREACHABLE"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "A process does not answer at the address that clients are given"
+          summary: "A process is unreachable at the address advertised to clients"
           action: "morphogen admin status names it. Check its advertise setting, the firewall and the load balancer."
       - alert: MorphogenProbeFails
         expr: morphogen_probe_success == 0
@@ -36,7 +36,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A read from outside fails, or wallets refuse its block"
-          action: "The output of morphogen probe says why; morphogen admin status says which party is at fault."
+          action: "The output of morphogen probe shows why; morphogen admin status shows which party is at fault."
       - alert: MorphogenNearCapacity
         # A few wallets keep a large node scanning all the time, so the passes must be filling up too.
         expr: >-
@@ -52,63 +52,63 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is short of places or connections, and evicts those who hold the most"
+          summary: "{{ $labels.instance }} is running out of request slots or connections, and evicts the callers that hold the most"
           action: "Add replicas; for connections, raise the heap and the limit on open files."
       - alert: MorphogenChunksDamaged
         expr: increase(morphogen_chunks_damaged_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} found a damaged chunk and has mended it"
-          action: "Its log says whether in memory or on disk. Test that if it happens again."
+          summary: "{{ $labels.instance }} found a damaged chunk and repaired it"
+          action: "Its log shows whether the damage was in memory or on disk. Test that hardware if it happens again."
       - alert: MorphogenOneReplicaLeft
         expr: min by (job) (morphogen_party_replicas_fewest) == 1 and on (job) max by (job) (morphogen_party_problems{kind="REPLICAS_MISSING"}) > 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "Some shard is answered by one node alone"
-          action: "morphogen admin status says which nodes are missing: repair one before the last one fails."
+          summary: "A shard has only one replica left"
+          action: "morphogen admin status shows which nodes are missing: repair one before the last one fails."
       - alert: MorphogenNoLeader
         expr: (sum by (job) (morphogen_coordinator_leads) or 0 * sum by (job) (up{job=~"morphogen.*"})) < 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "No coordinator leads: no blocks are taken in, and nothing can be changed"
-          action: "Start a coordinator, and check that it reaches ZooKeeper."
+          summary: "No coordinator is the leader: no blocks are applied, and nothing can be changed"
+          action: "Start a coordinator, and check that it can reach ZooKeeper."
       - alert: MorphogenZooKeeperAway
         expr: morphogen_zookeeper_connected == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has no connection to ZooKeeper"
-          action: "Start ZooKeeper, or mend the network between them. No block is applied meanwhile, so wallets fail after two minutes, and all lookups after a window."
+          action: "Start ZooKeeper, or fix the network between them. No block is applied meanwhile, so wallets fail after two minutes, and all lookups after a window."
       - alert: MorphogenBlocksStandStill
         expr: max by (job) (morphogen_party_stalled) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "The party's newest block does not follow the chain"
-          action: "morphogen admin status says why: usually the execution client, or a node that takes no blocks."
+          summary: "The party has stopped following the chain"
+          action: "morphogen admin status shows why: usually the execution client, or a node that is not applying blocks."
       - alert: MorphogenBlocksBehind
         expr: min by (job) (morphogen_party_blocks_behind) > 5
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The party is {{ $value }} blocks behind its execution client"
-          action: "See how long blocks take, on the coordinator's page, and whether nodes are overloaded."
+          action: "Check block processing times on the coordinator's page, and whether nodes are overloaded."
       - alert: MorphogenNoBackup
         expr: max by (job) (morphogen_party_problems{kind="BACKUP_FAILED"}) > 0 or min by (job) (morphogen_backup_age_seconds) > 2 * 86400
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The party is not backed up, or a backup is damaged"
-          action: "morphogen admin status says why: a disk that is full or not mounted, or a bucket that refuses."
+          action: "morphogen admin status shows why: a disk that is full or not mounted, or a bucket that rejects requests."
       - alert: MorphogenRenewalFails
         expr: max by (job) (morphogen_party_problems{kind="RENEWAL_FAILED"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The next generation is due and cannot be made"
-          action: "morphogen admin status says why. The present one is served on until its tables are full."
+          summary: "The next generation is due but cannot be built"
+          action: "morphogen admin status shows why. The current generation is served until its tables are full."
       - alert: MorphogenTablesFill
         expr: max by (job) (morphogen_party_problems{kind="TABLES_FILLING"}) > 0
         for: 10m
@@ -121,7 +121,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "A hard fork is announced that this release does not know"
+          summary: "This release does not support an upcoming hard fork"
           action: "Upgrade Morphogen before the time that morphogen admin status names."
       - alert: MorphogenNoBlocksForWallets
         expr: max by (job) (morphogen_party_warnings{kind=~"BLOCKS_UNAVAILABLE|HISTORY_PRUNED"}) > 0
@@ -129,14 +129,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "An execution client lacks blocks or receipts that wallets ask for"
-          action: "morphogen admin status says which, and what to change there. Lookups go on meanwhile."
+          action: "morphogen admin status shows which, and what to change there. Lookups are unaffected."
       - alert: MorphogenRowsDiffer
         expr: max by (job) (morphogen_party_problems{kind="ROWS_DIFFER"}) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "Rows differ that should be equal, so some lookups fail"
-          action: "morphogen admin status says where, and how to find out who is right."
+          summary: "Rows that should be identical differ, so some lookups fail"
+          action: "morphogen admin status shows where, and how to find out who is right."
       - alert: MorphogenRowsWrong
         expr: sum by (job) (increase(morphogen_comparisons_total{outcome="renewed"}[1h])) > 0
         labels: { severity: warning }
@@ -148,8 +148,8 @@ groups:
         expr: morphogen_certificate_days < 30 unless morphogen_certificate_days > morphogen_certificate_warning_days
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.file }} on {{ $labels.instance }} ends in {{ $value | humanize }} days"
-          action: "Copy a new one over it; it is read at once. morphogen certificates renew makes one."
+          summary: "{{ $labels.file }} on {{ $labels.instance }} expires in {{ $value | humanize }} days"
+          action: "Issue a new one with morphogen certificates renew and copy it over the old file; it is reloaded immediately."
       - alert: MorphogenCertificateNotRenewed
         expr: max by (job) (morphogen_party_warnings{kind="CERTIFICATE_EXPIRING"}) > 0
         for: 10m
@@ -162,7 +162,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "Clients refuse the party's certificate, unless they name its CA"
+          summary: "Clients refuse the party's certificate, unless they are configured to trust its CA"
           action: "Serve a public CA's certificate with its whole chain, or name your own CA in probe.tls.trusted."
       - alert: MorphogenWindowShortened
         expr: max by (job) (morphogen_party_warnings{kind="WINDOW_SHORTENED"}) > 0
@@ -176,19 +176,19 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "A disk will be full within a week, or lacks the room for the next checkpoint or renewal"
-          action: "morphogen admin status names it. Free space, or enlarge it."
+          summary: "A disk will be full within a week, or lacks space for the next checkpoint or renewal"
+          action: "morphogen admin status names it. Free up space, or enlarge it."
       - alert: MorphogenDiskFull
         expr: disk_free_bytes{job=~"morphogen.*"} / disk_total_bytes < 0.05
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.path }} on {{ $labels.instance }} is almost full"
-          action: "Free space: a node with a full disk takes no blocks."
+          action: "Free up space: a node with a full disk cannot apply blocks."
       - alert: MorphogenNewSnapshotDue
         expr: max by (job) (morphogen_party_overflow_used) == 1
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "A table has filled up"
-          action: "Build a newer snapshot and publish it. Everything goes on meanwhile, but blocks take longer."
+          action: "Build a newer snapshot and publish it. The party keeps serving meanwhile, but blocks take longer."

@@ -70,7 +70,7 @@ const sent = await page.locator('#sent figcaption').allInnerTexts();
 await compare('absent', await ask(STRANGER), 'No such account');
 for (const { name, address } of names) {
   const balance = BigInt(await rpc('eth_getBalance', address, 'latest'));
-  const isThere = !name.includes('does not have');
+  const isThere = !name.includes('is not in the genesis');
   await compare(name, await ask(name), isThere ? ether(balance) : 'No such account');
 }
 await page.getByRole('button', { name: 'somebody’s tokens' }).click();

@@ -28,7 +28,7 @@ export const alone = {
     const { Checker, tokens, list, balances } = portfolioWorld(c);
     const gateway = await c.another({ publicContracts: list });
     await c.settled(gateway.url);
-    const [, url] = /Dashboard, for you alone: (\S+)/.exec(gateway.printed());
+    const [, url] = /Dashboard \(keep this URL secret\): (\S+)/.exec(gateway.printed());
     /** @type {(address: string, isRepeated?: boolean) => Promise<{ page: string, waves: number }>} */
     const lookUp = async (address, isRepeated = false) => {
       const before = await gateway.waves();

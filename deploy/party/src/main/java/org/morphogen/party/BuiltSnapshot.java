@@ -39,9 +39,9 @@ record BuiltSnapshot(Path state, Optional<URI> client, SnapshotCommands commands
                     .summaryStatistics();
             if (lengths.getMin() == 0) {
                 throw FailureReason.SETTINGS_INVALID
-                        .because("--state: " + state + " has contracts whose code the execution client lacks, so it"
-                                + " is the export of another chain, or the client is not in sync.")
-                        .advising("Export the state of the geth that --ethereum-node names.");
+                        .because("--state: " + state + " has contracts whose code the execution client lacks:"
+                                + " either it was exported from another chain, or the client is not synced.")
+                        .advising("Export the state from the geth instance given in --ethereum-node.");
             }
             return Math.round(lengths.getAverage() * survey.codes());
         }

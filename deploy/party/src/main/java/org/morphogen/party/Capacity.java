@@ -88,23 +88,23 @@ record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
         List<String> lacks = new ArrayList<>();
         List<String> remedies = new ArrayList<>();
         if (isOnGpu() && heldBytes > gpuBytes) {
-            lacks.add(text((long) heldBytes) + " of GPU memory, and has " + text(gpuBytes));
+            lacks.add(text((long) heldBytes) + " of GPU memory but has " + text(gpuBytes));
             remedies.add(
                     "Raise node.memory if you have set it. Otherwise add a GPU, stop other programs that use one, or scan in main memory with --set node.engine=cpu.");
         }
         if (memoryFor(heldBytes) > memoryBytes) {
-            lacks.add(text(memoryFor(heldBytes)) + " of memory, and has " + text(memoryBytes));
+            lacks.add(text(memoryFor(heldBytes)) + " of memory but has " + text(memoryBytes));
             remedies.add("Add memory, stop other programs, or raise --memory.");
         }
         if (neededDisk > diskBytes) {
-            lacks.add(text(neededDisk) + " of disk, and has " + text(diskBytes));
-            remedies.add("Make room, or move --folder to a larger disk.");
+            lacks.add(text(neededDisk) + " of disk space but has " + text(diskBytes));
+            remedies.add("Free up space, or move --folder to a larger disk.");
         }
         if (!lacks.isEmpty()) {
             throw FailureReason.CAPACITY_LACKING
                     .because("For a snapshot of about " + text(rows) + ", the party needs "
                             + String.join("; it needs ", lacks))
-                    .advising(String.join(" ", remedies) + " Then give the same command again.");
+                    .advising(String.join(" ", remedies) + " Then rerun the command.");
         }
     }
 
@@ -119,22 +119,23 @@ record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
         double two = rows * (1 + GROWTH);
         List<String> wanted = new ArrayList<>();
         if (isOnGpu() && two > gpuBytes) {
-            wanted.add(text((long) two) + " of GPU memory in place of " + text(gpuBytes));
+            wanted.add(text((long) two) + " of GPU memory instead of " + text(gpuBytes));
         }
         if (memoryFor(two) > memoryBytes) {
-            wanted.add("a --memory of " + text(memoryFor(two)) + " in place of " + text(memoryBytes));
+            wanted.add("a --memory of " + text(memoryFor(two)) + " instead of " + text(memoryBytes));
         }
         if (!wanted.isEmpty()) {
             warnings.add(
-                    "Memory holds only one generation. At each renewal, which comes when the state has grown by about a tenth,"
+                    "Memory holds only one generation. At each renewal, which is due when the state has grown"
+                            + " by about a tenth,"
                             + " wallets get no answers until "
                             + text(rows)
                             + " are loaded and have caught up. With " + String.join(", and ", wanted)
                             + ", renewals need no pause.");
         }
         if (diskFor(rows, RENEWAL_COPIES) > diskBytes) {
-            warnings.add("A renewal needs " + text(diskFor(rows, RENEWAL_COPIES)) + " of disk, and the party has "
-                    + text(diskBytes) + ". Enlarge the disk before the state has grown by a twentieth.");
+            warnings.add("A renewal needs " + text(diskFor(rows, RENEWAL_COPIES)) + " of disk space, but the party has "
+                    + text(diskBytes) + ". Enlarge the disk before the state has grown by 5%.");
         }
         return warnings;
     }

@@ -38,7 +38,8 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
             if (!chain.isEmpty() && !id(stated).equals(id(chain))) {
                 throw FailureReason.SETTINGS_INVALID
                         .because(
-                                report.client() + " is on chain " + stated + ", and this party on chain " + chain + ".")
+                                report.client() + " is on chain " + stated + ", but this party is on chain " + chain
+                                        + ".")
                         .advising("Correct --ethereum-node, or use another --folder for the other chain.");
             }
             chain = stated;
@@ -55,12 +56,12 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
         if (!report.lacks().isEmpty()) {
             throw FailureReason.SETTINGS_INVALID
                     .because("--ethereum-node cannot feed a party: " + String.join(" ", report.lacks()))
-                    .advising("Then give the same command again.");
+                    .advising("Then rerun the command.");
         }
         // A joining party catches up from the other's block archive.
         if (options.state.isPresent() && report.fedBlocks() < MIN_FED_BLOCKS) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(report.client() + " can feed only its last " + report.fedBlocks()
+                    .because(report.client() + " can supply only its last " + report.fedBlocks()
                             + " blocks, so the party could not catch up after its build.")
                     .advising("Start geth with --gcmode archive, and wait until it has indexed its state history.");
         }
@@ -78,13 +79,14 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
             long fed = Math.max(probe.report().fedBlocks(), joined ? MAX_ARCHIVED_BLOCKS : 0);
             if (fed < Long.MAX_VALUE && chain.block(block + fed + 1).isPresent()) {
                 throw FailureReason.SETTINGS_INVALID
-                        .because("The snapshot is of block " + block + ", and only the last " + fed
-                                + " blocks can be fed.")
+                        .because("The snapshot is at block " + block + ", but only the last " + fed
+                                + " blocks are available for catching up.")
                         .advising(
-                                "Name an execution client with more history. Or delete " + snapshot + ", and "
+                                "Use an execution client with more history. Or delete " + snapshot + ", and "
                                         + (joined
                                                 ? "join again."
-                                                : "export the state again. If the other party serves, give --join in place of --state."));
+                                                : "export the state again. If the other party is serving, use"
+                                                        + " --join instead of --state."));
             }
         }
     }

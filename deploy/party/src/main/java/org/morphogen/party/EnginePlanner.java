@@ -38,7 +38,8 @@ final class EnginePlanner {
     Plan plan(long rows) {
         if (!last.published() && rows * Capacity.GROWTH > nodeMemory.orElse(Long.MAX_VALUE)) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("--set node.memory: a snapshot of about " + text(rows) + " and its growth need more.")
+                    .because("--set node.memory: too small for a snapshot of about " + text(rows)
+                            + " and its growth.")
                     .advising("Raise it, or leave it out.");
         }
         if (asked != EngineChoice.AUTO) {
@@ -50,7 +51,7 @@ final class EnginePlanner {
         }
         GpuRoom room = gpus.get();
         if (!room.lack().isEmpty()) {
-            return onCpu("because it finds no usable GPU. That matters only if you have one: " + room.lack()
+            return onCpu("because it found no usable GPU. If this machine has one: " + room.lack()
                     + " Then start it with --set node.engine=cuda.");
         }
         if (last.published()) {
@@ -85,14 +86,14 @@ final class EnginePlanner {
         if (bytes > room.bytes()) {
             throw FailureReason.SETTINGS_INVALID
                     .because("--set node.memory: the GPUs have room for only " + text(room.safeBytes()) + ".")
-                    .advising("Leave it out, and the party takes what they have.");
+                    .advising("Omit it to use the available GPU memory.");
         }
         Capacity capacity = new Capacity(host.memoryBytes(), bytes, host.diskBytes());
         return new Plan(
                 capacity,
                 "The party scans on " + (room.gpus() == 1 ? "the GPU" : room.gpus() + " GPUs") + ", " + reason
                         + " It has " + text(nodeMemory.orElse(capacity.rowBytes())) + " for rows"
-                        + (nodeMemory.isPresent() ? ", as node.memory says." : "."));
+                        + (nodeMemory.isPresent() ? ", as set by node.memory." : "."));
     }
 
     private static String text(long bytes) {

@@ -26,8 +26,9 @@ interface FirstSnapshot {
             options.other()
                     .filter(FirstSnapshot::serves)
                     .ifPresent(other -> progress.warnOnce(other
-                            + " serves already, and a new build would probably differ from its snapshot. If this party has lost its folder, stop it, and give --join "
-                            + other + " --token-file FILE in place of --state and --other."));
+                            + " is already serving, and a new build would probably differ from its snapshot. If"
+                            + " this party has lost its folder, stop it and use --join "
+                            + other + " --token-file FILE instead of --state and --other."));
             return new BuiltSnapshot(readable("--state", options.state.get()), client, commands, progress);
         }
         PartyName first = options.join()
@@ -36,7 +37,7 @@ interface FirstSnapshot {
                         .advising("Build the first of two with --state, join one with --join, or correct --folder."));
         Path token = options.tokenFile.orElseThrow(() -> FailureReason.SETTINGS_INVALID
                 .because("--join needs --token-file.")
-                .advising("Ask the other operator for the file join-token in their party's folder."));
+                .advising("Ask the other operator for the join-token file in their party's folder."));
         return new JoinedSnapshot(first, readable("--token-file", token), client, commands, progress);
     }
 

@@ -136,7 +136,7 @@ final class Healing {
             return true;
         } catch (MorphogenException e) {
             if (hasPassed(CONFIRMATION, seenNanos)) {
-                warnings.accept(loss.clause() + ", and the party's own data does not help: " + e.getMessage());
+                warnings.accept(loss.clause() + ", and recovery from the party's own data failed: " + e.getMessage());
             }
             return false;
         }
@@ -156,7 +156,7 @@ final class Healing {
             }
         } catch (IOException | UncheckedIOException | MorphogenException e) {
             blocked = true;
-            warnings.accept(loss.clause() + ", and the party cannot join the other one again. "
+            warnings.accept(loss.clause() + ", and the party cannot rejoin the other one. "
                     + (e instanceof MorphogenException known ? known.explain() : e + "."));
         }
         seenNanos = clock.nanos();

@@ -60,7 +60,7 @@ record JoinedSnapshot(
                 throw FailureReason.SETTINGS_INVALID
                         .because(first + " serves block " + block.number() + " with the hash " + block.hash()
                                 + ", which is not on your execution client's chain.")
-                        .advising("See that --ethereum-node is in sync, and on the same chain as the other party.");
+                        .advising("Check that --ethereum-node is synced and on the same chain as the other party.");
             }
         }
     }
@@ -121,7 +121,7 @@ record JoinedSnapshot(
 
     MorphogenException refusal(String why) {
         return FailureReason.SNAPSHOT_INVALID.because(
-                "The snapshot from " + first + " is falsified or damaged, and is not served: " + why);
+                "The snapshot from " + first + " is forged or damaged and will not be served: " + why);
     }
 
     private MorphogenException lastingRefusal(Path verdict) throws IOException {

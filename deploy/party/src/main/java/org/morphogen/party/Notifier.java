@@ -103,7 +103,7 @@ final class Notifier {
                 .filter(reason -> isDue(reason, BETWEEN_REPEATS))
                 .toList();
         String name = "Morphogen party " + party;
-        String details = " Its output says what to do.";
+        String details = " See its output for what to do.";
         if (health.isDown()) {
             boolean stuck = !Collections.disjoint(health.reasons(), NEED_THE_OPERATOR);
             if (isDue(DOWN, sent.down() ? BETWEEN_REPEATS : BETWEEN_OUTAGES)
@@ -116,13 +116,13 @@ final class Notifier {
                                 + String.join(", ", health.reasons()) + "." + details));
             }
         } else if (sent.down()) {
-            post(new Message(RECOVERED, party, List.of(), name + " serves again."));
+            post(new Message(RECOVERED, party, List.of(), name + " is serving again."));
         } else if (!news.isEmpty()) {
             post(new Message(
                     WARNING,
                     party,
                     lasting,
-                    name + " serves, but needs attention: " + String.join(", ", lasting) + "." + details));
+                    name + " is serving, but needs attention: " + String.join(", ", lasting) + "." + details));
         }
     }
 
@@ -131,7 +131,7 @@ final class Notifier {
         if (failure.isPresent()) {
             failures++;
             failedAt = now();
-            warnings.accept("The webhook of --notify takes no message: " + failure.get() + ". Check its URL.");
+            warnings.accept("Cannot post to the --notify webhook: " + failure.get() + ". Check its URL.");
             return;
         }
         failures = 0;

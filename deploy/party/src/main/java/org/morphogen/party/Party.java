@@ -77,7 +77,7 @@ public final class Party implements AutoCloseable {
         } catch (IOException | UncheckedIOException e) {
             notifyOfFailure();
             throw FailureReason.STORAGE_FAILED
-                    .because("The party cannot use its files: " + e + ".")
+                    .because("The party cannot access its files: " + e + ".")
                     .causedBy(e);
         } catch (MorphogenException e) {
             // Stopping the party ends its build or fetch, which is no failure.
@@ -273,7 +273,7 @@ public final class Party implements AutoCloseable {
 
     private void writeOwnSettings(int party, Capacity capacity) throws IOException {
         PartySettings settings = settings(party, capacity);
-        settings.write(folder.run(), "Every start of 'morphogen party' writes this file again; change it with --set.");
+        settings.write(folder.run(), "Every start of 'morphogen party' overwrites this file; change it with --set.");
         settings.writeAdmin(folder.adminSettings());
     }
 
@@ -296,8 +296,8 @@ public final class Party implements AutoCloseable {
         PartyRecord record = requirePublished();
         if (Files.exists(directory)) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("--write-settings: " + directory + " exists.")
-                    .advising("Name a new folder.");
+                    .because("--write-settings: " + directory + " already exists.")
+                    .advising("Choose a new folder.");
         }
         PartySettings settings = settings(record.party(), record.capacity());
         settings.write(Files.createDirectories(directory), "'morphogen check FILE' finds mistakes in this file.");
@@ -309,7 +309,7 @@ public final class Party implements AutoCloseable {
                   morphogen coordinator --config %1$s/coordinator.yaml
                   morphogen node --config %1$s/node.yaml
                 and your 'morphogen party' command with --ingress-only %1$s/admin.yaml
-                %1$s/node-b.yaml is for a further node.\
+                %1$s/node-b.yaml is for an additional node.\
                 """.formatted(
                 directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
     }

@@ -59,7 +59,7 @@ record PartyFolder(Path root) {
             lock = WriteLock.take(root.resolve("party.lock"), root);
         } catch (MorphogenException e) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("Another party runs in " + root + ".")
+                    .because("Another party is running in " + root + ".")
                     .advising("Stop it, or give this one its own --folder.")
                     .causedBy(e);
         }
@@ -86,8 +86,8 @@ record PartyFolder(Path root) {
                 List.of(snapshots(), node(), zooKeeper(), logs(), run(), adminSettings(), unverified(), scratch())) {
             if (Files.exists(own)) {
                 throw FailureReason.SETTINGS_INVALID
-                        .because("--folder: " + own + " exists, but 'morphogen party' has not made it.")
-                        .advising("Name a new folder.");
+                        .because("--folder: " + own + " exists, but was not created by 'morphogen party'.")
+                        .advising("Choose a new folder.");
             }
         }
     }
@@ -109,7 +109,7 @@ record PartyFolder(Path root) {
             throw FailureReason.STORAGE_FAILED
                     .because(recordFile() + " is damaged.")
                     .advising(
-                            "Write it again with this party's number and chain id, as in"
+                            "Recreate it with this party's number and chain id, as in"
                                     + " {\"party\": 0, \"joined\": false, \"chain\": \"1\", \"memoryBytes\": 0, \"published\": true}. A party on GPUs then needs --set node.engine=cuda once.")
                     .causedBy(e);
         }

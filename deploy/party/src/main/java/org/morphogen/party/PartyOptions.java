@@ -26,16 +26,16 @@ public final class PartyOptions {
     @Option(
             names = "--ethereum-node",
             paramLabel = "URL",
-            description = "Your execution client; repeat it to name spares. Only a trial on loopback runs without one.")
+            description = "Your execution client; repeat to add fallbacks. Only a trial on loopback runs without one.")
     List<String> ethereumNodes = new ArrayList<>();
 
     @Option(
             names = "--state",
             paramLabel = "FILE",
-            description = "For the first party: what 'geth db export snapshot' writes, or a genesis file.")
+            description = "For the first party: the output of 'geth db export snapshot', or a genesis file.")
     Optional<Path> state = Optional.empty();
 
-    @Option(names = "--other", paramLabel = "NAME", description = "The other party. Default: the one of --join.")
+    @Option(names = "--other", paramLabel = "NAME", description = "The other party. Default: the value of --join.")
     private Optional<String> other = Optional.empty();
 
     @Option(
@@ -47,7 +47,7 @@ public final class PartyOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A copy of the other party's file join-token. With it, the parties exchange their tokens.")
+            description = "A copy of the other party's join-token file, which lets the parties exchange their tokens.")
     Optional<Path> tokenFile = Optional.empty();
 
     @Option(
@@ -59,19 +59,20 @@ public final class PartyOptions {
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "The public port. Default: that of --domain on all addresses, or else 127.0.0.1:7400.")
+            description = "The public port. Default: the port of --domain on all addresses, or else 127.0.0.1:7400.")
     private Optional<String> listen = Optional.empty();
 
     @Option(
             names = "--trusted-proxy",
             paramLabel = "NETWORK",
-            description = "A load balancer that names clients with the PROXY protocol; may be repeated.")
+            description = "A load balancer that passes on client addresses with the PROXY protocol; may be repeated.")
     List<String> proxies = new ArrayList<>();
 
     @Option(names = "--accept-terms", description = "Accept the certificate authority's terms of service.")
     boolean acceptsTerms;
 
-    @Option(names = "--email", paramLabel = "ADDRESS", description = "Where the certificate authority may reach you.")
+    @Option(names = "--email", paramLabel = "ADDRESS", description = "Contact address to give the certificate"
+            + " authority.")
     Optional<String> email = Optional.empty();
 
     @Option(
@@ -84,14 +85,14 @@ public final class PartyOptions {
     @Option(
             names = "--acme-trusted",
             paramLabel = "FILE",
-            description = "CA of that URL, PEM. Default: MORPHOGEN_ACME_TRUSTED, or else what Java trusts.",
+            description = "CA of that URL, PEM. Default: MORPHOGEN_ACME_TRUSTED, or else Java's trust store.",
             defaultValue = "${env:MORPHOGEN_ACME_TRUSTED}")
     Optional<Path> acmeTrusted = Optional.empty();
 
     @Option(
             names = "--certificate",
             paramLabel = "FILE",
-            description = "Your own certificate chain, PEM, in place of ACME.")
+            description = "Your own certificate chain, PEM, instead of ACME.")
     Optional<Path> certificate = Optional.empty();
 
     @Option(names = "--private-key", paramLabel = "FILE", description = "Its key, PEM.")
@@ -114,7 +115,7 @@ public final class PartyOptions {
             names = "--set",
             paramLabel = "SETTING",
             description =
-                    "A further setting of a server, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
+                    "An extra server setting, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
                             + " may be repeated.")
     List<String> settings = new ArrayList<>();
 
@@ -130,69 +131,71 @@ public final class PartyOptions {
             description = "Run only the public port, for servers that you run yourself. FILE is their admin.yaml.")
     Optional<Path> ingressOnly = Optional.empty();
 
-    @Option(names = "--no-rejoin", description = "Never join the other party again after a loss, and send it no token.")
+    @Option(names = "--no-rejoin", description = "Never rejoin the other party after data loss, and do not send"
+            + " it a join token.")
     boolean noRejoin;
 
     @Option(
             names = "--notify",
             paramLabel = "URL",
-            description = "A webhook, as of ntfy or Slack, that is told of outages, recoveries and warnings.")
+            description = "A webhook, such as ntfy's or Slack's, to notify of outages, recoveries and warnings.")
     private Optional<String> notify = Optional.empty();
 
     @Option(
             names = "--notify-file",
             paramLabel = "FILE",
-            description = "A file with that URL, which other users then cannot see.")
+            description = "Read the webhook URL from this file, to hide it from other users.")
     private Optional<Path> notifyFile = Optional.empty();
 
     @Option(
             names = "--http-listen",
             paramLabel = "HOST:PORT",
-            description = "Where the supervisor and the ingress serve their metrics. Default: nowhere.")
+            description = "Where the supervisor and the ingress serve their metrics. Default: disabled.")
     private Optional<String> httpListen = Optional.empty();
 
     /** Fails with SETTINGS_INVALID if the options contradict each other. */
     void check() {
         require(
                 state.isEmpty() || join.isEmpty(),
-                "--state and --join exclude each other.",
+                "--state and --join are mutually exclusive.",
                 "One party builds the snapshot with --state, and the other joins it.");
         require(
                 certificate.isPresent() == privateKey.isPresent(),
-                "--certificate and --private-key go together.",
+                "--certificate and --private-key must be used together.",
                 "Give both, or neither for ACME.");
         require(
                 !other().equals(Optional.of(name())),
-                "The other party has this party's own name.",
+                "The other party has the same name as this one.",
                 "Name the other operator's party. For two on one machine, give each its own --listen and --folder.");
         if (isPublic()) {
             require(
                     name().tls(),
-                    "--domain: " + name() + " is not a name for TLS.",
-                    "Write it like pir.example.org, or like https://pir.example.org:8443.");
+                    "--domain: " + name() + " cannot be used for TLS.",
+                    "Use the form pir.example.org or https://pir.example.org:8443.");
             require(
                     !executionClients().isEmpty() || ingressOnly.isPresent(),
                     "A public party must follow a chain.",
-                    "Name your execution client with --ethereum-node.");
+                    "Specify your execution client with --ethereum-node.");
         } else {
             require(
                     listen().isLoopback() && certificate.isEmpty(),
-                    "Without --domain, a party speaks plain text on loopback.",
+                    "Without --domain, a party serves only on loopback, without TLS.",
                     "Add --domain with this machine's public name.");
         }
         require(
                 notify.isEmpty() || notifyFile.isEmpty(),
-                "--notify and --notify-file exclude each other.",
-                "Give one of them.");
-        require(listen().port() > 0, "--listen: clients cannot find port 0.", "Name a port.");
+                "--notify and --notify-file are mutually exclusive.",
+                "Use only one of them.");
+        require(listen().port() > 0, "--listen: clients cannot connect to port 0.", "Specify a fixed port.");
     }
 
     /** Fails with SETTINGS_INVALID if the options would have made another kind of party than the folder has. */
     void requireSameKind(PartyRecord existing) {
         String party = "The party in " + folder;
-        String remedy = "Give the command that made it, or name a new --folder to start again.";
+        String remedy = "Rerun the command that created it, or use a new --folder to start over.";
         require(existing.joined() || join.isEmpty(), party + " has built its own snapshot, so it cannot join.", remedy);
-        require(!existing.joined() || state.isEmpty(), party + " has joined another, so it takes no --state.", remedy);
+        require(!existing.joined() || state.isEmpty(), party + " has joined another, so --state"
+                + " cannot be used.", remedy);
         require(!existing.chain().isEmpty() || ethereumNodes.isEmpty(), party + " is a trial without a chain.", remedy);
         require(existing.chain().isEmpty() || !ethereumNodes.isEmpty(), party + " needs its --ethereum-node.", remedy);
     }

@@ -96,7 +96,7 @@ final class PartyProgress {
             <pre>%4$s</pre>
             <p>Then give your wallet the RPC URL that the gateway prints. The relay is any RPC endpoint of this chain;
             transactions are sent through it.
-            <p><strong>Make sure elsewhere that the two names belong to different operators.</strong> This page cannot prove
+            <p><strong>Verify elsewhere that the two names belong to different operators.</strong> This page cannot prove
             it: whoever runs both can see what you read.
             """.formatted(
                         Stream.of(options.name().toString(), chain.isEmpty() ? "none" : chain, state, gatewayCommand())

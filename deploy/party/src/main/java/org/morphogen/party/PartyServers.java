@@ -48,7 +48,7 @@ final class PartyServers {
         folder.finishRejoin();
         ManifestRepair.run(folder)
                 .forEach(file ->
-                        progress.say("warning: " + file + " was damaged, and is restored from the node's copy."));
+                        progress.say("warning: " + file + " was damaged and has been restored from the node's copy."));
         Path coordinator = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
         Path node = PartySettings.file(folder.run(), PartySettings.NODE);
         Endpoint zooKeeper = ports.of(PrivatePorts.Port.ZOOKEEPER);
@@ -85,7 +85,7 @@ final class PartyServers {
         String name = arguments[0];
         Path log = folder.logs().resolve(name + ".log");
         Counter restarts = Counter.builder("morphogen.supervisor.restarts")
-                .description("Restarts of a server that had ended or hung.")
+                .description("Restarts of a server that exited or hung.")
                 .tag("server", name)
                 .register(metrics);
         Consumer<Supervisor.Exit> beforeRestart = exit -> {
@@ -107,7 +107,8 @@ final class PartyServers {
         try {
             WorkFolder.remove(aside);
             DurableFile.move(folder.zooKeeper().resolve("version-2"), aside);
-            return "Its files are damaged, and now lie in " + aside + ". The party rebuilds the records from its node.";
+            return "Its files are damaged and have been moved to " + aside + ". The party rebuilds the records"
+                    + " from its node.";
         } catch (IOException e) {
             return "Its files are damaged, and cannot be moved: " + e + ".";
         }

@@ -53,7 +53,8 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
             var _ = SettingsFile.load(file(directory, COORDINATOR), CoordinatorSettings.class);
             var _ = SettingsFile.load(file(directory, NODE), NodeSettings.class);
         } catch (MorphogenException e) {
-            throw e.advising("That file is made from the command line: correct --set, or the option of that name.");
+            throw e.advising("That file is generated from the command line: correct --set, or the option of"
+                    + " that name.");
         }
     }
 
@@ -92,7 +93,8 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
         }
         DurableFile.writePrivate(
                 file(directory, "node-b"),
-                "# A further node. Clients must reach both of its advertised ports, and all nodes' memory must fit the machine.\n"
+                "# An additional node. Clients must reach both of its advertised ports, and all nodes' memory"
+                        + " must fit the machine.\n"
                         + (capacity.isOnGpu() ? "# Give each node GPUs of its own, with CUDA_VISIBLE_DEVICES.\n" : "")
                         + YAML.writeValueAsString(node));
     }
@@ -180,7 +182,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
         JsonPointer path = JsonPointer.compile(parts.group(2).replace('.', '/'));
         if (!server.at(path).isMissingNode() && !DEFAULTS.contains(path.toString())) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(key + ": is set already, by the party or by another --set.")
+                    .because(key + ": is already set, by the party or by another --set.")
                     .advising("Leave it out. For full control of the servers, see --write-settings.");
         }
         ObjectNode block;

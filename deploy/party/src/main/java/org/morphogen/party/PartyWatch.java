@@ -57,8 +57,8 @@ final class PartyWatch {
             status = admin.ask(party -> party.status(StatusRequest.getDefaultInstance()));
         } catch (MorphogenException e) {
             if (answered) {
-                progress.show("DOWN: the coordinator does not answer.");
-                progress.say("DOWN: COORDINATOR_UNREACHABLE. If it has ended or hangs, its supervisor restarts it. "
+                progress.show("DOWN: the coordinator is not responding.");
+                progress.say("DOWN: COORDINATOR_UNREACHABLE. If it has exited or hung, its supervisor restarts it. "
                         + e.getMessage());
             }
             answered = false;
@@ -84,13 +84,14 @@ final class PartyWatch {
     private void reportDisk() {
         if (diskFull != folder.isFull()) {
             diskFull = !diskFull;
-            progress.say(diskFull ? "warning: " + diskFull(folder) : "The disk has room again.");
+            progress.say(diskFull ? "warning: " + diskFull(folder) : "The disk has free space again.");
         }
     }
 
     static String diskFull(PartyFolder folder) {
         return "DISK_FULL: The disk of " + folder.root()
-                + " is full. Make room outside that folder, or enlarge the disk; the party then goes on by itself.";
+                + " is full. Free up space outside that folder, or enlarge the disk; the party then resumes"
+                + " automatically.";
     }
 
     private void publish(PartyStatus status, AdminClient admin) throws IOException {
@@ -121,7 +122,7 @@ final class PartyWatch {
                 first.deleteIfUnused(admin);
             }
         } catch (IOException | MorphogenException e) {
-            progress.warnOnce("The party cannot tidy up: " + e.getMessage());
+            progress.warnOnce("Cleanup failed: " + e.getMessage());
         }
     }
 

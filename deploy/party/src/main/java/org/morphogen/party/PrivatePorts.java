@@ -45,9 +45,10 @@ record PrivatePorts(int first) {
             Endpoint endpoint = of(port);
             if (endpoint.port() == publicPort.port() || !isFree(endpoint)) {
                 throw FailureReason.SETTINGS_INVALID
-                        .because("The party's servers need " + endpoint + ", which is taken.")
+                        .because("The party's servers need " + endpoint + ", which is already in use.")
                         .advising(
-                                "Stop what listens there, or name the first of nine free ports with --private-ports.");
+                                "Stop the process listening there, or set the first of nine free ports with"
+                                        + " --private-ports.");
             }
         }
     }

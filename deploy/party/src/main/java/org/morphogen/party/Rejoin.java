@@ -24,7 +24,7 @@ import org.morphogen.transport.PartyName;
  * memory.
  */
 final class Rejoin implements Healing.LastResort {
-    private static final String GOES_ON = "The party then goes on by itself.";
+    private static final String GOES_ON = "The party then resumes automatically.";
 
     private final PartyOptions options;
     private final SnapshotCommands commands;
@@ -46,7 +46,7 @@ final class Rejoin implements Healing.LastResort {
         this.servers = servers;
         this.progress = progress;
         this.rejoins = Counter.builder("morphogen.supervisor.rejoins")
-                .description("Attempts to join the other party again.")
+                .description("Attempts to rejoin the other party.")
                 .register(metrics);
     }
 
@@ -60,15 +60,17 @@ final class Rejoin implements Healing.LastResort {
             throw obstacle("--no-rejoin forbids it.", "Start the party without that option, or restore a backup.");
         }
         if (options.executionClients().isEmpty()) {
-            throw obstacle("A trial has no chain to verify a snapshot by.", "Start it again in a new --folder.");
+            throw obstacle("A trial has no chain to verify a snapshot against.", "Start it again in a new --folder.");
         }
         if (!folder.canFinishRejoin()) {
-            throw obstacle(folder.snapshots() + " is mounted apart from its folder.", "Move both onto one disk.");
+            throw obstacle(folder.snapshots() + " is on a different mount from the"
+                    + " party's folder.", "Move both onto one disk.");
         }
         RejoinRules rules = new RejoinRules(folder.manifests());
         rules.requireReplaceable();
         PartyName other =
-                options.other().orElseThrow(() -> obstacle("It does not know that party.", "Start it with --other."));
+                options.other().orElseThrow(() -> obstacle("The other party is not"
+                        + " configured.", "Start it with --other."));
         PartyRecord own = folder.read();
         URI client = chain.inSync(own.chain())
                 .orElseThrow(() ->
@@ -76,16 +78,17 @@ final class Rejoin implements Healing.LastResort {
         TokenExchange.Answer<JoinOffer> answer = new TokenExchange(options, folder).call(JoinClient::describe);
         JoinOffer offer = answer.value();
         if (offer.party() == own.party()) {
-            throw obstacle(other + " has this party's number.", "Correct --other.");
+            throw obstacle(other + " has the same party number as this one.", "Correct --other.");
         }
         if (loss.leavesRows() && offer.block().number() <= head) {
-            throw obstacle("That party is no further.", "If it is stuck too, both parties need a new snapshot.");
+            throw obstacle("That party is not ahead of this one.", "If it is stuck too, both parties need a new"
+                    + " snapshot.");
         }
         JoinedSnapshot snapshot = new JoinedSnapshot(other, answer.token(), Optional.of(client), commands, progress);
         snapshot.requireOnChain(offer.block(), client);
         requireRoom(offer.matrixBytes(), own);
         return Optional.of(() -> {
-            progress.say(loss.clause() + ", so the party joins " + other + " again.");
+            progress.say(loss.clause() + ", so the party is rejoining " + other + ".");
             rejoins.increment();
             run(snapshot, rules, loss, head);
         });
@@ -94,7 +97,7 @@ final class Rejoin implements Healing.LastResort {
     private void requireRoom(long matrixBytes, PartyRecord own) throws IOException {
         if (matrixBytes > own.capacity().rowBytes()) {
             throw obstacle(
-                    "That party's snapshot exceeds this one's memory.",
+                    "That party's snapshot does not fit in this party's memory.",
                     "Start it with more "
                             + (own.capacity().isOnGpu() && matrixBytes > own.gpuBytes() ? "GPU memory." : "--memory."));
         }

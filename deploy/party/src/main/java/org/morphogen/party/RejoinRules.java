@@ -26,7 +26,7 @@ record RejoinRules(List<Manifest> own) {
     void requireReplaceable() {
         if (own.isEmpty()) {
             throw FailureReason.SNAPSHOT_UNKNOWN
-                    .because("It has no manifest left that tells its tables and its renewal schedule.")
+                    .because("It has no manifest left that records its tables and its renewal schedule.")
                     .advising(ANEW);
         }
         if (own.stream()
@@ -44,7 +44,7 @@ record RejoinRules(List<Manifest> own) {
             throw FailureReason.CAPACITY_LACKING
                     .because("It keeps its data until the new snapshot is verified, which needs "
                             + new ByteSize(needed).display() + " of free disk.")
-                    .advising("Make room; the party then goes on by itself.");
+                    .advising("Free up space; the party then resumes automatically.");
         }
     }
 
@@ -52,7 +52,7 @@ record RejoinRules(List<Manifest> own) {
     static void requireRecent(Manifest offered, Loss loss, long head) {
         if (offered.block().number() <= head - (loss.leavesRows() ? 0 : ChainCheck.MAX_ARCHIVED_BLOCKS)) {
             throw FailureReason.SNAPSHOT_INVALID
-                    .because("That party's snapshot is of block "
+                    .because("That party's snapshot is at block "
                             + offered.block().number() + ", which is too old to help.")
                     .advising("The party keeps its data, and tries again later.");
         }
@@ -68,7 +68,7 @@ record RejoinRules(List<Manifest> own) {
                 || offered.renewAt() < earliest
                 || offered.renewAt() - offered.block().number() > newest.renewBlocks()) {
             throw FailureReason.SNAPSHOT_INVALID
-                    .because("That party's snapshot has another renewal schedule.")
+                    .because("That party's snapshot has a different renewal schedule.")
                     .advising("Ask its operator why. " + ANEW);
         }
     }

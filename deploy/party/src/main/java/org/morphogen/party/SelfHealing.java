@@ -54,8 +54,9 @@ final class SelfHealing implements AutoCloseable {
             TokenExchange exchange = new TokenExchange(options, folder);
             if (Files.exists(folder.paired()) && exchange.tokens().isEmpty()) {
                 progress.warnOnce(
-                        "The party lacks the other's join token, so it could not rejoin after a loss. It gets that once both run this release,"
-                                + " and either has --token-file with a copy of the other's file join-token.");
+                        "The party lacks the other's join token, so it could not rejoin after a loss. Tokens"
+                                + " are exchanged once both parties run this release and either one is started"
+                                + " with --token-file and a copy of the other's join-token file.");
             }
             tasks.add(PeriodicTask.start(
                     "tokens", MonotonicClock.SYSTEM, Duration.ZERO, () -> Thread.sleep(exchange.send())));
@@ -116,7 +117,7 @@ final class SelfHealing implements AutoCloseable {
                 WorkFolder.remove(folder.unverified());
             }
         } catch (IOException e) {
-            progress.warnOnce("The party cannot use its files: " + e + ".");
+            progress.warnOnce("The party cannot access its files: " + e + ".");
         }
     }
 
@@ -124,7 +125,7 @@ final class SelfHealing implements AutoCloseable {
     private boolean restartFailedEngine() throws InterruptedException {
         Optional<String> fault = remedies.engineFault();
         if (fault.isPresent()) {
-            progress.say("warning: The party restarts its node, which reports: " + fault.get());
+            progress.say("warning: The party is restarting its node, which reports: " + fault.get());
             servers.restartNode();
             // The coordinator may still have the old process's report.
             Thread.sleep(Healing.CONFIRMATION);

@@ -30,7 +30,7 @@ final class ServerLog {
         } catch (IOException e) {
             // A full disk must not stop the server, and its stack traces would drown the cause in the party's output.
             if (!warned) {
-                out.accept("warning: " + file + " loses lines: " + e.getMessage() + ".");
+                out.accept("warning: " + file + " is missing lines that could not be written: " + e.getMessage() + ".");
             }
             warned = true;
         }

@@ -36,7 +36,7 @@ record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
         if (exit.code() != ExitCode.OK) {
             throw (exit.code() == ExitCode.USAGE ? FailureReason.SETTINGS_INVALID : FailureReason.UNAVAILABLE)
                     .because(step + " has stopped: " + exit.error())
-                    .advising("What is done is kept, and the same command resumes.");
+                    .advising("Progress is saved; rerun the command to resume.");
         }
     }
 }

@@ -80,7 +80,7 @@ final class StatusReporter {
         if (blocksLeft > 0) {
             lines.put(
                     "forecast",
-                    "At the measured growth, the next renewal comes "
+                    "At the measured growth rate, the next renewal is due "
                             + (blocksLeft <= LoadTrend.DAY_BLOCKS
                                     ? "within a day."
                                     : "in about " + Math.ceilDiv(blocksLeft, LoadTrend.DAY_BLOCKS) + " days."));

@@ -45,7 +45,7 @@ final class Supervisor implements AutoCloseable {
     /** How a command has ended; {@code error} is its own message, or else names the code. */
     record Exit(int code, String error) {
         private static Exit silent(int code) {
-            return new Exit(code, "The process ended with code " + code + ".");
+            return new Exit(code, "The process exited with code " + code + ".");
         }
 
         /** Whether the command has found its files wrong. A JVM that runs out of heap ends with the same code, but silently. */
@@ -130,7 +130,7 @@ final class Supervisor implements AutoCloseable {
         try {
             Files.writeString(folder.run().resolve(arguments.getFirst() + ".pid"), identity(process.toHandle()));
         } catch (IOException e) {
-            out.accept("warning: Cannot note the process id of the " + arguments.getFirst() + ": " + e + ".");
+            out.accept("warning: Cannot record the process id of the " + arguments.getFirst() + ": " + e + ".");
         }
         try (OutputStream input = process.getOutputStream()) {
             input.write('\n');

@@ -54,7 +54,7 @@ final class TokenExchange {
                 return new Answer<>(request.apply(client), token);
             } catch (MorphogenException e) {
                 if (e.reason() == FailureReason.UNAVAILABLE) {
-                    throw e.advising("The party goes on by itself once that one serves.");
+                    throw e.advising("The party resumes automatically once the other one is serving.");
                 }
                 if (e.reason() != FailureReason.NOT_ALLOWED) {
                     throw e;
@@ -63,7 +63,7 @@ final class TokenExchange {
         }
         throw FailureReason.NOT_ALLOWED
                 .because("It lacks that party's current join token.")
-                .advising("Ask its operator for the file join-token, and start this party with --token-file FILE.");
+                .advising("Ask its operator for the join-token file, and start this party with --token-file FILE.");
     }
 
     List<Path> tokens() {

@@ -29,7 +29,7 @@ final class Webhook implements Notifier.Receiver {
         } catch (IllegalArgumentException | MorphogenException _) {
             throw FailureReason.SETTINGS_INVALID
                     .because(option + ": must be one URL and nothing else.")
-                    .advising("Write it with its scheme, like https://ntfy.example/TOPIC.");
+                    .advising("Include the scheme, as in https://ntfy.example/TOPIC.");
         }
     }
 
@@ -41,7 +41,7 @@ final class Webhook implements Notifier.Receiver {
             throw FailureReason.SETTINGS_INVALID
                     .because("--notify-file cannot be read: "
                             + String.valueOf(e.getMessage()).replace(file.toString(), "FILE") + ".")
-                    .advising("Name a text file that holds the URL, or give the URL to --notify.");
+                    .advising("Specify a text file that contains the URL, or pass the URL to --notify.");
         }
     }
 
@@ -62,9 +62,9 @@ final class Webhook implements Notifier.Receiver {
         try {
             int status = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream())
                     .statusCode();
-            return status / 100 == 2 ? Optional.empty() : Optional.of("it answers with HTTP status " + status);
+            return status / 100 == 2 ? Optional.empty() : Optional.of("it returned HTTP status " + status);
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.of(e instanceof SSLException ? "the TLS handshake fails" : "it cannot be reached");
+            return Optional.of(e instanceof SSLException ? "the TLS handshake failed" : "it cannot be reached");
         } finally {
             client.shutdownNow();
         }

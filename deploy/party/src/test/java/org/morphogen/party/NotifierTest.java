@@ -67,8 +67,9 @@ class NotifierTest {
                 .map(json -> json.replace('"', '\''))
                 .containsExactly(
                         "{'event':'down','party':1,'reasons':['OTHER_PARTY_AWAY'],"
-                                + "'text':'Morphogen party 1 is down: OTHER_PARTY_AWAY. Its output says what to do.'}",
-                        "{'event':'recovered','party':1,'reasons':[],'text':'Morphogen party 1 serves again.'}");
+                                + "'text':'Morphogen party 1 is down: OTHER_PARTY_AWAY. See its output for"
+                                + " what to do.'}",
+                        "{'event':'recovered','party':1,'reasons':[],'text':'Morphogen party 1 is serving again.'}");
     }
 
     @Test
@@ -124,7 +125,7 @@ class NotifierTest {
             Webhook hook = Webhook.in(
                     Files.writeString(folder.resolve("url"), '"' + url + "\" \r\n", StandardCharsets.UTF_16));
             assertThat(hook.post("{}")).isEmpty();
-            assertThat(hook.post("[]")).contains("it answers with HTTP status 307");
+            assertThat(hook.post("[]")).contains("it returned HTTP status 307");
             assertThat(received).containsExactly("/secret Basic YTpi {}", "/secret Basic YTpi []");
         } finally {
             server.stop(0);

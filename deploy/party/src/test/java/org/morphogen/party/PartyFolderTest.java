@@ -29,7 +29,7 @@ class PartyFolderTest {
         try (var _ = folder.open()) {
             token = Files.readString(folder.joinToken());
             folder.write(record);
-            assertThatThrownBy(folder::open).hasMessageContaining("Another party runs");
+            assertThatThrownBy(folder::open).hasMessageContaining("Another party is running");
         }
 
         folder.open().close();
@@ -84,7 +84,7 @@ class PartyFolderTest {
         log.append("java.io.IOException");
         log.append("\tat somewhere");
 
-        assertThat(said).singleElement().asString().contains("node.log loses lines");
+        assertThat(said).singleElement().asString().contains("node.log is missing lines");
     }
 
     @Test

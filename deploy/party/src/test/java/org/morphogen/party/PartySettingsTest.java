@@ -69,11 +69,11 @@ class PartySettingsTest {
     @CsvSource({
         "--set=engine=cuda, node.KEY=VALUE",
         "--set=node.engin=cuda, engine",
-        "--set=node.clients.listen=0.0.0.0:1, is set already",
+        "--set=node.clients.listen=0.0.0.0:1, is already set",
         "--set=node.party.x=1, no such key",
-        "--state=x, exclude each other",
-        "--other=pir.b.example, own name",
-        "--certificate=x, go together"
+        "--state=x, are mutually exclusive",
+        "--other=pir.b.example, same name",
+        "--certificate=x, must be used together"
     })
     void mistakesAreNamed(String option, String cause) {
         assertThatThrownBy(() -> write(option))
@@ -100,7 +100,7 @@ class PartySettingsTest {
     @ParameterizedTest
     @CsvSource({
         "false, '', --join=pir.a.example, cannot join",
-        "true, '', --state=x, takes no --state",
+        "true, '', --state=x, --state cannot be used",
         "false, '', --ethereum-node=http://geth:8545, trial without a chain",
         "false, 1, --state=x, needs its --ethereum-node"
     })

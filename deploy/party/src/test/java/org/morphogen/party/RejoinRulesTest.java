@@ -34,7 +34,7 @@ class RejoinRulesTest {
     @CsvSource({"999, 1100, 10", "1000, 1100, 1", "1000, 901, 10", "1000, 5000, 10"})
     void anotherScheduleIsRefused(long renewBlocks, long renewAt, long checkBlocks) {
         Manifest offered = manifest(StateTables.ACCOUNTS, 900, renewBlocks, renewAt, checkBlocks);
-        assertThatThrownBy(() -> rules.requireOwnSchedule(offered)).hasMessageContaining("another renewal schedule");
+        assertThatThrownBy(() -> rules.requireOwnSchedule(offered)).hasMessageContaining("different renewal schedule");
     }
 
     @Test

@@ -20,7 +20,8 @@ import picocli.CommandLine.Spec;
         name = "certificates",
         description = {
             "Issue and renew a party's certificates for mutual TLS.",
-            "For parties without a CA of their own. Clients get a certificate of a public CA; see 'clients' in"
+            "For parties without a CA of their own. Client-facing ports use a certificate from a public CA; see"
+                    + " 'clients' in"
                     + " 'morphogen settings node'."
         },
         mixinStandardHelpOptions = true)
@@ -36,15 +37,16 @@ public final class CertificatesCommand {
     @Command(
             name = "make",
             description = {
-                "Make certificates.",
-                "Write NAME.pem and NAME.key for each, for processes NAME-zookeeper.pem, and"
-                        + " authority.pem, which is what 'tls.trusted' and 'tls.members' name. Keep authority.key"
+                "Issue certificates.",
+                "Write NAME.pem and NAME.key for each holder, NAME-zookeeper.pem for each process, and"
+                        + " authority.pem for 'tls.trusted' and 'tls.members'. Keep authority.key"
                         + " where nobody else can read it.",
-                "What is there already stays, unless its role or hosts have changed."
+                "An existing certificate is kept unless its role or hosts have changed."
             },
             mixinStandardHelpOptions = true)
     int make(
-            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Holds the CA.") Path folder,
+            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Folder that"
+                    + " holds the CA.") Path folder,
             @Option(
                             names = "--party",
                             defaultValue = "Morphogen party",
@@ -55,9 +57,9 @@ public final class CertificatesCommand {
                             arity = "1..*",
                             paramLabel = "ROLE:NAME@HOST",
                             description = {
-                                "Role: node, coordinator, operator (may change everything), viewer (may look), or zookeeper.",
+                                "Role: node, coordinator, operator (full access), viewer (read-only), or zookeeper.",
                                 "The name of a node is its nodeId.",
-                                "Hosts are names and addresses at which others call the process, separated by commas;",
+                                "Hosts are names and addresses at which others reach the process, separated by commas;",
                                 "people need none."
                             })
                     List<String> holders) {
@@ -67,7 +69,7 @@ public final class CertificatesCommand {
         for (Holder holder : wanted) {
             if (authority.hasIssued(holder)) {
                 out().println(holder.name()
-                        + ": has this certificate already; 'morphogen certificates renew' replaces it");
+                        + ": already has this certificate; 'morphogen certificates renew' replaces it");
             } else {
                 say(authority, holder.name(), authority.issue(holder));
             }
@@ -80,12 +82,14 @@ public final class CertificatesCommand {
     @Command(
             name = "renew",
             description = {
-                "Replace certificates that end within 60 days, or those that are named.",
-                "Copy the new files over the old ones on their machines: processes read them at once, and connections go on."
+                "Replace certificates that expire within 60 days, or the named ones.",
+                "Copy the new files over the old ones on their machines: processes reload them immediately,"
+                        + " without dropping connections."
             },
             mixinStandardHelpOptions = true)
     int renew(
-            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Holds the CA.") Path folder,
+            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Folder that"
+                    + " holds the CA.") Path folder,
             @Parameters(arity = "0..*", paramLabel = "NAME", description = "Whose certificates to replace.")
                     List<String> names) {
         PartyCa authority = PartyCa.existing(folder);
@@ -100,7 +104,7 @@ public final class CertificatesCommand {
                 : asked;
         due.forEach(name -> say(authority, name, authority.renew(name)));
         if (due.isEmpty()) {
-            out().println("No certificate ends within " + SOON.toDays() + " days.");
+            out().println("No certificate expires within " + SOON.toDays() + " days.");
         }
         out().flush();
         return ExitCode.OK;

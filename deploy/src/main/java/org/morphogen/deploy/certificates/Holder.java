@@ -31,7 +31,7 @@ record Holder(String role, String name, List<String> hosts) {
         boolean isServer = !PEOPLE.contains(parts.group(1));
         if (isServer && hosts.isEmpty()) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "'" + text + "': others call this process, so say where, such as " + text + "@10.0.0.30.");
+                    "'" + text + "': this role accepts connections and needs a host, as in " + text + "@10.0.0.30.");
         }
         return new Holder(parts.group(1), parts.group(2), hosts);
     }

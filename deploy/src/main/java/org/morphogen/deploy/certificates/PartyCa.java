@@ -71,7 +71,7 @@ final class PartyCa {
     static PartyCa existing(Path folder) {
         if (!Files.exists(folder.resolve(NAME + ".pem"))) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "--folder: there is no CA in " + folder + ". 'morphogen certificates make' makes one.");
+                    "--folder: there is no CA in " + folder + ". Create one with 'morphogen certificates make'.");
         }
         return in(folder, "");
     }
@@ -228,7 +228,7 @@ final class PartyCa {
                 PEMParser parser = new PEMParser(text)) {
             Object found = parser.readObject();
             if (!type.isInstance(found)) {
-                throw new IOException(file + " is no such PEM file");
+                throw new IOException(file + " is not a PEM file of the expected type");
             }
             return type.cast(found);
         }

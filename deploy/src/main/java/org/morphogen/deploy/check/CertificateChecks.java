@@ -90,7 +90,7 @@ public final class CertificateChecks {
         } else if (isTried && !address.isLoopback()) {
             findings.add(new Finding(
                     Level.WARNING,
-                    "nothing answers with TLS at " + address + ": start its proxy, or set clients.certificate"));
+                    "no TLS server is reachable at " + address + ": start its proxy, or set clients.certificate"));
         }
     }
 

@@ -83,7 +83,7 @@ public final class PeerChecks {
             long block = view.getServing().getHead().getBlockNumber();
             return view.hasServing()
                     ? new Finding(Level.OK, who + ": it serves block " + block + " as party " + view.getParty())
-                    : new Finding(Level.WARNING, who + ": it answers, but serves nothing yet");
+                    : new Finding(Level.WARNING, who + ": it is reachable, but not serving yet");
         } catch (RuntimeException e) {
             String why = String.valueOf(FailureCodec.fromStatus(who, e).getMessage());
             return new Finding(Level.WARNING, why.replace("tls.trusted", "otherParty.tls.trusted"));

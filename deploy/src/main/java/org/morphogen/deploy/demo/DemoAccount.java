@@ -31,6 +31,6 @@ record DemoAccount(String address, String description, Optional<BigInteger> bala
                     Optional.of(BigInteger.ZERO)),
             new DemoAccount(
                     "0xd8da6bf26964af9d7eed9e03e53415d37aa96045",
-                    "an address that the genesis block does not have",
+                    "an address that is not in the genesis block",
                     Optional.empty()));
 }

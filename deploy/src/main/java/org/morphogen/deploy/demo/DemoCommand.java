@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Start two complete clusters on this machine, publish Ethereum's genesis state, and look accounts up"
                     + " privately while new blocks arrive.",
-            "Ends everything that it started, unless --keep is given."
+            "Stops everything that it started, unless --keep is given."
         },
         mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
@@ -41,8 +41,9 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep",
-            description = "Leave the clusters running until Ctrl-C, with a URL for a wallet. The chain is geth's where"
-                    + " geth or Go is installed; Go builds geth once, in about five minutes. With --chain recorded"
+            description = "Leave the clusters running until Ctrl-C, with a URL for a wallet. The chain runs on"
+                    + " geth if geth or Go is installed; Go builds geth once, in about five minutes. With"
+                    + " --chain recorded"
                     + " no geth is needed, and wallets can only read.")
     private boolean keep;
 
@@ -50,7 +51,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "2",
-            description = "Shard nodes of each party. Default: ${DEFAULT-VALUE}.")
+            description = "Shard nodes per party. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
     @Option(
@@ -58,8 +59,9 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "MODE",
             defaultValue = "auto",
             description = {
-                "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}. live: the parties follow a local execution client that makes"
-                        + " new blocks; npm installs it into the demo's own folder. recorded: they follow blocks that"
+                "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}. live: the parties follow a local"
+                        + " execution client that produces new blocks; npm installs it into the demo's own"
+                        + " folder. recorded: they follow blocks that"
                         + " come with this program. auto: live if that works within seconds, else recorded."
             })
     private ChainChoice.ChainMode chain = ChainChoice.ChainMode.AUTO;
@@ -83,7 +85,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (nodes < 1 || nodes > 16) {
-            throw FailureReason.SETTINGS_INVALID.because("--nodes: 1 to 16 are possible.");
+            throw FailureReason.SETTINGS_INVALID.because("--nodes: must be from 1 to 16.");
         }
         if (chain == ChainChoice.ChainMode.RECORDED && anvil != null) {
             throw FailureReason.SETTINGS_INVALID.because(
@@ -157,7 +159,7 @@ public final class DemoCommand implements Callable<Integer> {
             return Files.createTempDirectory("morphogen-demo-");
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
-                    .because("Cannot make a folder for the demo.")
+                    .because("Cannot create a folder for the demo.")
                     .causedBy(e);
         }
     }

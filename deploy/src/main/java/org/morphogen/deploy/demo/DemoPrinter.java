@@ -41,7 +41,7 @@ final class DemoPrinter {
         say(
                 "   Ethereum's genesis state: %,d accounts%s, state root %s. Each answer can be proved against it.",
                 MainnetGenesis.ACCOUNTS,
-                hasMoreAccounts ? " and a few of the test chain" : "",
+                hasMoreAccounts ? " and a few from the test chain" : "",
                 abbreviated(manifest.block().stateRoot().toString()));
         say("   Two parties hold the same data. Each built its snapshot on its own; equal digests mean equal data:");
         for (int party = 0; party < digests.size(); party++) {
@@ -104,8 +104,8 @@ final class DemoPrinter {
     }
 
     void printNewBlocksTitle() {
-        say("4. The chain goes on");
-        say("   Asked at the newest block that both parties have, then at blocks before:");
+        say("4. The chain advances");
+        say("   Queried at the newest block that both parties have, then at earlier blocks:");
     }
 
     void printAccount(String address, long block, Optional<BigInteger> balance) {
@@ -124,13 +124,13 @@ final class DemoPrinter {
         say(
                 "   %s",
                 noticed
-                        ? "Noticed: the answers do not lead to the block's state root, so the client returns none."
-                        : "WRONG: the client did not notice it.");
+                        ? "Detected: the answers do not match the block's state root, so the client rejects them."
+                        : "WRONG: the client did not detect it.");
         say("");
     }
 
     void printLookupCount(int lookups) {
-        say("   %,d lookup%s ran while blocks came.", lookups, lookups == 1 ? "" : "s");
+        say("   %,d lookup%s ran while new blocks arrived.", lookups, lookups == 1 ? "" : "s");
         say("");
     }
 
@@ -158,7 +158,7 @@ final class DemoPrinter {
 
     void printPage(String where) {
         say("");
-        say("Ask yourself, in a browser on this machine:");
+        say("Try it yourself, in a browser on this machine:");
         say("   %s", where);
     }
 
@@ -171,17 +171,19 @@ final class DemoPrinter {
             Optional<DemoWallet> wallet) {
         say("");
         say(
-                "The clusters keep running until Ctrl-C. This RPC URL is for a wallet; a browser shows there how to use it:");
+                "The clusters keep running until Ctrl-C. Add this RPC URL to a wallet, or open it in a browser"
+                        + " for instructions:");
         say("   %s", endpoint.url());
         wallet.ifPresentOrElse(
                 account -> printWallet(account, report.tokens().getFirst().contract()), () -> {
                     say(
-                            "Its chain is a test that begins with mainnet's first block: take the URL out of the wallet afterwards.");
+                            "This is a test chain that starts from mainnet's genesis block: remove the URL from"
+                                    + " the wallet afterwards.");
                     say("To send from a wallet, install geth or Go, and run the demo with --keep alone.");
                 });
         say("The secret URL of the gateway's dashboard, with your pending transactions:");
         say("   %s", endpoint.dashboardUrl());
-        say("The TypeScript provider needs no gateway, but the URLs of the two parties' WebSocket ports:");
+        say("The TypeScript provider needs no gateway, only the URLs of the two parties' WebSocket ports:");
         say("   %s", String.join(" ", webUrls));
         say("Try these commands in another terminal:");
         say("   ./morphogen query --config %s 0x3282791d6fd713f1e94f4bfd565eaa78b3a0599d", clientSettings);
@@ -195,8 +197,10 @@ final class DemoPrinter {
                                 node.url(),
                                 wallet.isPresent()
                                         ? ""
-                                        : " It accepts transactions from any account; evm_mine makes a block. One that clears a"
-                                                + " storage slot stops the parties, since anvil then states a wrong state root."));
+                                        : " It accepts transactions from any account; evm_mine mines a block. A"
+                                                + " block that clears a"
+                                                + " storage slot stops the parties, since anvil then reports a"
+                                                + " wrong state root."));
     }
 
     private void printWallet(DemoWallet wallet, String token) {
@@ -204,7 +208,7 @@ final class DemoPrinter {
                 "Add it as a network with chain id %d and currency ETH. Then import this account and this token:",
                 wallet.chainId());
         say("   private key   %s", wallet.key());
-        say("   address       %s   100 ETH and 1,000 DEMO, on this chain alone", wallet.address());
+        say("   address       %s   100 ETH and 1,000 DEMO, on this chain only", wallet.address());
         say("   token         %s   DEMO", token);
     }
 

@@ -43,7 +43,7 @@ final class GethNode implements DemoNode {
             this.geth = Geth.start(program, folder, listen);
         } catch (IOException e) {
             throw FailureReason.UNAVAILABLE
-                    .because("geth does not start: " + e.getMessage())
+                    .because("geth failed to start: " + e.getMessage())
                     .causedBy(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -186,7 +186,7 @@ final class LiveChain implements DemoChain {
         RuntimeException failed = failure;
         if (failed != null) {
             throw FailureReason.UNAVAILABLE
-                    .because("The execution client has stopped making blocks: " + failed.getMessage())
+                    .because("The execution client has stopped producing blocks: " + failed.getMessage())
                     .causedBy(failed);
         }
     }

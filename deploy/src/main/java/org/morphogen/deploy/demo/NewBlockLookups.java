@@ -75,7 +75,7 @@ final class NewBlockLookups {
             for (long block : new long[] {middle, chain.last()}) {
                 Answer answer = readAnswer(address, client.atBlock(block).account(Address.parse(address)));
                 if (answer.block() != block) {
-                    throw FailureReason.INTERNAL.because("An answer is of another block than the requested one.");
+                    throw FailureReason.INTERNAL.because("An answer is for a different block than requested.");
                 }
                 found.add(compare(answer));
             }

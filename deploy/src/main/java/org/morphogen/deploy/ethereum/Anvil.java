@@ -88,7 +88,7 @@ public final class Anvil implements AutoCloseable {
     private static void requireGenesis(BlockInfo base) {
         if (!base.stateRoot().equals(MainnetGenesis.BLOCK.stateRoot())) {
             throw FailureReason.UNAVAILABLE.because(
-                    "anvil made state root " + base.stateRoot() + " of the genesis state. Is it another version?");
+                    "anvil computed state root " + base.stateRoot() + " for the genesis state. Check anvil's version.");
         }
     }
 
@@ -126,7 +126,7 @@ public final class Anvil implements AutoCloseable {
     private BlockInfo block(String which) {
         JsonNode block = call("eth_getBlockByNumber", which, false);
         if (!block.hasNonNull("number") || !block.hasNonNull("hash") || !block.hasNonNull("stateRoot")) {
-            throw FailureReason.UNAVAILABLE.because("anvil does not tell its block " + which + ".");
+            throw FailureReason.UNAVAILABLE.because("anvil did not return block " + which + ".");
         }
         return BlockInfo.parse(
                 Long.decode(block.get("number").asText()),

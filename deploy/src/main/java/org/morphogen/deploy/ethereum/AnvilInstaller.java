@@ -45,7 +45,7 @@ public final class AnvilInstaller implements AutoCloseable {
             for (String name : DESCRIPTION) {
                 try (InputStream in = AnvilInstaller.class.getResourceAsStream(name)) {
                     if (in == null) {
-                        throw new IOException("this program lacks its own file " + name);
+                        throw new IOException("missing bundled resource " + name);
                     }
                     Files.copy(in, folder.resolve(name));
                 }

@@ -69,7 +69,7 @@ final class ExecutionClientProcess implements AutoCloseable {
 
     /** Waits until the client answers calls; fails with UNAVAILABLE if it ends before. */
     void awaitAnswer(EthereumNodeClient calls) {
-        await("does not come up", () -> {
+        await("failed to start", () -> {
             var _ = calls.call("eth_chainId");
             return true;
         });

@@ -176,7 +176,7 @@ public final class Geth implements AutoCloseable {
     public long mine(List<Map<String, Object>> transactions) {
         long next = nonce() + transactions.size();
         send(transactions);
-        process.await("makes no block", () -> nonce() == next);
+        process.await("did not produce a block", () -> nonce() == next);
         return head();
     }
 
@@ -186,7 +186,7 @@ public final class Geth implements AutoCloseable {
         call(
                 "dev_addWithdrawal",
                 Map.of("index", "0x0", "validatorIndex", "0x1", "address", address, "amount", Anvil.hex(gwei)));
-        process.await("makes no block", () -> head() > before);
+        process.await("did not produce a block", () -> head() > before);
     }
 
     /** Ends geth and waits until it has written its database. */

@@ -48,7 +48,7 @@ public final class GethInstaller {
         }
         Path go = onPath("go").orElseThrow(() -> FailureReason.UNAVAILABLE.because("neither geth nor Go is installed"));
         notice.accept("Building geth " + VERSION + " into " + folder
-                + "; that takes about five minutes, once. To do without," + " add --chain recorded.");
+                + "; that takes about five minutes, once. To skip this," + " add --chain recorded.");
         build(go, folder, notice);
         return built;
     }

@@ -38,7 +38,7 @@ public final class TokenContract {
     private static String read(String resource) {
         try (InputStream in = TokenContract.class.getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IOException("this program lacks its own file " + resource);
+                throw new IOException("missing bundled resource " + resource);
             }
             return "0x" + new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();
         } catch (IOException e) {

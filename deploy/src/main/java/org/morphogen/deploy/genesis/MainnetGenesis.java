@@ -52,7 +52,7 @@ public final class MainnetGenesis {
     public static InputStream open() throws IOException {
         InputStream in = MainnetGenesis.class.getResourceAsStream(RESOURCE);
         if (in == null) {
-            throw new IOException("this program lacks its own file " + RESOURCE);
+            throw new IOException("missing bundled resource " + RESOURCE);
         }
         return in;
     }

@@ -48,7 +48,7 @@ public final class RecordedBlocks {
     public static InputStream open() throws IOException {
         InputStream in = RecordedBlocks.class.getResourceAsStream(RESOURCE);
         if (in == null) {
-            throw new IOException("this program lacks its own file " + RESOURCE);
+            throw new IOException("missing bundled resource " + RESOURCE);
         }
         return in;
     }

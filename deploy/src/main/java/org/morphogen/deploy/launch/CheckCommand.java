@@ -27,17 +27,18 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Check a settings file without starting anything.",
-            "The file is that of a node, coordinator, client or administrator. The output shows each"
+            "The file can be for a node, coordinator, client or administrator. The output shows each"
                     + " effective setting and where it comes from.",
-            "For a server, it tries the certificates' names and chains, ZooKeeper, the other party and the execution"
-                    + " clients. Whatever does not run yet is only a warning."
+            "For a server, it also checks the certificates' names and chains, ZooKeeper, the other party and"
+                    + " the execution"
+                    + " clients. A service that is not running yet only causes a warning."
         },
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The settings file.")
     private Path file = Path.of("");
 
-    @Option(names = "--offline", description = "Make no connection.")
+    @Option(names = "--offline", description = "Skip the checks that need a connection.")
     private boolean offline;
 
     @Spec
@@ -66,7 +67,7 @@ final class CheckCommand implements Callable<Integer> {
             }
         }
         mistakes.forEach(mistake -> out.println("wrong: " + mistake));
-        out.println(mistakes.isEmpty() ? "These settings, of " + kind.text() + ", can be used." : "");
+        out.println(mistakes.isEmpty() ? "These settings are valid for " + kind.text() + "." : "");
         out.flush();
         return mistakes.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
     }
@@ -87,7 +88,7 @@ final class CheckCommand implements Callable<Integer> {
     /** Returns the mistakes. A client that is down is none: settings are often checked before it runs. */
     private static List<String> print(ExecutionClientReport report, PrintWriter out) {
         if (!report.answered()) {
-            report.lacks().forEach(why -> out.println("warning: not tried, because the " + why));
+            report.lacks().forEach(why -> out.println("warning: not checked, because the " + why));
             return List.of();
         }
         TextTable table = new TextTable("execution client", report.client());
@@ -114,7 +115,7 @@ final class CheckCommand implements Callable<Integer> {
             return SettingsCommand.Kind.ADMIN;
         }
         throw FailureReason.SETTINGS_INVALID.because(
-                "The file has none of the keys that tell whose settings it has:"
+                "Cannot tell what kind of settings file this is. It needs one of these keys:"
                         + " nodeId (a node), coordinatorId (a coordinator), party0 (a client), coordinators (an administrator).");
     }
 }

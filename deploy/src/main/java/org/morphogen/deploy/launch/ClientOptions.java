@@ -14,12 +14,12 @@ import picocli.CommandLine.Option;
 /** The options that a client's command takes in place of the parties' two names. picocli sets the fields. */
 final class ClientOptions {
     static final String NAMES = "The two parties, in either order: a name such as pir.a.example, https://HOST:PORT for"
-            + " another port than 443, or HOST:PORT on loopback or of an onion service.";
+            + " a port other than 443, or HOST:PORT on loopback or of an onion service.";
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Settings in place of the two names, YAML; see 'morphogen settings client'.")
+            description = "YAML settings file to use instead of the two names; see 'morphogen settings client'.")
     private @Nullable Path config;
 
     @Option(names = "--party0", paramLabel = "PARTY", description = "The party that must be party 0.")
@@ -61,7 +61,7 @@ final class ClientOptions {
                     (isEmpty() ? "The parties: " : "--party0, --party1: ") + e.getMessage() + ".");
         }
         throw FailureReason.SETTINGS_INVALID
-                .because("Both parties must be named, and in one way.")
+                .because("Both parties must be specified, using exactly one method.")
                 .advising("Give two names, such as pir.a.example pir.b.example; --config; or --party0 and --party1.");
     }
 }

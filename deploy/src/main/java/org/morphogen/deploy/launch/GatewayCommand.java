@@ -105,15 +105,17 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--chain-id",
             paramLabel = "N",
-            description = "Chain id to tell wallets. Nothing is sent while a party or the relay states another."
-                    + " Default: the one that both parties state, or else 1, mainnet.")
+            description = "Chain id to report to wallets. Nothing is sent while a party or the relay reports a"
+                    + " different one."
+                    + " Default: the one that both parties report, or else 1, mainnet.")
     private @Nullable Long chainId;
 
     @Option(
             names = "--headers",
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
-            description = "Accept only blocks that this execution client of your own has. Default: trust the blocks"
+            description = "Accept only blocks that are known to this execution client, which should be your"
+                    + " own. Default: trust the blocks"
                     + " on which both parties agree.")
     private @Nullable URI headers;
 
@@ -128,7 +130,8 @@ final class GatewayCommand implements Callable<Integer> {
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description =
-                    "Execution client for older blocks, receipts and logs than the parties give, all verified. The ranges of"
+                    "Execution client for blocks, receipts and logs older than the parties serve, all verified."
+                            + " The ranges of"
                             + " blocks that it sees can identify you.")
     private @Nullable URI upstream;
 
@@ -150,7 +153,7 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--checkpoint",
             paramLabel = "ROOT",
-            description = "Finalized checkpoint root of the last two weeks at which the light client starts."
+            description = "Finalized checkpoint root, at most two weeks old, from which the light client starts."
                     + " Default: that of the previous run, or else the consensus client's, which is then trusted.")
     private @Nullable String checkpoint;
 
@@ -180,7 +183,7 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--cover",
             paramLabel = "SECONDS",
             description = "Send cover traffic: one wave of lookups per interval, from 1 to 60 seconds, so that the"
-                    + " parties do not see when you read. Each wave takes some 2 MB, reads are slow,"
+                    + " parties do not see when you read. Each wave takes about 2 MB, reads are slow,"
                     + " and --upstream is refused.")
     private @Nullable Integer cover;
 
@@ -209,7 +212,7 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--public-contracts",
             paramLabel = "FILE",
             description = "Contracts whose code is read in the clear, which is much faster: a Token List, CSV, or"
-                    + " one address per line. The parties see these contracts, so take a file that many use."
+                    + " one address per line. The parties see these contracts, so choose a widely used list."
                     + " 'none' turns this off. Repeatable. Default: 'default', the built-in contracts for"
                     + " mainnet.")
     private List<String> publicContracts = new ArrayList<>();
@@ -232,21 +235,21 @@ final class GatewayCommand implements Callable<Integer> {
                     + " header and time.")
     private @Nullable String fork;
 
-    @Option(names = "--no-evm", description = "Run no contracts, and be ready without Node.js.")
+    @Option(names = "--no-evm", description = "Disable contract execution, so that the gateway runs without Node.js.")
     private boolean noEvm;
 
     @Option(
             names = "--no-remember",
             description =
-                    "Keep nothing that was read on disk, code included, and delete what an earlier run kept of it."
-                            + " Keep your transactions there only until they are settled."
+                    "Do not cache reads or code on disk, and delete what earlier runs cached. Store your"
+                            + " transactions only until they are settled."
                             + " After a restart, a wallet then opens more slowly.")
     private boolean noRemember;
 
     @Option(
             names = "--remember-values",
             description =
-                    "Also keep the values that were read, so that a restart within some 20 minutes needs no lookup."
+                    "Also keep the values that were read, so that a restart within about 20 minutes needs no lookup."
                             + " The parties then learn when the wallet was last in use.")
     private boolean rememberValues;
 
@@ -279,7 +282,7 @@ final class GatewayCommand implements Callable<Integer> {
         ClientSettings settings = proxy.applyTo(parties.settings(names));
         Gateway gateway = Gateway.start(settings, parties::connect, gatewaySettings(settings));
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
-        spec.commandLine().getOut().println("Dashboard, for you alone: " + gateway.dashboardUrl());
+        spec.commandLine().getOut().println("Dashboard (keep this URL secret): " + gateway.dashboardUrl());
         gateway.description().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
         HeapTrimmer.start();
@@ -301,13 +304,14 @@ final class GatewayCommand implements Callable<Integer> {
                 "--cover: must be from 1 to " + MAX_COVER_SECONDS + " seconds. Leave it out for no cover traffic.");
         require(
                 cover == null || upstream == null,
-                "--upstream: would see when you ask for history, which --cover is to hide. Leave one of them out.");
+                "--upstream: would see when you ask for history, which --cover is meant to hide. Leave one of"
+                        + " them out.");
         require(
                 cover == null || publicLogs.isEmpty(),
                 "--public-logs: needs an upstream, which --cover does not allow. Leave one of them out.");
         require(
                 cover == null || refresh == 0,
-                "--refresh: with --cover, an older 'latest' would mark your fees. Leave one of them out.");
+                "--refresh: with --cover, an older 'latest' would make your fees recognizable. Leave one of them out.");
         require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
         require(
                 !rememberValues || (cover == null && client.proxy().isEmpty()),
@@ -315,7 +319,7 @@ final class GatewayCommand implements Callable<Integer> {
                         + (cover == null ? "the proxy" : "--cover") + ". Leave one of them out.");
         require(
                 !(rememberValues && noRemember),
-                "--remember-values: contradicts --no-remember. Leave one of them out.");
+                "--remember-values: conflicts with --no-remember. Leave one of them out.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(
                 rules.stream().allMatch(EvmProcess.FORKS::contains),

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The command {@code morphogen manual}: writes manual pages and the shell's completion from the commands' own help. */
-@Command(name = "manual", description = "Write manual pages and completion for bash.", hidden = true)
+@Command(name = "manual", description = "Write manual pages and bash completion.", hidden = true)
 final class ManualCommand implements Callable<Integer> {
     @Option(names = "--man", paramLabel = "DIR", description = "Where to write a page for each command.")
     private @Nullable Path man;

@@ -21,10 +21,10 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:done",
             "1:failed; the reason is on stderr",
-            "2:wrong usage, or settings that cannot be used",
+            "2:invalid usage or settings",
             "3:done, but the party is not fully serving, or the snapshot is wrong ('snapshot verify --strict')",
             "4:lookups fail ('admin status', 'probe')",
-            "5:no coordinator could tell the party's state ('admin status')",
+            "5:no coordinator could report the party's state ('admin status')",
             "6:a party corrupted an answer ('query', 'probe'). Do not retry: that could reveal what was read"
         })
 final class MorphogenCommand {

@@ -26,8 +26,8 @@ final class NodeCommand implements Callable<Integer> {
             names = "--leave-cluster",
             paramLabel = "ID",
             description =
-                    "Do not run the node. Instead set its data of that cluster aside. At its next start, the node can"
-                            + " then join the cluster whose ZooKeeper the settings name.")
+                    "Move the node's data for this cluster aside, then exit. At its next start, the node can"
+                            + " then join the cluster whose ZooKeeper is in its settings.")
     private Optional<String> leave = Optional.empty();
 
     @Override

@@ -56,7 +56,7 @@ record OutsideProbe(
             }
             int code = e.reason() == FailureReason.PROOF_INVALID ? ExitCode.UNREADABLE : ExitCode.DOWN;
             MorphogenException told = e.reason() == FailureReason.DEADLINE_PASSED
-                    ? e.advising("Tell that party's operator, to whom 'morphogen admin status' says more.")
+                    ? e.advising("Tell that party's operator, who can run 'morphogen admin status' for details.")
                     : e;
             return new OutsideProbe(false, "no. " + told.explain(), secondsSince(begin), null, null, code);
         }
@@ -67,7 +67,7 @@ record OutsideProbe(
                 && age.filter(known -> known.compareTo(maxAge) > 0).isPresent();
         String read = String.format(
                 Locale.ROOT,
-                "A proven read of block %d took %.2f s. %s",
+                "A verified read of block %d took %.2f s. %s",
                 block,
                 seconds,
                 age.map(known -> "That block is " + LookupVerdict.age(known) + " old.")
@@ -75,7 +75,7 @@ record OutsideProbe(
         return new OutsideProbe(
                 !isTooOld,
                 isTooOld
-                        ? "no. " + read + " Wallets refuse it: 'morphogen admin status' says which party stands still."
+                        ? "no. " + read + " Wallets refuse it: 'morphogen admin status' shows which party has stalled."
                         : "yes. " + read,
                 seconds,
                 block,

@@ -34,12 +34,12 @@ final class OwnerProcess {
     private static void exitWith(String pid) {
         Optional<ProcessHandle> owner = Optional.ofNullable(Longs.tryParse(pid)).flatMap(ProcessHandle::of);
         if (owner.isEmpty()) {
-            System.err.println("error: " + OPTION + ": process " + pid + " does not run.");
+            System.err.println("error: " + OPTION + ": process " + pid + " is not running.");
             System.exit(ExitCode.USAGE);
         }
         var _ = owner.orElseThrow().onExit().thenRun(() -> {
             LoggerFactory.getLogger(OwnerProcess.class)
-                    .info("The process that started this one has ended; ending too.");
+                    .info("The process that started this one has exited; shutting down.");
             // An interrupted verification must not pass for a finished one.
             System.exit(ExitCode.FAILED);
         });

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         },
         preprocessor = ArgumentFiles.class,
         abbreviateSynopsis = true,
-        footerHeading = "%nThe first operator, and the second:%n",
+        footerHeading = "%nExamples for the first and the second operator:%n",
         footer = {
             "  morphogen party --domain pir.a.example --ethereum-node URL --accept-terms \\",
             "      --state state.rlp.gz --other pir.b.example",

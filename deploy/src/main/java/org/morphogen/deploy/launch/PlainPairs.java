@@ -64,7 +64,7 @@ final class PlainPairs {
         }
         int comma = text.indexOf(',');
         if (comma < 0) {
-            throw new BadText(line, "has 1 fields, not 2 as the header");
+            throw new BadText(line, "has 1 field, but the header has 2");
         }
         sink.accept(line, text.substring(0, comma), text.substring(comma + 1));
     }

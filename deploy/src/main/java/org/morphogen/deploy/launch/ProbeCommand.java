@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:the read succeeded, and its block is new enough",
+            "0:the read succeeded, and its block is recent enough",
             "2:usage",
             "4:it failed, or wallets refuse its block",
             "6:a party corrupted its answer"
@@ -65,13 +65,13 @@ final class ProbeCommand implements Callable<Integer> {
             names = "--max-age",
             paramLabel = "SECONDS",
             defaultValue = "120",
-            description = "Age from which wallets refuse a block; 0 sets no limit. Default: ${DEFAULT-VALUE}.")
+            description = "Age beyond which wallets refuse a block; 0 sets no limit. Default: ${DEFAULT-VALUE}.")
     private int maxAgeSeconds;
 
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "Go on probing, print each change, and serve /metrics there for Prometheus.")
+            description = "Keep probing, print each change, and serve /metrics there for Prometheus.")
     private @Nullable String listen;
 
     @Option(
@@ -114,10 +114,13 @@ final class ProbeCommand implements Callable<Integer> {
         ProcessMetrics metrics = new ProcessMetrics(Path.of("."));
         Gauges gauges = new Gauges(metrics.registry(), last);
         gauges.add(
-                "success", "1 if wallets would have got the last read.", probe -> Optional.of(probe.success() ? 1 : 0));
-        gauges.add("seconds", "Time of that read, connecting included.", probe -> Optional.of(probe.seconds()));
-        gauges.add("block", "Block that it read.", probe -> Optional.ofNullable(probe.blockNumber()));
-        gauges.add("block.age.seconds", "Age of that block.", probe -> Optional.ofNullable(probe.blockAgeSeconds()));
+                "success", "1 if the last read would have succeeded for"
+                        + " a wallet.", probe -> Optional.of(probe.success() ? 1 : 0));
+        gauges.add("seconds", "Duration of the last read, including"
+                + " connection setup.", probe -> Optional.of(probe.seconds()));
+        gauges.add("block", "Block number of the last read.", probe -> Optional.ofNullable(probe.blockNumber()));
+        gauges.add("block.age.seconds", "Age of the last"
+                + " read's block.", probe -> Optional.ofNullable(probe.blockAgeSeconds()));
         try (MonitoringServer _ =
                 MonitoringServer.open(at, at.host(), metrics, new Health(List::of, List::of), Map.of())) {
             while (true) {

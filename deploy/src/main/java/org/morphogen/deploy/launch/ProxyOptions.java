@@ -17,13 +17,14 @@ final class ProxyOptions {
             names = "--proxy",
             paramLabel = "URL",
             description = "Make every connection through this SOCKS5 proxy, such as Tor's socks5h://127.0.0.1:9050."
-                    + " It replaces 'proxy' of --config.")
+                    + " Overrides 'proxy' in --config.")
     private @Nullable String proxy;
 
     @Option(
             names = "--proxy-except",
             paramLabel = "HOST[:PORT]",
-            description = "An Ethereum node of your own that is called directly, and sees your address. Repeatable.")
+            description = "An execution or consensus client of your own to reach without the proxy; it sees"
+                    + " your address. Repeatable.")
     private List<String> except = new ArrayList<>();
 
     /** Returns the settings with the proxy of the command line, if that names one. */

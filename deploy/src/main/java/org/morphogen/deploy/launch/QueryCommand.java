@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Read accounts privately, and verify their Merkle proofs.",
             "With --table, look keys up in a table without proofs.",
-            "The parties see about how many accounts, slots or keys are looked up, but not which.",
+            "The parties see roughly how many accounts, slots or keys are looked up, but not which.",
             "The parties also see which block is read; the last line of the output names it.",
             "Exit code 6 means that a party corrupted its answer for some key. Do not repeat the query because of it:",
             "that would reveal to the party what was asked."
@@ -100,7 +100,7 @@ final class QueryCommand implements Callable<Integer> {
         if (arguments.size() <= 2 || !arguments.stream().limit(2).allMatch(NAME.asMatchPredicate())) {
             throw FailureReason.SETTINGS_INVALID
                     .because("Two parties and at least one key are needed.")
-                    .advising("Write: morphogen query pir.a.example pir.b.example KEY. A name without a dot needs its"
+                    .advising("Example: morphogen query pir.a.example pir.b.example KEY. A name without a dot needs its"
                             + " port. --config, or --party0 and --party1, replace the names.");
         }
         return arguments.subList(0, 2);

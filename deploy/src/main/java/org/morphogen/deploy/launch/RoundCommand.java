@@ -90,7 +90,7 @@ final class RoundCommand {
                 throw FailureReason.SETTINGS_INVALID.because("--secret: cannot read " + file + ".");
             }
             throw FailureReason.SETTINGS_INVALID.because("--secret: " + file + " does not have " + SECRET_DIGITS
-                    + " hex digits. To make one: openssl rand -hex 32 > " + file);
+                    + " hex digits. To generate one: openssl rand -hex 32 > " + file);
         }
     }
 
@@ -129,7 +129,7 @@ final class RoundCommand {
             return Duration.parse((text.endsWith("d") ? "P" : "PT") + text.replace("min", "m"));
         } catch (DateTimeParseException e) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "--keep: '" + text + "' is not a time such as 30min, 2h or 1d.");
+                    "--keep: '" + text + "' is not a duration such as 30min, 2h or 1d.");
         }
     }
 
@@ -143,7 +143,7 @@ final class RoundCommand {
             mixinStandardHelpOptions = true)
     int publish(
             @Mixin Common common,
-            @Option(names = "--as", required = true, paramLabel = "PUBLISHER", description = "Who publishes.")
+            @Option(names = "--as", required = true, paramLabel = "PUBLISHER", description = "Name of the publisher.")
                     String publisher,
             @Option(names = "--input", required = true, paramLabel = "FILE", description = "The pairs.") Path input,
             @Parameters(paramLabel = "NAME", description = "The round.") String name) {
@@ -179,7 +179,7 @@ final class RoundCommand {
     /** Goes on without missing publishers. */
     @Command(
             name = "finish",
-            description = "Go on without those who have not published yet.",
+            description = "Finish a round without the remaining publishers.",
             mixinStandardHelpOptions = true)
     int finish(@Mixin Common common, @Parameters(paramLabel = "NAME", description = "The round.") String name) {
         return print(common, common.with(rounds -> {
@@ -223,7 +223,7 @@ final class RoundCommand {
     }
 
     /** Ends a round. */
-    @Command(name = "delete", description = "End a round at both parties.", mixinStandardHelpOptions = true)
+    @Command(name = "delete", description = "Delete a round at both parties.", mixinStandardHelpOptions = true)
     int delete(@Mixin Common common, @Parameters(paramLabel = "NAME", description = "The round.") String name) {
         return common.with(rounds -> {
             rounds.find(name).delete();

@@ -50,7 +50,8 @@ final class RoundInput {
         try (InputStream in = Files.newInputStream(file)) {
             if (Files.size(file) > 2 * room) {
                 throw invalid("the file is larger than the heap; a round has at most " + RoundPlan.MAX_PAIRS
-                        + " pairs. If it has no more, give more heap, as with MORPHOGEN_JAVA_OPTS=-Xmx8g");
+                        + " pairs. If the file is within that limit, increase the heap, for example with"
+                        + " MORPHOGEN_JAVA_OPTS=-Xmx8g");
             }
             BufferedReader text = TextReader.open(in);
             CsvHeader header = CsvHeader.require(text, COLUMNS);
@@ -73,12 +74,12 @@ final class RoundInput {
     Map<PlainKey, byte[]> pairsFor(int valueBytes) {
         if (longestValue > valueBytes) {
             throw invalid("line " + lineOfLongest + ": the value has " + longestValue
-                    + " bytes, and the round was started with --value-bytes " + valueBytes);
+                    + " bytes, but the round was started with --value-bytes " + valueBytes);
         }
         // Publishing pads every value, and holds each record twice.
         if (2L * pairs.size() * (valueBytes + RECORD_BYTES) > roomForRecords) {
             throw invalid(pairs.size() + " values padded to " + valueBytes
-                    + " bytes do not fit into the heap; give more, as with MORPHOGEN_JAVA_OPTS=-Xmx8g");
+                    + " bytes do not fit into the heap; increase it, for example with MORPHOGEN_JAVA_OPTS=-Xmx8g");
         }
         return pairs;
     }
@@ -97,7 +98,7 @@ final class RoundInput {
     private void add(long line, String key, String text) throws BadText {
         byte[] value = value(line, text);
         if (pairs.put(new TypedKey("--input: line " + line, key).plain(), value) != null) {
-            throw new BadText(line, "its key stands in an earlier line too");
+            throw new BadText(line, "duplicates the key of an earlier line");
         }
         room -= PAIR_BYTES + key.getBytes(StandardCharsets.UTF_8).length + value.length;
         if (pairs.size() > RoundPlan.MAX_PAIRS) {
@@ -105,7 +106,8 @@ final class RoundInput {
         }
         if (room < 0) {
             throw new BadText(
-                    line, "the pairs up to here fill half of the heap; give more, as with MORPHOGEN_JAVA_OPTS=-Xmx8g");
+                    line, "the pairs read so far fill half of the heap; increase it, for example with"
+                            + " MORPHOGEN_JAVA_OPTS=-Xmx8g");
         }
         if (value.length > longestValue) {
             longestValue = value.length;

@@ -41,7 +41,7 @@ final class ServerSettings {
                 Files.writeString(node.dataDirectory().resolve(ID_FILE), node.nodeId());
             } catch (IOException e) {
                 // A node with a full disk still answers, and reports its disk itself.
-                LOG.debug("The node's id is not recorded: {}", e.toString());
+                LOG.debug("The node's id could not be recorded: {}", e.toString());
             }
         }
         return settings;
@@ -94,7 +94,8 @@ final class ServerSettings {
     private static String advice(FormerReading reading, boolean isKept) {
         String former = reading.key() + ": earlier releases read this as " + reading.formerly();
         if (!isKept) {
-            return former + ", which still holds files. " + reading.now() + " is in use; move there what you need.";
+            return former + ", which still holds files. " + reading.now() + " is in use; move any files you"
+                    + " need there.";
         }
         if (!reading.isPath()) {
             return former + ", and the party knows this process by that id, so it stays in use. Write \""

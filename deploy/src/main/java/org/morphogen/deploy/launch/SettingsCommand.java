@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen settings}: prints a description of all settings of a program. */
-@Command(name = "settings", description = "Print the reference of a settings file.", mixinStandardHelpOptions = true)
+@Command(name = "settings", description = "Print the reference for a settings file.", mixinStandardHelpOptions = true)
 final class SettingsCommand implements Callable<Integer> {
     @Parameters(paramLabel = "KIND", description = "Kind of settings file: ${COMPLETION-CANDIDATES}.")
     private Kind kind = Kind.NODE;
@@ -27,7 +27,7 @@ final class SettingsCommand implements Callable<Integer> {
     public Integer call() {
         if (kind != Kind.CLIENT && !InstalledCommands.HAS_SERVERS) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "The archive for wallets has only 'settings client'. Install the full release for the others.");
+                    "The wallet archive includes only 'settings client'. Install the full release for the others.");
         }
         PrintWriter out = spec.commandLine().getOut();
         out.print(SettingsDocumentation.markdown(kind.type()));

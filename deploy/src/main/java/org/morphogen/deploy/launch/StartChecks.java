@@ -81,7 +81,8 @@ final class StartChecks {
         settings.backups().ifPresent(this::backups);
         settings.blockFile()
                 .filter(file -> !Files.isReadable(file))
-                .ifPresent(file -> warnings.accept("blockFile: " + file + " cannot be read, so it gives no blocks."));
+                .ifPresent(file -> warnings.accept("blockFile: " + file + " cannot be read, so it supplies"
+                        + " no blocks."));
     }
 
     private void backups(BackupSettings backups) {
@@ -95,9 +96,10 @@ final class StartChecks {
             there = there.getParent();
         }
         if (!Files.isDirectory(there)) {
-            mistakes.add(key + ": " + there + " is a file, and no folder.");
+            mistakes.add(key + ": " + there + " is a file, not a folder.");
         } else if (!Files.isWritable(there)) {
-            warnings.accept(key + ": this user cannot write to " + there + "; the one who runs the process must.");
+            warnings.accept(key + ": this user cannot write to " + there + "; the user who runs the process"
+                    + " needs write access.");
         }
     }
 
@@ -106,7 +108,7 @@ final class StartChecks {
         Instant now = Instant.now();
         Expiry.ends().forEach((file, end) -> {
             if (end.isBefore(now)) {
-                mistakes.add(file + ": its certificate has ended at " + end + ".");
+                mistakes.add(file + ": its certificate expired at " + end + ".");
             }
         });
     }

@@ -40,7 +40,7 @@ final class StateQuery {
     @Option(
             names = "--slot",
             paramLabel = "N",
-            description = "Storage slot to read of every account, decimal or hex with 0x. Repeatable.")
+            description = "Storage slot to read from every account, decimal or hex with 0x. Repeatable.")
     private List<String> slots = new ArrayList<>();
 
     @Option(
@@ -57,7 +57,7 @@ final class StateQuery {
             names = "--check",
             paramLabel = "URL",
             description = {
-                "URL of a gateway. The tokens' contracts run there too, and must say the same",
+                "URL of a gateway. The tokens' contracts run there too, and must return the same",
                 "balances. Do this once for each token: only USDC's and WETH's slots were checked against the chain."
             })
     private @Nullable URI check;
@@ -72,8 +72,9 @@ final class StateQuery {
             names = "--headers",
             paramLabel = "URL",
             description = {
-                "Execution client whose headers the proofs must lead to, usually your own.",
-                "Without it, the state root that both parties state is trusted. The execution client sees only the block's hash."
+                "Execution client whose headers the proofs are verified against, usually your own.",
+                "Without it, the state root that both parties report is trusted. The execution client sees only"
+                        + " the block's hash."
             })
     private @Nullable URI headers;
 
@@ -242,6 +243,6 @@ final class StateQuery {
             // Fails below, without the number, which is secret.
         }
         throw FailureReason.REQUEST_INVALID.because(
-                "--slot: give a number from 0 to 2^256 - 1, decimal or hex with 0x.");
+                "--slot: must be a number from 0 to 2^256 - 1, decimal or hex with 0x.");
     }
 }

@@ -78,7 +78,7 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
             line.code().ifPresent(code -> details.add("code of " + line.address() + ": " + code));
         }
         details.add("block " + blockNumber + " " + blockHash + "; proofs checked against "
-                + (checkedAgainst.equals("header") ? "its header" : "the state root that both parties state"));
+                + (checkedAgainst.equals("header") ? "its header" : "the state root that both parties report"));
         return summary + System.lineSeparator() + String.join(System.lineSeparator(), details);
     }
 

@@ -64,13 +64,13 @@ final class SystemdNotifier {
             MemorySegment text = arena.allocateFrom(line);
             int descriptor = (int) call("socket", 3).invokeExact(UNIX, DATAGRAM, 0);
             if (descriptor < 0) {
-                throw new IllegalStateException("no socket");
+                throw new IllegalStateException("cannot create a socket");
             }
             try {
                 long sent = (long) sendto().invokeExact(
                                 descriptor, text, (long) line.length(), NO_SIGNAL, address, Short.BYTES + name.length);
                 if (sent != line.length()) {
-                    throw new IllegalStateException("nobody listens at " + socket);
+                    throw new IllegalStateException("nothing is listening on " + socket);
                 }
             } finally {
                 int ignored = (int) call("close", 1).invokeExact(descriptor);

@@ -30,8 +30,8 @@ final class TokensCommand {
     @Command(
             name = "find",
             description = {
-                "Compare what a token's contract says of its holders with its storage, at an execution client.",
-                "It learns which token you look at; use your own, or ask for tokens that are no secret.",
+                "Compare the balances that a token's contract reports with its storage, using an execution client.",
+                "That client learns which token you look up, so use your own if that is sensitive.",
                 "Exit code 1 means that the balances are not in a mapping of the usual kinds."
             },
             mixinStandardHelpOptions = true)
@@ -53,7 +53,7 @@ final class TokensCommand {
             spec.commandLine()
                     .getOut()
                     .println(found.map(mapping -> NamedToken.format(contract, mapping))
-                            .orElse("The contract keeps balances in another way."));
+                            .orElse("The contract does not store balances in a supported layout."));
             spec.commandLine().getOut().flush();
             return found.isPresent() ? ExitCode.OK : ExitCode.FAILED;
         }

@@ -30,7 +30,7 @@ record TypedKey(String place, String text) {
         try {
             return BytesKey.of(HexFormat.of().parseHex(text.replaceFirst("^0[xX]", "")));
         } catch (IllegalArgumentException e) {
-            throw invalid("A key is an even number of hex digits.");
+            throw invalid("A key must be an even number of hex digits.");
         }
     }
 

@@ -44,7 +44,7 @@ public final class StandaloneZooKeeper implements AutoCloseable {
     public static StandaloneZooKeeper start(Path data, Endpoint listen, int tickMillis) {
         if (!listen.isLoopback()) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "--listen: this server speaks plain text, so it listens on loopback alone.");
+                    "--listen: this server does not use TLS, so it can only listen on loopback.");
         }
         try {
             Files.createDirectories(data);
@@ -56,7 +56,7 @@ public final class StandaloneZooKeeper implements AutoCloseable {
             ServerCnxnFactory connections = NIOServerCnxnFactory.createFactory(
                     new InetSocketAddress(listen.host(), listen.port()), MAX_CONNECTIONS);
             connections.startup(server);
-            LOG.info("ZooKeeper listens on {}:{}", listen.host(), connections.getLocalPort());
+            LOG.info("ZooKeeper is listening on {}:{}", listen.host(), connections.getLocalPort());
             return new StandaloneZooKeeper(connections, server.getTxnLogFactory(), ended);
         } catch (IOException e) {
             FailureReason reason =
@@ -65,7 +65,7 @@ public final class StandaloneZooKeeper implements AutoCloseable {
                     .causedBy(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw FailureReason.UNAVAILABLE.because("Interrupted while ZooKeeper started.");
+            throw FailureReason.UNAVAILABLE.because("Interrupted while ZooKeeper was starting.");
         }
     }
 
@@ -91,7 +91,7 @@ public final class StandaloneZooKeeper implements AutoCloseable {
         if (ended.join()) {
             throw FailureReason.STORAGE_FAILED
                     .because("ZooKeeper has stopped serving, as it does when it cannot write its log.")
-                    .advising("Check that its disk has room.");
+                    .advising("Check that its disk has free space.");
         }
     }
 

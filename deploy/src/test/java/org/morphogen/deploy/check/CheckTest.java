@@ -75,7 +75,7 @@ class CheckTest {
     void whatDoesNotRunYetIsOnlyAWarning() throws IOException {
         String lines = alone() + TRUST + other(absent(), "known") + clients("known", absent());
 
-        assertThat(check(1, lines, 0)).contains("warning: ZooKeeper at", "warning: otherParty at", "can be used");
+        assertThat(check(1, lines, 0)).contains("warning: ZooKeeper at", "warning: otherParty at", "are valid for");
         assertThat(check(1, lines, 0, "--offline")).doesNotContain("warning");
     }
 
@@ -92,7 +92,7 @@ class CheckTest {
         String tls = "keyStore: known/c-zookeeper.pem, trustStore: known/authority.pem";
 
         assertThat(check(0, zooKeeperAt(up(), tls), 2)).containsPattern("wrong: ZooKeeper .* speaks plain text");
-        assertThat(check(0, zooKeeperAt(up(), tls), 0, "--offline")).contains("can be used");
+        assertThat(check(0, zooKeeperAt(up(), tls), 0, "--offline")).contains("are valid for");
         assertThat(check(0, "zookeeper: {servers: ['%s', '%s'], %s}".formatted(up(), absent(), tls), 0))
                 .containsPattern("warning: ZooKeeper .* speaks plain text");
     }
@@ -117,7 +117,7 @@ class CheckTest {
 
     @Test
     void anAdvertisedHostThatTheCertificateLacksIsWrongUnlessAProxyMayHideIt() throws IOException {
-        String finding = "clients.certificate does not name 127.0.0.1 (its names: a.test)";
+        String finding = "clients.certificate does not cover 127.0.0.1 (its names: a.test)";
 
         assertThat(check(0, alone() + clients("misnamed", absent()), 2)).contains("wrong: " + finding);
         assertThat(check(0, alone() + clients("misnamed", absent()), 0, "--offline"))
@@ -130,8 +130,8 @@ class CheckTest {
     void anUntrustedChainIsWrongOnlyIfTheSettingsSayWhomClientsTrust() throws IOException {
         String lines = alone() + clients("unknown", absent());
 
-        assertThat(check(0, lines, 0)).contains("warning: clients.certificate leads to no public CA");
-        assertThat(check(0, lines + TRUST, 2)).contains("wrong: clients.certificate leads to no CA in");
+        assertThat(check(0, lines, 0)).contains("warning: clients.certificate does not chain to any public CA");
+        assertThat(check(0, lines + TRUST, 2)).contains("wrong: clients.certificate does not chain to any CA in");
     }
 
     @Test

@@ -36,7 +36,7 @@ import org.morphogen.runtime.lifecycle.ClosingStack;
 /** After each accident, nobody gives a command but the party's own. The time to heal is printed, and never asserted. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 class AccidentsIT {
-    private static final String REJOINS = "so the party joins";
+    private static final String REJOINS = "so the party is rejoining";
 
     private final Random random = new Random(Seeds.seed());
     private final ClosingStack running = new ClosingStack(e -> {
@@ -131,7 +131,7 @@ class AccidentsIT {
         WorkFolder.remove(a.file(""));
         parties.start(a);
         a.awaitExit();
-        assertThat(a.output()).contains("give --join " + b.listen() + " --token-file FILE in place of --state");
+        assertThat(a.output()).contains("use --join " + b.listen() + " --token-file FILE instead of --state");
         parties.joinBack();
         parties.start(a);
         parties.awaitAgreement();
@@ -331,7 +331,7 @@ class AccidentsIT {
         Path own = Files.createFile(b.file("node/marker"));
         parties.falsify(Files.createDirectories(b.file("unverified")).resolve("first"));
         parties.start(b);
-        b.awaitLine("falsified");
+        b.awaitLine("forged");
         assertThat(own).exists();
         await().atMost(PartyService.TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))

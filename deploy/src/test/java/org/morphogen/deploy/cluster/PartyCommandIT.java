@@ -113,7 +113,7 @@ class PartyCommandIT {
         agreeOnANewBlock(geth, a, b);
         Files.createFile(folder.resolve("with-gpu.crash"));
         pay(geth);
-        b.awaitLine("The party restarts its node, which reports: GPU 0");
+        b.awaitLine("The party is restarting its node, which reports: GPU 0");
         a.killAll();
         Files.delete(folder.resolve("state.rlp.gz"));
         a.start(first);
@@ -316,8 +316,8 @@ class PartyCommandIT {
                                                 .asText())
                         .code())
                 .isZero();
-        assertThat(b.refusal(node, join, token)).contains("falsified", "delete " + b.file("unverified"));
-        assertThat(b.refusal(node, join, token)).contains("falsified");
+        assertThat(b.refusal(node, join, token)).contains("forged", "delete " + b.file("unverified"));
+        assertThat(b.refusal(node, join, token)).contains("forged");
         assertThat(b.output()).doesNotContain("Verifying");
         assertThat(b.file("snapshots")).isEmptyDirectory();
         WorkFolder.remove(b.file("unverified"));

@@ -62,7 +62,7 @@ class ChainChoiceTest {
     void aProgramThatDoesNotComeUpIsNoLiveNode() throws IOException {
         Path anvil = TestScript.write(folder.resolve("anvil"), "echo cannot be used here; exit 3");
         Chosen chosen = open(ChainMode.AUTO, Optional.of(anvil));
-        assertThat(chosen.why()).contains("anvil does not come up: cannot be used here");
+        assertThat(chosen.why()).contains("anvil failed to start: cannot be used here");
         assertThat(chosen.chain().setting()).startsWith("blockFile: ");
         assertThat(folder.resolve("npm-was-run")).doesNotExist();
     }
@@ -84,7 +84,7 @@ class ChainChoiceTest {
                     ChainMode.AUTO,
                     Optional.of(anvil),
                     new Endpoint("127.0.0.1", node.getAddress().getPort()));
-            assertThat(chosen.why()).contains("anvil does not tell its block latest");
+            assertThat(chosen.why()).contains("anvil did not return block latest");
             assertThat(chosen.chain().setting()).startsWith("blockFile: ");
         } finally {
             node.stop(0);

@@ -72,7 +72,7 @@ final class KeyListTest {
     void refusesNoKeysAndTooMany() {
         assertThatThrownBy(() -> read(KeyList.HEX, "\n")).hasMessageContaining("no key on standard input");
         assertThatThrownBy(() -> read(KeyList.HEX, "0xaa\n".repeat(300_000)))
-                .hasMessageContaining("in several calls")
+                .hasMessageContaining("across several calls")
                 .hasMessageNotContaining("0xaa");
     }
 

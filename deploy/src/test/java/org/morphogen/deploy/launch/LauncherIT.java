@@ -25,7 +25,7 @@ class LauncherIT {
     void saysWhatToInstallWithoutJava25() throws Exception {
         Launched refused = Launched.run(folder, Map.of("MORPHOGEN_JAVA_HOME", folder.toString()), "--help");
         assertThat(refused.code()).isOne();
-        assertThat(refused.err()).contains("is no Java 25");
+        assertThat(refused.err()).contains("is not Java 25");
     }
 
     @Test

@@ -13,7 +13,7 @@ class OutsideProbeTest {
     @Test
     void aReadCountsOnlyIfWalletsTakeItsBlock() {
         assertThat(OutsideProbe.of(7, Optional.of(MAX_AGE), MAX_AGE, 0.25).message())
-                .isEqualTo("yes. A proven read of block 7 took 0.25 s. That block is 120 s old.");
+                .isEqualTo("yes. A verified read of block 7 took 0.25 s. That block is 120 s old.");
 
         OutsideProbe old = OutsideProbe.of(7, Optional.of(Duration.ofHours(3)), MAX_AGE, 0.25);
         assertThat(old.message()).startsWith("no. ").contains("3 hours old. Wallets refuse it");

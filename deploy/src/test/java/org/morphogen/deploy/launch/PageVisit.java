@@ -42,7 +42,7 @@ final class PageVisit {
         Process process = new ProcessBuilder(
                         "node",
                         "demo-page.mjs",
-                        find("Ask yourself.*\n +(http\\S+)", story),
+                        find("Try it yourself.*\n +(http\\S+)", story),
                         find("The execution client is at (http\\S+)\\.", story),
                         PICTURES.toString(),
                         BROWSER.toString())

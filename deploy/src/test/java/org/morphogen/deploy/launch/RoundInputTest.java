@@ -50,9 +50,9 @@ final class RoundInputTest {
     @Test
     void aMistakeIsNamedByItsLine() {
         assertThatThrownBy(() -> read("")).hasMessageContaining("must name the columns key, value");
-        assertThatThrownBy(() -> read("key,value\na,1\na,2")).hasMessageContaining("line 3: its key stands");
+        assertThatThrownBy(() -> read("key,value\na,1\na,2")).hasMessageContaining("line 3: duplicates the key");
         assertThatThrownBy(() -> read("key,value\n,1")).hasMessageContaining("line 2: key: must have");
-        assertThatThrownBy(() -> read("key,value\na")).hasMessageContaining("line 2: has 1 fields");
+        assertThatThrownBy(() -> read("key,value\na")).hasMessageContaining("line 2: has 1 field,");
         assertThatThrownBy(() -> read("key,value\na,0x1")).hasMessageContaining("line 2: the value begins with 0x");
         assertThatThrownBy(() -> read("key,value\na,1\nb," + "x".repeat(17)))
                 .hasMessageContaining("line 3: the value has 17 bytes");

@@ -212,7 +212,7 @@ class ReleaseIT {
                 folder,
                 "dpkg-deb -x " + archive(".deb") + " installed && installed/usr/bin/morphogen check --offline"
                         + " installed/usr/share/doc/morphogen/examples/node.yaml");
-        assertThat(checked.out()).contains("These settings, of a node, can be used.");
+        assertThat(checked.out()).contains("These settings are valid for a node.");
     }
 
     /** Whoever has the archive can compare it with the sums, and with an archive of their own. */

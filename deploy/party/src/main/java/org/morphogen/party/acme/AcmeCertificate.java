@@ -81,7 +81,7 @@ public final class AcmeCertificate implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE
-                    .because("The order of a certificate was interrupted.")
+                    .because("The certificate order was interrupted.")
                     .advising("Run the same command again.")
                     .causedBy(e);
         }
@@ -118,7 +118,7 @@ public final class AcmeCertificate implements AutoCloseable {
             obtain(Optional.of(current.certificate()), current.maxPause());
         } catch (MorphogenException e) {
             current.failed(clock.instant());
-            warnings.accept("The certificate, valid until " + current.end() + ", is not renewed. " + e.explain());
+            warnings.accept("The certificate, valid until " + current.end() + ", could not be renewed. " + e.explain());
         }
     }
 

@@ -111,7 +111,8 @@ final class AcmeClient {
                 change.addContact(contact.get()).commit();
             } catch (AcmeException e) {
                 // This must not cost the party its certificate.
-                LOG.warn("--email: the authority keeps the earlier address: {}", e.getMessage());
+                LOG.warn("--email: cannot update the contact address, so the authority keeps the"
+                        + " old one: {}", e.getMessage());
             }
         }
     }
@@ -130,7 +131,7 @@ final class AcmeClient {
                     window.get("start").asInstant(), window.get("end").asInstant(), transport.retryAfter()));
         } catch (AcmeException | IOException | RuntimeException e) {
             passOnInterrupt();
-            LOG.debug("The authority suggests no time for the renewal", e);
+            LOG.debug("The authority did not suggest a renewal time", e);
             return Optional.empty();
         }
     }

@@ -22,7 +22,7 @@ import org.shredzone.acme4j.toolbox.JSON;
 
 /** Says why there is no certificate, and what the operator can do. */
 final class AcmeFailures {
-    private static final String OWN_FILES = "give your own certificate with --certificate and --private-key.";
+    private static final String OWN_FILES = "supply your own certificate with --certificate and --private-key.";
     private static final String OTHER_AUTHORITY = "Choose another authority with --acme-directory, or " + OWN_FILES;
     private static final String LATER = "Check --acme-directory and try again later, or " + OWN_FILES;
     private static final int MAX_QUOTE_LENGTH = 500;
@@ -41,8 +41,8 @@ final class AcmeFailures {
                 .map(refusal -> ofRefusal(refusal.getProblem()))
                 .or(() -> cause(e, AcmeNetworkException.class).map(this::ofNetwork))
                 .orElseGet(() -> temporary(
-                        "gave an unusable answer: " + quote(e.getMessage()),
-                        e instanceof CertificateExpiredException ? "Set the clock." : LATER))
+                        "returned an invalid response: " + quote(e.getMessage()),
+                        e instanceof CertificateExpiredException ? "Correct the system clock." : LATER))
                 .causedBy(e);
     }
 
@@ -56,7 +56,7 @@ final class AcmeFailures {
         }
         String why = switch (root) {
             case UnresolvedAddressException _ -> "its name does not resolve";
-            case TimeoutException _ -> "it does not answer in time";
+            case TimeoutException _ -> "the request timed out";
             default -> quote(Objects.requireNonNullElse(root.getMessage(), "the connection failed"));
         };
         return temporary(
@@ -73,22 +73,23 @@ final class AcmeFailures {
         }
         if (type.equals("unauthorized")) {
             return permanent(
-                    "refuses the account: " + quote(e.getProblem()), "Delete " + key + " to register a new one.");
+                    "rejected the account: " + quote(e.getProblem()), "Delete " + key + " to register a new one.");
         }
         return of(e);
     }
 
     private MorphogenException ofRefusal(Problem problem) {
-        String refuses = "refuses: " + quote(problem);
+        String refuses = "rejected the request: " + quote(problem);
         return switch (type(problem)) {
-            case "rateLimited" -> temporary("applies a rate limit: " + quote(problem), "Wait, or " + OWN_FILES);
+            case "rateLimited" -> temporary("has applied a rate limit: " + quote(problem), "Wait, or " + OWN_FILES);
             case "rejectedIdentifier", "unsupportedIdentifier" ->
                 permanent(refuses, "Set --domain to a public name of yours, or " + OWN_FILES);
             case "invalidContact", "unsupportedContact", "invalidEmail" -> permanent(refuses, "Correct --email.");
             case "externalAccountRequired" ->
                 permanent("needs an external account binding, which is not supported", OTHER_AUTHORITY);
             case "userActionRequired" ->
-                temporary(refuses, "Do what " + problem.getInstance().orElse(settings.directory()) + " asks for.");
+                temporary(refuses, "Follow the instructions at " + problem.getInstance().orElse(settings.directory())
+                        + ".");
             case "caa" -> temporary(refuses, "Allow this authority in the domain's CAA records, or " + OWN_FILES);
             default -> temporary(refuses, LATER);
         };
@@ -99,7 +100,7 @@ final class AcmeFailures {
         if (Set.of("caa", "serverInternal", "rateLimited").contains(type)) {
             return ofRefusal(problem.orElseThrow());
         }
-        String detail = problem.map(AcmeFailures::quote).orElse("the validation did not end in time");
+        String detail = problem.map(AcmeFailures::quote).orElse("the validation timed out");
         // Not every authority reports a missing record with the type that is meant for it.
         if (type.equals("dns") || detail.contains("not resolve")) {
             return temporary(
@@ -107,21 +108,21 @@ final class AcmeFailures {
                     "Check --domain, and give that name an A or AAAA record with this machine's public address.");
         }
         return temporary(
-                "did not reach this party at port 443: " + detail,
-                "Check that every A and AAAA record of --domain leads to this machine, that TCP port 443 is open to"
-                        + " everyone, and that no proxy terminates TLS before it; or " + OWN_FILES);
+                "could not reach this party on port 443: " + detail,
+                "Check that every A and AAAA record of --domain points to this machine, that TCP port 443 is open to"
+                        + " everyone, and that no proxy terminates TLS in front of it; or " + OWN_FILES);
     }
 
     MorphogenException noChallenge() {
-        return permanent("does not offer the challenge TLS-ALPN-01", OTHER_AUTHORITY);
+        return permanent("does not offer the TLS-ALPN-01 challenge", OTHER_AUTHORITY);
     }
 
     static MorphogenException paused(OrderHistory orders, Path file) {
         Instant end = Instant.ofEpochSecond(Math.ceilDiv(orders.pause().endMillis(), 1000));
         return FailureReason.UNAVAILABLE
                 .because(orders.failure())
-                .advising("To keep to the authority's rate limits, nothing is ordered before " + end
-                        + ". Once the cause is gone, deleting " + file + " ends that pause.");
+                .advising("To stay within the authority's rate limits, no certificate will be ordered before " + end
+                        + ". Once the cause is fixed, delete " + file + " to skip the wait.");
     }
 
     private MorphogenException temporary(String what, String remedy) {

@@ -23,7 +23,7 @@ final class AcmeKeys {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Java cannot make P-256 keys", e);
+            throw new IllegalStateException("Java cannot generate P-256 keys", e);
         }
     }
 
@@ -41,7 +41,7 @@ final class AcmeKeys {
         byte[] signed = signature.sign();
         signature.initVerify(key.getPublicKey());
         if (!signature.verify(signed)) {
-            throw new GeneralSecurityException("the keys are no pair");
+            throw new GeneralSecurityException("the public and private keys do not match");
         }
         return new KeyPair(key.getPublicKey(), key.getPrivateKey());
     }

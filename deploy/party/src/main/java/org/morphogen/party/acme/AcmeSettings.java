@@ -39,7 +39,7 @@ public record AcmeSettings(
         }
         if (email.isPresent() && !email.get().matches("[\\w.+'=-]+@[\\w-]+\\.[\\w.-]+")) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("--email: '" + email.get() + "' is not one e-mail address.")
+                    .because("--email: '" + email.get() + "' is not a single e-mail address.")
                     .advising("Write it in ASCII as NAME@DOMAIN, or leave the flag out.");
         }
     }
@@ -60,7 +60,7 @@ public record AcmeSettings(
 
     private static MorphogenException notADomain(String domain) {
         return FailureReason.SETTINGS_INVALID
-                .because("--domain: '" + domain + "' is not a full domain name.")
+                .because("--domain: '" + domain + "' is not a fully qualified domain name.")
                 .advising("Give a name such as pir.example.org, without scheme, port or wildcard.");
     }
 }

@@ -136,7 +136,7 @@ final class OrderAttempt {
             Optional<Problem> error = order.getError();
             throw error.isPresent()
                     ? new AcmeServerException(error.get())
-                    : new AcmeException("the order stays " + status);
+                    : new AcmeException("the order is still " + status);
         }
     }
 

@@ -42,7 +42,7 @@ public record CertificateChain(List<X509Certificate> certificates) {
                         .anyMatch(InetAddresses.forString(host)::equals)
                 : domains.stream().anyMatch(name -> covers(name, host));
         String all = Stream.concat(names.stream(), addresses.stream()).collect(Collectors.joining(", "));
-        return Optional.of("does not name %s (its names: %s); correct the address, or get a certificate for it"
+        return Optional.of("does not cover %s (its names: %s); correct the address, or get a certificate for it"
                         .formatted(host, all.isEmpty() ? "none" : FailureText.printable(all)))
                 .filter(_ -> !fits);
     }
@@ -65,8 +65,8 @@ public record CertificateChain(List<X509Certificate> certificates) {
             String authorities = trusted.map(file -> "CA in " + file).orElse("public CA");
             return Optional.of(
                     cause instanceof CertPathBuilderException
-                            ? "leads to no " + authorities + "; append its intermediate certificates, or have callers"
-                                    + " name its CA"
+                            ? "does not chain to any " + authorities + "; append its intermediate certificates,"
+                                    + " or have callers trust its CA"
                             : "is not valid (" + FailureText.printable(String.valueOf(cause.getMessage()))
                                     + "); replace it");
         }

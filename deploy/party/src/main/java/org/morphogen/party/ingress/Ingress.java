@@ -92,7 +92,7 @@ public final class Ingress implements AutoCloseable {
         }
         if (!settings.listen().isLoopback()) {
             throw FailureReason.SETTINGS_INVALID.because("--listen: " + settings.listen() + " is not a loopback"
-                    + " address, and plain text may not leave the machine. Give --domain, or use 127.0.0.1.");
+                    + " address, and plain text may not leave the machine. Set --domain, or use 127.0.0.1.");
         }
         return new Ingress(settings, () -> new HttpVersionDetector(routes), memory);
     }
@@ -106,17 +106,17 @@ public final class Ingress implements AutoCloseable {
 
     /** The system's text may be translated, so the error's number counts too, where Netty states it. */
     private static String explain(Endpoint listen, Throwable cause) {
-        String text = Objects.requireNonNullElse(cause.getMessage(), "the name is unknown");
+        String text = Objects.requireNonNullElse(cause.getMessage(), "unknown host");
         if (text.contains("(-98)") || text.contains("in use")) {
-            return "another program has the port; 'ss -ltnp sport = :" + listen.port() + "' names it. Stop that"
+            return "another program is using the port; 'ss -ltnp sport = :" + listen.port() + "' shows which. Stop that"
                     + " program, or choose another address with --listen.";
         }
         if (text.contains("(-13)") || text.contains("Permission denied")) {
-            return "this user may not open ports below 1024. Grant the right (in a systemd unit,"
+            return "this user may not open ports below 1024. Grant the capability (in a systemd unit,"
                     + " AmbientCapabilities=CAP_NET_BIND_SERVICE), or choose a higher port with --listen and forward"
                     + " port " + listen.port() + " to it.";
         }
-        return text + ". Give an address of this machine with --listen.";
+        return text + ". Set --listen to an address of this machine.";
     }
 
     /** Returns where the port listens; if the settings say port 0, with the one that was picked. */

@@ -34,7 +34,7 @@ public record IngressSettings(
         public Upstream {
             if (!clients.isLoopback() || !web.isLoopback()) {
                 throw new IllegalArgumentException(
-                        clients + " and " + web + " must be loopback addresses, since they get plain text");
+                        clients + " and " + web + " must be loopback addresses, since traffic to them is unencrypted");
             }
         }
     }

@@ -20,12 +20,13 @@ final class Routes {
     /** A process behind the ingress. */
     record Backend(String name, Upstream ports) {
         String notRunning() {
-            return "The party's " + name + " is not running: the party is being set up, or restarts. Its front page"
+            return "The party's " + name + " is not running: the party is being set up or is restarting. Its front page"
                     + " shows its state.";
         }
 
         String lost() {
-            return "The party's " + name + " has dropped the call: it has stopped, hangs or has too many connections.";
+            return "The party's " + name + " has dropped the call: it has stopped, is hung or has too many"
+                    + " connections.";
         }
     }
 
@@ -50,7 +51,8 @@ final class Routes {
         if (!method.equals("GET") && !method.equals("HEAD")) {
             return Page.text(
                     HttpResponseStatus.METHOD_NOT_ALLOWED,
-                    "A party answers no JSON-RPC. Wallets reach it through 'morphogen gateway'; see its front page.");
+                    "A party does not serve JSON-RPC. Wallets reach it through 'morphogen gateway'; see its"
+                            + " front page.");
         }
         return switch (name) {
             case "/livez" -> status(HttpResponseStatus.OK, "alive");

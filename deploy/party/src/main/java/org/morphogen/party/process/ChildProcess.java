@@ -74,7 +74,7 @@ public final class ChildProcess {
     public void requireAlive() {
         if (!process.isAlive()) {
             throw FailureReason.UNAVAILABLE.because(
-                    name + " ended with code " + process.exitValue() + ". The end of " + log + ":\n" + tail());
+                    name + " exited with code " + process.exitValue() + ". The end of " + log + ":\n" + tail());
         }
     }
 

@@ -65,7 +65,7 @@ class AcmeCertificateTest extends AcmeRig {
         advance(Duration.ofDays(89));
         restart();
         pass(Duration.ZERO);
-        assertThat(warnings.getLast()).contains("is not renewed", "cannot be reached");
+        assertThat(warnings.getLast()).contains("could not be renewed", "cannot be reached");
         assertThat(party.presented(pebble.root())).isEqualTo(stored());
         advance(Duration.ofDays(2));
         assertThat(failure()).contains("cannot be reached", "--acme-directory");
@@ -91,11 +91,11 @@ class AcmeCertificateTest extends AcmeRig {
     }
 
     @ParameterizedTest
-    @CsvSource({"429,rateLimited,applies a rate limit", "503,serverInternal,try again later"})
+    @CsvSource({"429,rateLimited,has applied a rate limit", "503,serverInternal,try again later"})
     void restartsObeyRetryAfter(int status, String type, String text) {
         authority.on("/dir", (_, _) -> PebbleProxy.Reply.problem(status, type, "Retry-After: 86400"));
         String first = failure();
-        assertThat(first).contains(text, "two lines", "nothing is ordered before");
+        assertThat(first).contains(text, "two lines", "no certificate will be ordered before");
         advance(Duration.ofHours(23));
         assertThat(failure()).isEqualTo(first);
         assertThat(authority.requests("/")).hasSize(1);

@@ -56,7 +56,7 @@ class AcmeFaultsTest extends AcmeRig {
         pebble.resolve("elsewhere.example", "127.0.0.2");
         Endpoint elsewhere = new Endpoint("127.0.0.2", publicPort.port());
         try (var _ = new ViewBehindIngress(elsewhere, pebble.directoryCa(), _ -> Optional.empty())) {
-            assertThat(failure(settings("elsewhere.example", true))).contains("--domain leads to this machine");
+            assertThat(failure(settings("elsewhere.example", true))).contains("--domain points to this machine");
         }
         restart();
         assertThat(authority.requests(FINALIZE)).hasSize(1);
@@ -81,7 +81,7 @@ class AcmeFaultsTest extends AcmeRig {
         authority.on(NEW_ORDER, (_, _) -> PebbleProxy.Reply.problem(429, "rateLimited"));
         pass(Duration.ofDays(61));
         pass(Duration.ofMinutes(30));
-        assertThat(warnings.getLast()).contains("applies a rate limit");
+        assertThat(warnings.getLast()).contains("has applied a rate limit");
         assertThat(authority.requests(NEW_ORDER)).hasSize(2);
         authority.clearRules();
         var before = stored();

@@ -170,7 +170,7 @@ class IngressTlsTest {
         assertThatThrownBy(() -> party.open(party.settings(port, Optional.empty(), List.of())))
                 .isInstanceOfSatisfying(
                         MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(FailureReason.SETTINGS_INVALID))
-                .hasMessageContainingAll("another program has the port", "--listen")
+                .hasMessageContainingAll("another program is using the port", "--listen")
                 .hasCauseInstanceOf(IOException.class);
         assertThat(Ingress.cannotListen(new Endpoint("127.0.0.1", 443), new BindException("Permission denied")))
                 .hasMessageContainingAll("CAP_NET_BIND_SERVICE", "--listen");
