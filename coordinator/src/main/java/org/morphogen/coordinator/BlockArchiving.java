@@ -92,7 +92,7 @@ final class BlockArchiving implements AutoCloseable {
         try {
             own.replace(right);
             LOG.info(
-                    "Block {} was kept incomplete, and is replaced",
+                    "Block {} was incomplete in the archive; replacing it",
                     right.block().number());
         } catch (MorphogenException e) {
             LOG.warn("{}", e.explain());
@@ -119,7 +119,7 @@ final class BlockArchiving implements AutoCloseable {
     /** Registers how far the archive reaches, if there is one. */
     void measure(MeterRegistry registry) {
         archive.ifPresent(own -> {
-            gauge(registry, "oldest", "The archive leads from this block to its newest without a gap.", own::oldest);
+            gauge(registry, "oldest", "Oldest block from which the archive has no gap up to its newest.", own::oldest);
             gauge(registry, "newest", "The newest block in the archive.", own::newest);
         });
     }
@@ -139,7 +139,7 @@ final class BlockArchiving implements AutoCloseable {
      */
     void start(Duration pause) {
         archive.ifPresent(_ -> LOG.info(
-                "What blocks change is kept for {} days. For mainnet that takes some {} GB; the disk has {} GB left",
+                "State changes are archived for {} days. On mainnet that takes about {} GB; the disk has {} GB left",
                 settings.keepBlocks().toDays(),
                 settings.keepBlocks().toHours() / HOURS_OF_A_GIGABYTE,
                 settings.snapshots().toFile().getUsableSpace() / 1_000_000_000));

@@ -88,8 +88,8 @@ public record CoordinatorSettings(
 
         @Setting(
                 value =
-                        "Age of the newest block of both parties from which this one is DOWN, since wallets refuse that block."
-                                + " Only with ethereumNode; 0 for a test chain that stands still.",
+                        "This party is DOWN once the newest block that both parties have is this old, since wallets"
+                                + " refuse that block. Only with ethereumNode; 0 for an idle test chain.",
                 byDefault = "2min")
         Duration maxBlockAge,
 
@@ -100,25 +100,25 @@ public record CoordinatorSettings(
         Duration retiredGenerationGrace,
 
         @Setting(
-                value = "How long a node that loads a new generation may get nothing more of it, before others take its"
-                        + " place. While rows come, there is no limit.",
+                value = "How long a node may make no progress loading a new generation before others replace it. There"
+                        + " is no limit while rows keep arriving.",
                 byDefault = "10min")
         Duration loadTimeout,
 
         @Setting(
                 value =
-                        "Which nodes get something to hold: any that registers, or those that 'morphogen admin approve' has named and"
-                                + " whose certificates have their nodeId.",
+                        "Which nodes are assigned chunks: any that registers, or those that 'morphogen admin approve'"
+                                + " has named and whose certificates have their nodeId.",
                 byDefault = "any")
         Admission admission,
 
         @Setting(
-                value = "How long a node may be down, or take no blocks, before others get what it holds.",
+                value = "How long a node may be down, or fail to apply blocks, before others take over its chunks.",
                 byDefault = "15min")
         Duration healAfter,
 
-        @Setting("Time of the day, in UTC, when backups begin and new nodes get their share, such as 01:00-05:00; any"
-                + " time if absent. Lost replicas are replaced at once.")
+        @Setting("Time of day, in UTC, when backups begin and new nodes get their share, such as 01:00-05:00; any time"
+                + " if absent. Lost replicas are replaced at once.")
         Optional<DailyHours> quietHours,
 
         @Setting(
@@ -131,7 +131,8 @@ public record CoordinatorSettings(
         @Setting(
                 secret = true,
                 value =
-                        "Address of the execution client that blocks come from; 'morphogen check' tries it. Without it and blockFile, the party stays at the snapshot's block.")
+                        "Address of the execution client that blocks come from; 'morphogen check' tests it. Without it"
+                                + " and blockFile, the party stays at the snapshot's block.")
         Optional<String> ethereumNode,
 
         @Setting(
@@ -153,8 +154,9 @@ public record CoordinatorSettings(
 
         @Setting(
                 value =
-                        "How long this coordinator keeps what each block changed, beside the snapshots, so that a party can catch"
-                                + " up with more blocks than execution clients trace; 0 for never. Mainnet takes some 0.6 GB a day at 60 million gas.",
+                        "How long this coordinator keeps what each block changed, beside the snapshots, so that a"
+                                + " party can catch up with more blocks than execution clients trace; 0 for never."
+                                + " Mainnet takes about 0.6 GB a day at 60 million gas.",
                 byDefault = "30d")
         Duration keepBlocks,
 
@@ -205,7 +207,7 @@ public record CoordinatorSettings(
         require(!compareEvery.isNegative(), "compareEvery: must not be negative");
         require(
                 !rounds.isOn() || rounds.token().isPresent() || (tls.isEmpty() && clients.isEmpty()),
-                "rounds.token: needed beyond plain-text loopback, or everybody could start and end rounds");
+                "rounds.token: needed beyond plain-text loopback, or anyone could start and end rounds");
         require(keepBlocks.compareTo(LONGEST_KEPT) <= 0, "keepBlocks: must be at most " + LONGEST_KEPT.toDays() + "d");
         require(
                 joinToken.isEmpty() || ethereumNode.isEmpty() || keepBlocks.compareTo(JoinRules.MIN_KEEP_BLOCKS) >= 0,

@@ -47,7 +47,7 @@ final class ApprovalTest {
         party.startCoordinator("c1");
         party.startNodes("n1", "n2", "n3");
         assertThatThrownBy(() -> party.pastTimeouts(() -> party.publish("first")))
-                .hasMessageContaining("Node n1 is new and gets nothing until an administrator approves it")
+                .hasMessageContaining("Node n1 is new and is assigned no chunks until an administrator approves it")
                 .hasMessageContaining("morphogen admin approve n2");
 
         approve("n1", false);

@@ -199,9 +199,9 @@ class LostRowsTest {
                         .getStalledOrThrow(1));
         assertThat(why)
                 .contains("shard 0")
-                .contains("n1 stands at epoch 0")
+                .contains("n1 is at epoch 0")
                 .contains("n2 does not answer")
-                .contains("names the way back");
+                .contains("explains how to recover");
         assertThat(ready(stalled)).isEmpty();
         assertThat(first.recoveries())
                 .as("no node is commanded to discard its rows in vain")

@@ -149,7 +149,7 @@ class NodeFaultsTest {
 
         MorphogenException failure = catchThrowableOfType(MorphogenException.class, () -> party.publish("first"));
 
-        assertThat(failure).isNotNull().hasMessageContaining("n2 has got nothing more");
+        assertThat(failure).isNotNull().hasMessageContaining("n2 has made no progress");
     }
 
     @Test

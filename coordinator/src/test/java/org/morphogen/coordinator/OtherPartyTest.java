@@ -107,7 +107,7 @@ class OtherPartyTest {
         TestSnapshots.write(party.snapshots(), "large", 4, 1 << 13);
 
         assertThat(failureOf(() -> party.pastTimeouts(() -> party.publish("large"))))
-                .hasMessageContaining("Generation 1 takes room too and has to stay")
+                .hasMessageContaining("Generation 1 also takes up room and must be kept")
                 .hasMessageNotContaining("admin abandon");
         other.serve(second, first);
         awaitThat(

@@ -192,7 +192,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
     public void save(SaveRequest request, StreamObserver<SaveProgress> reply) {
         ServerCallStreamObserver<SaveProgress> caller = (ServerCallStreamObserver<SaveProgress>) reply;
         // Without a handler, gRPC throws an exception when something is sent to a caller that has cancelled.
-        caller.setOnCancelHandler(() -> LOG.info("The caller has stopped to save a snapshot"));
+        caller.setOnCancelHandler(() -> LOG.info("The caller cancelled saving a snapshot"));
         ServedGeneration serving = party.currentView().getServing();
         EpochBinding at = RequestedEpoch.of(
                 request.hasBlockNumber()
@@ -215,9 +215,10 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
         leading();
         BackupFetch fetch = backups.orElseThrow(
                 () -> FailureReason.REQUEST_INVALID.because(
-                        "backups.to is not set at this coordinator. Take the backup with 'morphogen snapshot fetch', then publish it."));
+                        "backups.to is not set at this coordinator. Download the backup with 'morphogen snapshot"
+                                + " fetch', then publish it."));
         ((ServerCallStreamObserver<FetchBackupProgress>) reply)
-                .setOnCancelHandler(() -> LOG.info("The caller no longer waits for the backup, which still comes"));
+                .setOnCancelHandler(() -> LOG.info("The caller stopped waiting for the backup; the download continues"));
         reply.onNext(FetchBackupProgress.newBuilder()
                 .setPercent(100)
                 .setSnapshot(fetch.fetch(request.getBackup(), new FetchedPercent(reply)))

@@ -81,7 +81,7 @@ public final class ChangeHistory implements AutoCloseable {
         try {
             client.delete().forPath(path(name));
         } catch (KeeperException.NoNodeException e) {
-            LOG.debug("The record {} is gone already", name);
+            LOG.debug("The record {} was already deleted", name);
         }
     }
 
@@ -112,7 +112,7 @@ public final class ChangeHistory implements AutoCloseable {
 
     private static void unwritten(Exception why) {
         LOG.warn(
-                "What an administrator has done stands in this log alone, since ZooKeeper did not take it: {}",
+                "Cannot store an administrator's change in ZooKeeper, so only this log records it: {}",
                 why.toString());
     }
 

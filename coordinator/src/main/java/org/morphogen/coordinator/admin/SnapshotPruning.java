@@ -85,7 +85,7 @@ final class SnapshotPruning {
         ObservedParty now = report.observe();
         if (!now.zooKeeperConnected()) {
             throw FailureReason.UNAVAILABLE.because("Coordinator " + party.coordinatorId()
-                    + " does not reach ZooKeeper, which tells what the party needs. Nothing is deleted.");
+                    + " cannot reach ZooKeeper, which records the snapshots that the party needs. Nothing is deleted.");
         }
         now.recordsContradiction().ifPresent(why -> {
             throw FailureReason.RECORDS_LOST.because(why + " Nothing is deleted.");
@@ -128,7 +128,7 @@ final class SnapshotPruning {
             }
         } catch (IOException | UncheckedIOException e) {
             throw FailureReason.STORAGE_FAILED
-                    .because("Not all snapshots that the party does not need could be deleted: " + e + ".")
+                    .because("Cannot delete some unused snapshots: " + e + ".")
                     .causedBy(e);
         }
         return deleted;

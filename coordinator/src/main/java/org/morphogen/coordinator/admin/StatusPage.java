@@ -146,7 +146,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
     static String coming(PartyCondition condition) {
         return condition.getBytesComing() == 0
                 ? ""
-                : "<p>%s still come to nodes%s.</p>"
+                : "<p>Nodes have %s left to load%s.</p>"
                         .formatted(
                                 new ByteSize(condition.getBytesComing()),
                                 condition.getMinutesLeft() == 0
@@ -247,10 +247,10 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
         // What a former leader remembers is old.
         return blocks.isEmpty() || !leads
                 ? "<h2>Last blocks</h2><p class=\"quiet\">"
-                        + (leads ? "None since the start." : "The leader's page shows them.") + "</p>"
+                        + (leads ? "None since startup." : "The leader's page shows them.") + "</p>"
                 : table(
                         "Last blocks",
-                        "<th>Block<th>Taken in (UTC)<th>Took<th>Generation",
+                        "<th>Block<th>Applied (UTC)<th>Took<th>Generation",
                         blocks.stream()
                                 .map(block -> "<tr><th scope=\"row\">%d<td><time>%s</time><td>%d&nbsp;ms<td>%d"
                                         .formatted(

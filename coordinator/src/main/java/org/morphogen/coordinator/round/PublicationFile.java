@@ -43,7 +43,7 @@ final class PublicationFile implements AutoCloseable {
         bytes += records.size();
         if (bytes > most) {
             throw FailureReason.REQUEST_TOO_LARGE.because(
-                    "The publication has more than " + most + " bytes, as many as there is room for.");
+                    "The publication has more than " + most + " bytes, which is all the room available.");
         }
         digest.update(records.asReadOnlyByteBuffer());
         try {
@@ -61,7 +61,7 @@ final class PublicationFile implements AutoCloseable {
             throw failed(file, e);
         }
         if (!Bytes32.of(digest.digest()).equals(sha256)) {
-            throw FailureReason.REQUEST_INVALID.because("The records do not have the SHA-256 that was stated.");
+            throw FailureReason.REQUEST_INVALID.because("The records do not match the stated SHA-256.");
         }
     }
 

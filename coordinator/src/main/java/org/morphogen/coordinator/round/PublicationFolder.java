@@ -36,7 +36,7 @@ public final class PublicationFolder {
     PublicationFile create(long maxBytes) {
         if (!free.tryAcquire()) {
             throw FailureReason.BUSY.because(
-                    "This coordinator passes on " + MAX_FILES + " publications already. Try again later.");
+                    "This coordinator is already forwarding " + MAX_FILES + " publications. Try again later.");
         }
         try {
             return new PublicationFile(path, maxBytes, free::release);

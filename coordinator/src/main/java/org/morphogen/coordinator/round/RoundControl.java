@@ -53,7 +53,7 @@ public final class RoundControl implements AutoCloseable {
         RoundPlan.requireName("name", name);
         if (store.named(name).isEmpty() && store.all().size() >= MAX_ROUNDS) {
             throw FailureReason.BUSY.because(
-                    "This party has " + MAX_ROUNDS + " rounds already, its limit. Delete those that are over.");
+                    "This party has " + MAX_ROUNDS + " rounds already, its limit. Delete those that are no longer needed.");
         }
         long now = context.clock().instant().getEpochSecond();
         RoundRecord round = changing(() -> store.start(RoundRecord.start(id, name, plan, now, chooseHomes())));
@@ -71,7 +71,7 @@ public final class RoundControl implements AutoCloseable {
                 .toList();
         if (chosen.isEmpty()) {
             throw FailureReason.UNAVAILABLE.because(
-                    "No node of this party can take a round. 'morphogen admin nodes' says why.");
+                    "No node of this party can host a round. 'morphogen admin nodes' says why.");
         }
         return chosen;
     }
@@ -119,7 +119,7 @@ public final class RoundControl implements AutoCloseable {
     private RoundRecord publishAgain(RoundRecord round, String publisher, Bytes32 sha256, PublicationFile file) {
         if (!round.publication(publisher).orElseThrow().sha256().equals(sha256.hex())) {
             throw FailureReason.ROUND_DIFFERS.because("This party has lost what '" + publisher
-                    + "' published in this round, and takes only the same pairs again.");
+                    + "' published in this round, and accepts only the same pairs again.");
         }
         bringToHomes(round, sha256, file);
         RoundRecord after = changing(() -> store.change(round.roundId(), now -> now.losing(sha256.hex(), false)))
@@ -131,10 +131,10 @@ public final class RoundControl implements AutoCloseable {
     private static void requireWaitedFor(RoundRecord round, String publisher) {
         if (!round.publishers().contains(publisher)) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "publisher: the round waits for " + String.join(", ", round.publishers()) + " alone.");
+                    "publisher: the round is waiting for " + String.join(", ", round.publishers()) + " alone.");
         }
         if (!round.missing().contains(publisher)) {
-            throw FailureReason.ROUND_FINISHED.because("The round goes on without this publisher.");
+            throw FailureReason.ROUND_FINISHED.because("The round continues without this publisher.");
         }
     }
 
@@ -142,7 +142,7 @@ public final class RoundControl implements AutoCloseable {
     private int records(RoundRecord round, long bytes) {
         int recordBytes = RoundRecords.HANDLE_BYTES + round.plan().rowBytes();
         if (bytes % recordBytes != 0) {
-            throw FailureReason.REQUEST_INVALID.because("records: must be of " + recordBytes + " bytes each.");
+            throw FailureReason.REQUEST_INVALID.because("records: must be " + recordBytes + " bytes each.");
         }
         long records = bytes / recordBytes;
         requireRoom(round, records);
@@ -182,7 +182,7 @@ public final class RoundControl implements AutoCloseable {
                         () -> bring(home, round, sha256, file), Thread::startVirtualThread))
                 .toList();
         if (!sent.stream().map(CompletableFuture::join).toList().contains(true)) {
-            throw FailureReason.UNAVAILABLE.because("No node that holds this round could take the publication.");
+            throw FailureReason.UNAVAILABLE.because("No node that holds this round could accept the publication.");
         }
     }
 
@@ -192,7 +192,7 @@ public final class RoundControl implements AutoCloseable {
             homes.put(home, round.roundId(), sha256, file.path());
             return true;
         } catch (RuntimeException e) {
-            LOG.warn("Round {}: node {} did not take a publication: {}", round.id(), home, e.getMessage());
+            LOG.warn("Round {}: node {} did not accept a publication: {}", round.id(), home, e.getMessage());
             return false;
         }
     }

@@ -134,7 +134,7 @@ public final class RoundEndpoint extends RoundServiceGrpc.RoundServiceImplBase {
 
             private void take(PublishPart part) {
                 if (part.hasStart() == start.isPresent()) {
-                    throw FailureReason.REQUEST_INVALID.because("start: comes once, before all records.");
+                    throw FailureReason.REQUEST_INVALID.because("start: must be sent once, before all records.");
                 }
                 if (part.hasStart()) {
                     PublishStart what = part.getStart();

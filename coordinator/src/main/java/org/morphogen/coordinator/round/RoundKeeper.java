@@ -93,7 +93,7 @@ final class RoundKeeper implements Runnable {
                 onLost.accept(e.failure());
             }
         } catch (RuntimeException e) {
-            LOG.error("Round {}: its nodes were not told everything. This is tried again", id, e);
+            LOG.error("Round {}: cannot bring its nodes up to date; retrying", id, e);
         }
     }
 
@@ -183,7 +183,7 @@ final class RoundKeeper implements Runnable {
                 || why.reason() == FailureReason.INTERNAL
                 || why.reason() == FailureReason.RELEASE_TOO_OLD;
         if (cannot && round.table().isEmpty() && reported.add(home)) {
-            LOG.warn("Round {}: node {} cannot make its table. {}", id, home, why.explain());
+            LOG.warn("Round {}: node {} cannot build its table. {}", id, home, why.explain());
         }
     }
 
@@ -197,7 +197,7 @@ final class RoundKeeper implements Runnable {
         if (same) {
             reported.remove(home);
         } else if (reported.add(home)) {
-            LOG.error("Round {}: node {} has made another table than the others, and is left out", id, home);
+            LOG.error("Round {}: node {} built a table that differs from the others' and is excluded", id, home);
         }
     }
 
@@ -229,7 +229,8 @@ final class RoundKeeper implements Runnable {
             }
             if (reported.add(home)) {
                 LOG.warn(
-                        "Round {}: node {} lacks a publication, and nobody can bring it; its publisher may publish it again. {}",
+                        "Round {}: node {} lacks a publication that no other node can supply; its publisher may"
+                                + " publish it again. {}",
                         id,
                         home,
                         e.explain());

@@ -120,6 +120,6 @@ record RoundReplicaClient(KnownNodes nodes, long term, PublicationFolder folder)
     }
 
     private static MorphogenException away(String home) {
-        return FailureReason.UNAVAILABLE.because("Node " + home + " is not there.");
+        return FailureReason.UNAVAILABLE.because("Node " + home + " is unavailable.");
     }
 }

@@ -14,14 +14,14 @@ import org.morphogen.settings.Setting;
  */
 public record RoundSettings(
         @Setting(
-                value = "Memory that rounds may take on each node, of its 'memory'; 0: this party takes no rounds.",
+                value = "Memory that rounds may take on each node, of its 'memory'; 0 disables rounds.",
                 byDefault = "0")
         ByteSize memory,
 
-        @Setting("File with the token that calls about rounds need. Only on plain-text loopback may it be absent.")
+        @Setting("File with the token required for calls about rounds. Optional only on plain-text loopback.")
         Optional<Path> token,
 
-        @Setting("File with a token for those who only read rounds. None: they need the other one.")
+        @Setting("File with a token for read-only access to rounds. If absent, readers need the main token.")
         Optional<Path> readerToken) {
     /** No rounds. */
     public static final RoundSettings NONE = new RoundSettings(new ByteSize(0), Optional.empty(), Optional.empty());

@@ -85,7 +85,7 @@ final class RoundStore {
     synchronized RoundRecord start(RoundRecord round) {
         if (ended.contains(round.roundId())
                 || record(round.roundId()).filter(RoundRecord::deleted).isPresent()) {
-            throw FailureReason.ROUND_UNKNOWN.because("The round with this id has ended, and an id is used once.");
+            throw FailureReason.ROUND_UNKNOWN.because("The round with this id has ended, and ids cannot be reused.");
         }
         Optional<RoundRecord> there = named(round.name()).or(() -> find(round.roundId()));
         if (there.isPresent()) {

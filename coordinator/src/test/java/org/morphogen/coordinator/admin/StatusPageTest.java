@@ -40,7 +40,7 @@ class StatusPageTest {
         assertThat(StatusPage.coming(condition.build())).isEmpty();
 
         condition.setBytesComing(3L << 30);
-        assertThat(StatusPage.coming(condition.build())).isEqualTo("<p>3.0 GiB still come to nodes.</p>");
+        assertThat(StatusPage.coming(condition.build())).isEqualTo("<p>Nodes have 3.0 GiB left to load.</p>");
         assertThat(StatusPage.coming(condition.setMinutesLeft(5).build())).contains("nodes, about 5 min left.");
     }
 }

@@ -14,7 +14,7 @@ final class BlockCheck {
     @Option(
             names = "--ethereum-node",
             paramLabel = "URL",
-            description = "Your own execution client, which reports hash and state root of the snapshot's block.")
+            description = "Your own execution client, which reports the hash and state root of the snapshot's block.")
     private Optional<URI> node = Optional.empty();
 
     @Option(
@@ -46,9 +46,8 @@ final class BlockCheck {
                             ? ", and so is the block's hash"
                             : "; number and hash of the block are not proved");
         }
-        return "not proved: that block " + block.number()
-                + " has this state root is what the snapshot's maker says. Add"
-                + " --ethereum-node with your own execution client, or --state-root";
+        return "not proved: only the snapshot's creator says that block " + block.number()
+                + " has this state root. Add --ethereum-node with your own execution client, or --state-root";
     }
 
     /** Whether the options say which state root is the true one. */
@@ -72,7 +71,7 @@ final class BlockCheck {
 
     private static void require(String what, Bytes32 known, Bytes32 stated) {
         if (!known.equals(stated)) {
-            throw FailureReason.SNAPSHOT_INVALID.because("The snapshot is of another block than it should be: the "
+            throw FailureReason.SNAPSHOT_INVALID.because("The snapshot is of the wrong block: the "
                     + what + " of its block is " + stated + ", not " + known + ".");
         }
     }

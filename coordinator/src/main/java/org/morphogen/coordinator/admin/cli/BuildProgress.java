@@ -114,9 +114,11 @@ final class BuildProgress implements BuildListener, AutoCloseable {
     public synchronized void readingGoesOn(long entries) {
         print(
                 entries == 0
-                        ? "The stopped build has read another export, or its files are gone; reading from the start."
-                        : "Going on after entry " + entries
-                                + " of the state, where the stopped build was. A pipe or a compressed file is first read up to there.");
+                        ? "The interrupted build read a different export, or its files are gone; reading from"
+                                + " the start."
+                        : "Resuming after entry " + entries
+                                + " of the state, where the previous build stopped. A pipe or a compressed file is"
+                                + " first read up to there.");
     }
 
     /** Prints a line in place of the progress bars. */

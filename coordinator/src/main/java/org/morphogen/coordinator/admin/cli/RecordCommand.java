@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             "Record the state changes of each new block, until Ctrl-C.",
             "A party whose own execution client no longer has these blocks takes them from the file:",
             "name it as 'blockFile' beside 'ethereumNode'.",
-            "With a file that exists, the recording goes on after its last block."
+            "If the file exists, recording resumes after its last block."
         })
 public final class RecordCommand implements Callable<Integer> {
     /** How long the execution client may be down. Recording resumes if it can still trace the missed blocks. */
@@ -78,7 +78,8 @@ public final class RecordCommand implements Callable<Integer> {
             } else {
                 throw FailureReason.SETTINGS_INVALID.because(
                         "--after: " + file
-                                + " exists, and the recording goes on after its last block. Leave --after out, or name a new file.");
+                                + " exists, so recording resumes after its last block. Omit --after, or name a"
+                                + " new file.");
             }
             return ExitCode.OK;
         }

@@ -47,8 +47,8 @@ public final class SnapshotCommand {
             sortOptions = false,
             description = {
                 "Build a snapshot of the whole state of a chain, with proofs, or of tables of your own.",
-                "The same input gives the same bytes on any machine. A build that was stopped goes on where it was when the"
-                        + " same command is given again."
+                "The same input gives the same bytes on any machine. To resume an interrupted build, rerun the same"
+                        + " command."
             },
             exitCodeListHeading = "Exit codes:%n",
             exitCodeList = {"0:built", "1:the input is invalid or the disk failed", "2:usage"})
@@ -76,7 +76,8 @@ public final class SnapshotCommand {
                             names = "--chunk-rows",
                             paramLabel = "N",
                             description =
-                                    "Maximum rows per chunk, a power of two from 128. Default: as many as make 1 GiB.")
+                                    "Maximum rows per chunk, a power of two from 128. Default: as many as fit"
+                                            + " in 1 GiB.")
                     Optional<Integer> chunkRows,
             @Option(
                             names = "--threads",

@@ -27,10 +27,10 @@ import picocli.CommandLine.Spec;
                     + " against its digest.",
             "With --token-file, fetch the snapshot that a party offers for a join. Prove it with"
                     + " 'snapshot verify --strict' before you publish it.",
-            "A fetch that was stopped goes on where it was when the same command is given again."
+            "To resume an interrupted fetch, rerun the same command."
         },
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:fetched", "1:the source fails or has something else", "2:usage"})
+        exitCodeList = {"0:fetched", "1:the source failed, or its files do not match", "2:usage"})
 final class SnapshotFetchCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "URL",
@@ -44,7 +44,7 @@ final class SnapshotFetchCommand implements Callable<Integer> {
     @Option(
             names = "--digest",
             paramLabel = "HEX",
-            description = "The snapshot's digest, as 'snapshot inspect' shows it to its maker.")
+            description = "The snapshot's digest, as 'snapshot inspect' shows it to its creator.")
     private Optional<String> digest = Optional.empty();
 
     @Option(

@@ -75,7 +75,7 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
                 throw e;
             }
             FailureHandler.print(
-                    e.advising("Do not publish it. Check that you follow the same chain as its maker; then fetch it"
+                    e.advising("Do not publish it. Check that you follow the same chain as its creator; then fetch it"
                             + " again, or build your own."),
                     spec.commandLine());
             return ExitCode.DEGRADED;

@@ -28,7 +28,7 @@ final class StateOptions {
             description = {
                 "The whole state: what 'geth db export snapshot' writes, or a genesis file in JSON. May be compressed with"
                         + " gzip; - reads standard input.",
-                "Or the folder of a snapshot, whose tables have it."
+                "Or a snapshot folder, to read the state from its tables."
             })
     private Optional<Path> state = Optional.empty();
 

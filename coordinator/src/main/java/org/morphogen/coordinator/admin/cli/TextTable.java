@@ -25,7 +25,7 @@ public final class TextTable {
                 .map(FailureText::printable)
                 .toList();
         if (!lines.isEmpty() && line.size() != lines.getFirst().size()) {
-            throw new IllegalArgumentException("cells: the header has another number of cells");
+            throw new IllegalArgumentException("cells: the header has a different number of cells");
         }
         lines.add(line);
         return this;

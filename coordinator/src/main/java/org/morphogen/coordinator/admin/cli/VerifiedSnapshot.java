@@ -70,7 +70,7 @@ record VerifiedSnapshot(
 
     private static List<String> unproved(Manifest manifest, StateProof.Proved state) {
         List<String> unproved =
-                new ArrayList<>(List.of("the maker's choice of seeds, sizes, trie pieces and renewals"));
+                new ArrayList<>(List.of("the creator's choice of seeds, sizes, trie pieces and renewals"));
         manifest.saved().ifPresent(saved -> unproved.add("the digest of epoch " + saved.epoch()));
         if (state.unusedPages() > 0) {
             unproved.add(state.unusedPages() + " pages of code that no account has");
@@ -85,16 +85,16 @@ record VerifiedSnapshot(
     String text() {
         String lines = String.join(
                 System.lineSeparator(),
-                "files  sound: %d files, %d bytes, %d rows with %d keys, all seals right; digest %s"
+                "files  sound: %d files, %d bytes, %d rows with %d keys, all seals valid; digest %s"
                         .formatted(files, bytes, rows, keys, digest),
                 "state  "
                         + state.map(found -> "proved: %d accounts, %d slots and %d codes are all that state root %s has"
                                         .formatted(found.accounts(), found.slots(), found.codes(), stateRoot))
-                                .orElse("none: the tables are the maker's own, and nothing proves what they say"),
+                                .orElse("none: the tables are the creator's own, and nothing proves their contents"),
                 "block  " + block);
         lines += schedule.map(found -> System.lineSeparator() + found.text()).orElse("");
         return unproved.isEmpty()
                 ? lines
-                : "%s%nrest   taken as it is: %s".formatted(lines, String.join("; ", unproved));
+                : "%s%nrest   taken on trust: %s".formatted(lines, String.join("; ", unproved));
     }
 }

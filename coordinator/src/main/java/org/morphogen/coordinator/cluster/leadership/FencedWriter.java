@@ -104,7 +104,8 @@ public final class FencedWriter {
         if (bytes > MAX_BYTES) {
             throw FailureReason.REQUEST_TOO_LARGE
                     .because(
-                            "A change of %d bytes to %s is more than the %d that ZooKeeper takes; use fewer, larger nodes."
+                            ("A change of %d bytes to %s is more than the %d that ZooKeeper accepts; use fewer,"
+                                    + " larger nodes.")
                                     .formatted(bytes, writes.getFirst().path(), MAX_BYTES))
                     .with("limit", Integer.toString(MAX_BYTES));
         }

@@ -58,8 +58,8 @@ public final class LeaderFinder {
     public MorphogenException notLeader(String selfId) {
         if (!mirror.connected()) {
             return FailureReason.UNAVAILABLE.because("Coordinator " + selfId
-                    + " does not reach its ZooKeeper, without which there is no leader and nothing can be"
-                    + " changed; lookups continue.");
+                    + " cannot reach its ZooKeeper, without which there is no leader and nothing can be changed;"
+                    + " lookups continue.");
         }
         Map<String, String> facts = new HashMap<>();
         Optional<CoordinatorRegistration> other =
@@ -71,7 +71,7 @@ public final class LeaderFinder {
         String leaderText = other.map(leader -> leader.coordinatorId() + " at " + leader.endpoint() + " does")
                 .orElse("there is no leader at the moment");
         return FailureReason.NOT_LEADER
-                .because("Coordinator " + selfId + " does not lead; " + leaderText + ".")
+                .because("Coordinator " + selfId + " is not the leader; " + leaderText + ".")
                 .with(facts);
     }
 

@@ -40,7 +40,7 @@ public record NodeAdmission(Admission rule, Set<String> approved, Set<String> ho
             return Optional.of(problem(
                     Kind.NODE_MISNAMED,
                     id,
-                    "Node %s gets nothing, because its certificate does not name it: it is that of %s."
+                    "Node %s is assigned no chunks, because its certificate does not name it: it was issued to %s."
                             .formatted(id, node.otherName()),
                     "Give the node one that has its nodeId as common name or DNS name, as 'morphogen certificates make"
                             + " --folder DIR node:" + id + "@HOST' does."));
@@ -50,7 +50,7 @@ public record NodeAdmission(Admission rule, Set<String> approved, Set<String> ho
                 : Optional.of(problem(
                         Kind.NODE_UNAPPROVED,
                         id,
-                        "Node " + id + " is new and gets nothing until an administrator approves it.",
+                        "Node " + id + " is new and is assigned no chunks until an administrator approves it.",
                         "If it belongs to this party, run 'morphogen admin approve " + id + "'; if not, stop it."));
     }
 

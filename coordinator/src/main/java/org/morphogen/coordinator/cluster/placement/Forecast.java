@@ -113,7 +113,8 @@ public record Forecast(List<Step> steps, String problem) {
                 .sum();
         return lacking == 0
                 ? ""
-                : "%d chunks cannot have %d replicas on the nodes that stay: there are too few, or they have no room. Start another node."
+                : ("%d chunks cannot have %d replicas on the remaining nodes: there are too few, or they have no room."
+                        + " Start another node.")
                         .formatted(lacking, next.replicas());
     }
 }

@@ -97,7 +97,7 @@ public final class Placement {
         String message = nodes.size() < replicas
                 ? "%d replicas of each chunk need as many nodes, and %d answer.".formatted(replicas, nodes.size())
                 : ("%d nodes with %s free memory in all cannot hold %d chunks of %s in all %d times, each chunk whole"
-                                + " on nodes of like size.")
+                                + " on nodes of similar size.")
                         .formatted(
                                 nodes.size(),
                                 new ByteSize(freeBytes).display(),

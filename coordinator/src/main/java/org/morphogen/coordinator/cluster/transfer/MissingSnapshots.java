@@ -79,7 +79,7 @@ public final class MissingSnapshots {
 
     private void report(String problem) {
         if (!problem.isEmpty() && !problem.equals(lastProblem)) {
-            LOG.warn("A snapshot that the party serves is missing here, and is not there yet: {}", problem);
+            LOG.warn("A snapshot that the party serves is missing here and could not be fetched yet: {}", problem);
         }
         lastProblem = problem;
     }
@@ -87,7 +87,7 @@ public final class MissingSnapshots {
     /** Takes a snapshot from the first coordinator that has it. */
     private void take(Served snapshot) {
         MorphogenException last = FailureReason.SNAPSHOT_UNKNOWN.because(
-                "No other coordinator runs. Copy " + snapshot.name() + " into the snapshot directory.");
+                "No other coordinator is running. Copy " + snapshot.name() + " into the snapshot directory.");
         for (Endpoint other : others.get()) {
             ManagedChannel channel = connect.apply(other);
             try {
@@ -96,7 +96,7 @@ public final class MissingSnapshots {
                                 folder(snapshot),
                                 FIRST_RETRY)
                         .run(snapshot.digest(), CONNECTIONS, BuildListener.SILENT);
-                LOG.info("Took snapshot {} from coordinator {}", snapshot.name(), other);
+                LOG.info("Fetched snapshot {} from coordinator {}", snapshot.name(), other);
                 return;
             } catch (MorphogenException e) {
                 last = e;

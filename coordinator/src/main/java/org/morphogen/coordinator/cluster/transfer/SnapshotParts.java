@@ -57,7 +57,7 @@ public final class SnapshotParts implements PartStore {
             byte[] digests = ChunkDigest.ofParts(file, rowBytes);
             if (!Sha256.of(digests).equals(entry.sha256())) {
                 throw FailureReason.SNAPSHOT_INVALID.because(entry.file()
-                        + " on the coordinator's disk does not have the checksum that the manifest states.");
+                        + " on the coordinator's disk does not match the checksum in the manifest.");
             }
             return PartList.newBuilder()
                     .setSha256S(ByteString.copyFrom(digests))

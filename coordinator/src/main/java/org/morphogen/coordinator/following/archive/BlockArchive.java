@@ -75,7 +75,7 @@ public final class BlockArchive implements BlockSource {
             repaired.add(right);
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
-                    .because("The repaired block " + right.block().number() + " cannot be kept in " + folder + ".")
+                    .because("The repaired block " + right.block().number() + " cannot be stored in " + folder + ".")
                     .causedBy(e);
         }
     }
@@ -138,7 +138,7 @@ public final class BlockArchive implements BlockSource {
         } catch (IOException e) {
             if (!backfillFails) {
                 LOG.warn(
-                        "The archive keeps its gap at block {}: {}",
+                        "Cannot fill the archive's gap at block {}: {}",
                         confirmed.block().number(),
                         e.toString());
             }

@@ -44,7 +44,7 @@ public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArc
 
     private static BlockInfo parent(FetchBlockRequest request) {
         if (request.getParentNumber() < 0 || request.getParentHash().size() != Bytes32.LENGTH) {
-            throw FailureReason.REQUEST_INVALID.because("parent_number or parent_hash: is not that of a block.");
+            throw FailureReason.REQUEST_INVALID.because("parent_number or parent_hash: does not identify a block.");
         }
         return new BlockInfo(
                 request.getParentNumber(), Bytes32.of(request.getParentHash().toByteArray()), Bytes32.ZERO);

@@ -64,7 +64,7 @@ public final class BlockArchiver implements AutoCloseable {
                 Thread.sleep(pause);
             }
         } catch (InterruptedException e) {
-            LOG.debug("No more blocks are kept");
+            LOG.debug("Block archiving has stopped");
         }
     }
 
@@ -94,7 +94,7 @@ public final class BlockArchiver implements AutoCloseable {
                     .explain());
         } catch (RuntimeException e) {
             if (!problem.equals(e.toString())) {
-                LOG.error("Keeping blocks failed, and is tried again", e);
+                LOG.error("Block archiving failed; retrying", e);
             }
             problem = e.toString();
         }
@@ -117,9 +117,9 @@ public final class BlockArchiver implements AutoCloseable {
     private void report(String now) {
         if (!now.equals(problem)) {
             if (now.isEmpty()) {
-                LOG.info("Blocks are kept again, up to {}", chain.getLast().number());
+                LOG.info("Block archiving has resumed, up to block {}", chain.getLast().number());
             } else {
-                LOG.warn("New blocks are not kept: {}", now);
+                LOG.warn("Cannot archive new blocks: {}", now);
             }
             problem = now;
         }
@@ -132,7 +132,8 @@ public final class BlockArchiver implements AutoCloseable {
                 BlockInfo last = chain.getLast();
                 beginAtNewest();
                 LOG.warn(
-                        "The archive lacks the blocks from {} to {}. It gains them if this party catches up from the other party's archive.",
+                        "The archive lacks the blocks from {} to {}. The gap is filled if this party catches up from"
+                                + " the other party's archive.",
                         last.number() + 1,
                         chain.getLast().number());
             }
@@ -168,7 +169,7 @@ public final class BlockArchiver implements AutoCloseable {
         thread.interrupt();
         try {
             if (!thread.join(CLOSE_TIMEOUT)) {
-                LOG.warn("{} did not end in time", thread.getName());
+                LOG.warn("{} did not stop in time", thread.getName());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

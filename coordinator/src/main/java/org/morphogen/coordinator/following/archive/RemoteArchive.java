@@ -64,7 +64,7 @@ final class RemoteArchive implements BlockSource, AutoCloseable {
         while (parts.hasNext()) {
             packed.writeBytes(parts.next().getData().toByteArray());
             if (packed.size() > MAX_BYTES) {
-                throw FailureReason.PARTY_MISBEHAVES.because(name + " sends a block that is too long.");
+                throw FailureReason.PARTY_MISBEHAVES.because(name + " sent a block that is too long.");
             }
         }
         return packed.toByteArray();

@@ -116,7 +116,7 @@ public final class ChainFactsWatch implements AutoCloseable {
                 told.add(client.probe.chainFacts());
                 client.trySupply();
             } catch (MorphogenException e) {
-                LOG.debug("The execution client tells nothing for wallets. {}", e.explain());
+                LOG.debug("Cannot get chain information for wallets from the execution client. {}", e.explain());
             }
         }
         if (!told.isEmpty()) {
@@ -124,7 +124,7 @@ public final class ChainFactsWatch implements AutoCloseable {
         }
         List<Long> ids = toldChainIds();
         if (!ids.equals(idsBefore) && Set.copyOf(ids).size() > 1) {
-            LOG.warn("The execution clients tell different chain ids, {}. Name only clients of one chain.", ids);
+            LOG.warn("The execution clients report different chain ids, {}. All of them must follow the same chain.", ids);
         }
         asked = true;
     }

@@ -89,7 +89,7 @@ final class ChangeListFolder {
             if (id.names(packed)) {
                 return Optional.of(packed);
             }
-            LOG.warn("{} is damaged; other coordinators are asked for it", file(id));
+            LOG.warn("{} is damaged; requesting it from other coordinators", file(id));
         } catch (IOException e) {
             LOG.debug("{} cannot be read", file(id), e);
         }

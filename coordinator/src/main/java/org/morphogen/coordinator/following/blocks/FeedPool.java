@@ -46,7 +46,7 @@ final class FeedPool implements AutoCloseable {
             feed = take();
             return feed.isPresent() ? question.ask(feed.get()) : Map.of();
         } catch (MorphogenException e) {
-            LOG.debug("The execution client gave nothing for a client. {}", e.explain());
+            LOG.debug("Cannot fetch what a wallet requested from the execution client. {}", e.explain());
             return Map.of();
         } finally {
             feed.ifPresent(this::giveBack);

@@ -91,7 +91,7 @@ final class FetchCache<K> {
                 found.putAll(Maps.filterKeys(
                         fetch.get(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS), keys::contains));
             } catch (TimeoutException | ExecutionException e) {
-                LOG.debug("A fetch has not ended in time", e);
+                LOG.debug("A fetch timed out", e);
             }
         }
         return found;
@@ -133,7 +133,7 @@ final class FetchCache<K> {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("A fetch failed, and is tried again when somebody asks", e);
+            LOG.error("A fetch failed; the next request retries it", e);
         } finally {
             end(keys, fetched);
             fetch.complete(fetched);

@@ -100,7 +100,7 @@ final class WindowParts implements AutoCloseable {
                     .flatMap(raw -> partOf(raw).stream())
                     .findFirst();
         } catch (MorphogenException e) {
-            LOG.debug("The kept blocks gave no {}. {}", part, e.explain());
+            LOG.debug("Cannot read {} from the archive. {}", part, e.explain());
             return Optional.empty();
         } finally {
             reading.release();

@@ -95,7 +95,7 @@ final class ParentEpochRows {
         List<byte[]> rows = reader.read(places);
         if (rows.size() != places.size()) {
             throw FailureReason.INTERNAL.because(
-                    "Asked for " + places.size() + " rows, the reader gave " + rows.size() + ".");
+                    "Asked for " + places.size() + " rows, but the reader returned " + rows.size() + ".");
         }
         for (int i = 0; i < rows.size(); i++) {
             cached.put(places.get(i), checked(places.get(i), rows.get(i)));
@@ -109,7 +109,7 @@ final class ParentEpochRows {
     private byte[] checked(RowPlace place, byte[] row) {
         if (row.length != schema.rowBytes()) {
             throw FailureReason.INTERNAL.because(
-                    "Rows have " + schema.rowBytes() + " bytes, the reader gave one of " + row.length + ".");
+                    "Rows have " + schema.rowBytes() + " bytes, but the reader returned one of " + row.length + ".");
         }
         boolean emptyOrTagged = RowTag.read(row, 0) != 0 || schema.isEmpty(row, 0);
         if (!emptyOrTagged || !seal.matches(place.way(), place.row(), row, 0, row.length)) {

@@ -142,7 +142,7 @@ final class ChainFollower implements AutoCloseable {
         end();
         try {
             if (!awaitEnd(CLOSE_TIMEOUT)) {
-                LOG.warn("{} did not end in time; its writes fail once a new term begins", thread.getName());
+                LOG.warn("{} did not stop in time; its writes fail once a new term begins", thread.getName());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -228,7 +228,7 @@ final class ChainFollower implements AutoCloseable {
             // The advice of UNAVAILABLE is about a party's processes, and here the execution client has failed.
             stallAndPause(
                     StallReason.NO_BLOCKS,
-                    "No blocks come: " + (e.reason() == FailureReason.UNAVAILABLE ? e.getMessage() : e.explain()));
+                    "Cannot get new blocks: " + (e.reason() == FailureReason.UNAVAILABLE ? e.getMessage() : e.explain()));
             return;
         }
         handle(followed, step);
@@ -315,7 +315,7 @@ final class ChainFollower implements AutoCloseable {
         if (++wrongRoots > IMMEDIATE_RETRIES) {
             stallAndPause(why.reason(), why.explanation());
         } else {
-            LOG.info("The changes of block {} do not lead to its state root; asking again", block.number());
+            LOG.info("The changes of block {} do not match its state root; fetching them again", block.number());
         }
     }
 
@@ -361,7 +361,7 @@ final class ChainFollower implements AutoCloseable {
         BlockInfo block = delta.header().block();
         setStall(new Stall(
                 StallReason.REFUSED,
-                "Block " + block.number() + " (" + block.hash() + ") is not taken in and tried again. "
+                "Block " + block.number() + " (" + block.hash() + ") could not be applied and will be retried. "
                         + nodes.refusals(followed),
                 nodes.failing(followed)));
         position = HeadPosition.UNKNOWN;
@@ -377,7 +377,7 @@ final class ChainFollower implements AutoCloseable {
         List<Epoch> kept = followed.window().stream()
                 .filter(epoch -> epoch.block().number() <= to.number())
                 .toList();
-        LOG.info("The chain goes back to block {} ({})", to.number(), to.hash());
+        LOG.info("Reorg: rewinding to block {} ({})", to.number(), to.hash());
         recordWindow(followed, kept);
         steps.reached(ChainStepListener.Step.WINDOW_SHORTENED);
         nodes.rewind(followed, kept.getLast());

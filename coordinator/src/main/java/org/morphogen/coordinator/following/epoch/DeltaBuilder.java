@@ -173,13 +173,14 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
     private static BuiltDelta wrongState(BlockChanges block, Bytes32 root) {
         return new BuiltDelta.Impossible(new Stall(
                 StallReason.WRONG_STATE,
-                "What the execution client reported for block " + block.block().number() + " ("
+                "The changes that the execution client reported for block " + block.block().number() + " ("
                         + block.block().hash()
-                        + ") does not lead to its state root " + block.block().stateRoot() + ", but to " + root
-                        + ". The party serves the block before, and asks again. After a hard fork, upgrade Morphogen. If the block"
-                        + " comes from a recording, set ethereumNode too, so that it can be repaired. If this is the first"
-                        + " block after a snapshot, check that with 'morphogen snapshot verify --ethereum-node'. Otherwise add an"
-                        + " execution client of another make to spareEthereumNodes."));
+                        + ") do not produce its state root " + block.block().stateRoot() + ", but " + root
+                        + ". The party serves the previous block and retries. After a hard fork, upgrade Morphogen. If"
+                        + " the block comes from a recording, set ethereumNode too, so that it can be repaired. If"
+                        + " this is the first block after a snapshot, check that with 'morphogen snapshot verify"
+                        + " --ethereum-node'. Otherwise add a different execution client implementation to"
+                        + " spareEthereumNodes."));
     }
 
     /** A trace that hides a creation still reaches the root if a later transaction changes that account. */
@@ -187,7 +188,7 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
         return new BuiltDelta.Impossible(
                 new Stall(
                         StallReason.WRONG_STATE,
-                        "Block " + block.block().number() + " brings code with the hash " + hash
+                        "Block " + block.block().number() + " introduces code with the hash " + hash
                                 + ", which its source does not have. If the blocks come from a file, record them again, or set ethereumNode too."));
     }
 
@@ -197,22 +198,22 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
                 "Block " + block.block().number() + " changes too many rows for this coordinator's heap of "
                         + new ByteSize(heapBytes).display() + ". Start the coordinators with MORPHOGEN_JAVA_OPTS=-Xmx"
                         + Math.ceilDiv(neededBytes, 1L << 30)
-                        + "g or more. The party then goes on by itself; until then it serves the block before."));
+                        + "g or more. The party then resumes automatically; until then it serves the previous block."));
     }
 
     private static BuiltDelta tooLarge(BlockChanges block) {
         return new BuiltDelta.Impossible(new Stall(
                 StallReason.TOO_LARGE,
                 "Block " + block.block().number() + " changes more than a delta holds. Build a snapshot of this block"
-                        + " or a later one, and publish it; until then the party serves the block before."));
+                        + " or a later one, and publish it; until then the party serves the previous block."));
     }
 
     private static BuiltDelta full(int unplaced, BlockChanges block) {
         return new BuiltDelta.Impossible(new Stall(
                 StallReason.TOO_FULL,
                 "At block " + block.block().number() + ", " + unplaced
-                        + " keys would have no row, more than the overflow holds. Build a newer snapshot, which gets other"
-                        + " hash seeds, and publish it; until then the party serves the block before."));
+                        + " keys would have no row, more than the overflow holds. Build a newer snapshot, which gets"
+                        + " new hash seeds, and publish it; until then the party serves the previous block."));
     }
 
     private static void addPieces(TableManifest table, List<RowChange> changes, List<DeltaPiece> pieces) {

@@ -28,7 +28,7 @@ final class ProblemLog {
     synchronized void unexpected(String subject, Throwable thrown) {
         String problem = thrown.toString();
         if (!problem.equals(problems.put(subject, problem))) {
-            LOG.error("A step of {} failed and is tried again", subject, thrown);
+            LOG.error("A step of {} failed; retrying", subject, thrown);
         }
     }
 

@@ -50,7 +50,7 @@ final class RowRecovery {
      * @param found the epoch that the node is at; empty if it has lost its epochs
      */
     void restartInWindow(NodeLink link, String node, FollowedGeneration followed, Optional<Epoch> found) {
-        String problem = found.map(epoch -> "stands at epoch " + epoch + ", which does not lead to this party's window")
+        String problem = found.map(epoch -> "is at epoch " + epoch + ", from which it cannot reach this party's window")
                 .orElse("has lost its epochs");
         BeginAt.Builder beginAt = BeginAt.newBuilder();
         found.ifPresent(epoch -> beginAt.setFoundDigest(DeltaCodec.bytes(epoch.digest())));
@@ -135,8 +135,8 @@ final class RowRecovery {
                     .append(';');
         }
         text.setCharAt(text.length() - 1, '.');
-        return text.append(" Start those that do not answer; if no node has the rows on its disk,"
-                        + " 'morphogen admin status' names the way back under SHARD_DOWN.")
+        return text.append(" Start those that do not answer; if no node has the rows on its disk, 'morphogen admin"
+                        + " status' explains how to recover under SHARD_DOWN.")
                 .toString();
     }
 

@@ -66,7 +66,7 @@ final class LeaderLoop implements Executor, AutoCloseable {
         try {
             thread.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("An answer came after the end of term {}", term);
+            LOG.debug("An answer arrived after the end of term {}", term);
         }
     }
 
@@ -106,7 +106,7 @@ final class LeaderLoop implements Executor, AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("The loop of term {} did not end in time; its writes fail once a new term begins", term);
+                LOG.warn("The loop of term {} did not stop in time; its writes fail once a new term begins", term);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -48,8 +48,8 @@ final class ViewPublisher {
      */
     private static final int MAX_BYTES = 900 << 10;
 
-    private static final String REPLACING = "its nodes replace all of their data";
-    private static final String LOST = "it has nothing to answer from until its operator publishes a snapshot";
+    private static final String REPLACING = "its nodes are replacing all of their data";
+    private static final String LOST = "it has nothing to serve until its operator publishes a snapshot";
 
     private final GenerationStore store;
     private final ServedView served;

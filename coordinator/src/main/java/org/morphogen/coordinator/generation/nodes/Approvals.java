@@ -91,7 +91,8 @@ public final class Approvals {
                         .anyMatch(known -> !known.isEmpty());
         if (holds) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "node: %1$s holds something. Run 'morphogen admin drain %1$s', wait until 'morphogen admin nodes' says DRAINED, and run this again."
+                    ("node: %1$s still holds data. Run 'morphogen admin drain %1$s', wait until 'morphogen admin"
+                            + " nodes' says DRAINED, and run this again.")
                             .formatted(node));
         }
     }

@@ -142,7 +142,7 @@ public final class PlacementKeeper {
                         .after(present, ready(now, present.generation()), mayShare))
                 .ifPresent(next -> {
                     LOG.info(
-                            "Generation {}: the nodes get other chunks, version {}: {}",
+                            "Generation {}: chunks reassigned, version {}: {}",
                             next.generation(),
                             next.version(),
                             summary(next));

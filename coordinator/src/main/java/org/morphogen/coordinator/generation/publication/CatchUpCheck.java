@@ -72,7 +72,7 @@ final class CatchUpCheck {
         failing.keySet()
                 .removeIf(
                         node -> nowNanos - failingSinceNanos.computeIfAbsent(node, _ -> nowNanos) <= timeout.toNanos());
-        failing.replaceAll((_, problem) -> "takes no blocks: " + problem);
+        failing.replaceAll((_, problem) -> "is not applying blocks: " + problem);
         return failing;
     }
 

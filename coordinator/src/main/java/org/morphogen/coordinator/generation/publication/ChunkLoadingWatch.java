@@ -83,7 +83,7 @@ final class ChunkLoadingWatch {
         long bytes = held.map(status -> status.getBytesReady() + status.getBytesArrived())
                 .orElse(0L);
         return progressTimeout.of(nodeId, bytes, now.nanos()).compareTo(timings.loadTimeout()) > 0
-                ? Optional.of("has got nothing more for %d s, and has %s"
+                ? Optional.of("has made no progress for %d s, with %s loaded"
                         .formatted(timings.loadTimeout().toSeconds(), new ByteSize(bytes).display()))
                 : Optional.empty();
     }

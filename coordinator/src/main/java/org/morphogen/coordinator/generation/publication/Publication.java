@@ -215,18 +215,18 @@ final class Publication {
         if (store.goal().pausing() == record.generation() && store.served().isPresent()) {
             return lacking.reason()
                     .because(lacking.getMessage()
-                            + " That is so even if they drop all that they hold, so the served generation stays.")
+                            + " This would be true even if they dropped all their chunks, so the served"
+                            + " generation stays.")
                     .with(lacking.facts())
                     .causedBy(lacking);
         }
         String advice = CommonSnapshots.of(party, store, otherParty.view()).adviceOnRoom()
                 + (replicas.canRoll()
-                        ? " With 'publish --rolling', the new generation takes the place of the served one replica by"
-                                + " replica."
+                        ? " With 'publish --rolling', the new generation replaces the served one replica by replica."
                         : store.served().isPresent()
                                 ? " With 'morphogen admin publish " + record.snapshot()
-                                        + " --pause', the party answers nothing until the new generation"
-                                        + " has taken the place of the served one."
+                                        + " --pause', the party answers nothing until the new generation has replaced"
+                                        + " the served one."
                                 : "");
         return lacking.reason()
                 .because(lacking.getMessage() + advice)
@@ -348,8 +348,7 @@ final class Publication {
 
     private String stalled() {
         return catchUp.stalled()
-                + " The generation before is served meanwhile. To serve this one as it is: 'morphogen admin"
-                + " serve " + record.generation() + "'; to give it up: 'morphogen admin abandon "
+                + " The previous generation is served meanwhile. To serve this one as it is: 'morphogen admin serve " + record.generation() + "'; to cancel it: 'morphogen admin abandon "
                 + record.generation() + "'.";
     }
 

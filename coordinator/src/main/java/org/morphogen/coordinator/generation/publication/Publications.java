@@ -68,7 +68,8 @@ public final class Publications {
             }
             throw FailureReason.CHANGE_IN_PROGRESS
                     .because(
-                            "Generation %1$d of snapshot %2$s is being published; wait, or give it up with 'morphogen admin abandon %1$d'."
+                            ("Generation %1$d of snapshot %2$s is being published; wait, or cancel it with 'morphogen"
+                                    + " admin abandon %1$d'.")
                                     .formatted(
                                             staging.get().generation(),
                                             staging.get().snapshot()))
@@ -76,7 +77,7 @@ public final class Publications {
         }
         Optional<GenerationRecord> served = store.served();
         if (!options.again() && served.isPresent() && served.get().digest().equals(snapshot.digest())) {
-            return ended(served.get(), "served already; nothing to do");
+            return ended(served.get(), "already served; nothing to do");
         }
         PartyObservation now = party.observe();
         if (!now.complete()) {
@@ -136,7 +137,7 @@ public final class Publications {
             store.putGoal(store.goal().pausingFor(next));
         } else if (new ReplicaGoal(store, context.replicas()).canRoll()) {
             LOG.info(
-                    "There is no room for two generations: the next one takes the place of this one replica by replica");
+                    "There is no room for two generations: the next one replaces this one replica by replica");
             store.putGoal(store.goal().rollingTo(next));
         }
     }
@@ -231,7 +232,7 @@ public final class Publications {
     }
 
     public void abandon(GenerationRecord staging) {
-        fail(publicationOf(staging), FailureReason.UNAVAILABLE.because("An administrator gave the generation up."));
+        fail(publicationOf(staging), FailureReason.UNAVAILABLE.because("An administrator abandoned the generation."));
     }
 
     /** Tells those who wait for the publication that the term is over. */

@@ -36,7 +36,7 @@ record ServicePause(GenerationStore store, long generation, NodeChoice nodes, Ne
         }
         List<GenerationRecord> earlier = store.superseded();
         if (earlier.isEmpty()) {
-            LOG.warn("The party answers nothing from now on, until generation {} is loaded", generation);
+            LOG.warn("The party is paused until generation {} is loaded", generation);
             store.endService();
         }
         earlier.forEach(store::retire);

@@ -69,14 +69,14 @@ final class SnapshotVerification {
             SnapshotDirectory snapshot = library.named(record.snapshot());
             if (!snapshot.digest().equals(record.digest())) {
                 throw FailureReason.SNAPSHOT_INVALID.because(
-                        "Snapshot " + record.snapshot() + " is no longer the one whose publication began.");
+                        "Snapshot " + record.snapshot() + " has changed since its publication began.");
             }
             files = snapshot.manifest().files().size()
                     + snapshot.manifest().smallFiles().size();
             snapshot.verify((file, bytes) -> {
                 filesChecked.incrementAndGet();
                 if (strategy) {
-                    throw FailureReason.UNAVAILABLE.because("Verification was given up.");
+                    throw FailureReason.UNAVAILABLE.because("Verification was cancelled.");
                 }
             });
             chunks.complete(SizedChunk.of(snapshot.manifest()));

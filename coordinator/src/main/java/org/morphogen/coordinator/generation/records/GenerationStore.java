@@ -226,7 +226,7 @@ public final class GenerationStore {
                 EpochRecord.base(digest, NO_BLOCK),
                 Optional.empty(),
                 "",
-                "ZooKeeper had no record of it, and an administrator gave it up.",
+                "ZooKeeper had no record of it, and an administrator abandoned it.",
                 Optional.empty());
         writer.commit(List.of(ZnodeWrite.put(
                 generations.containsKey(generation),

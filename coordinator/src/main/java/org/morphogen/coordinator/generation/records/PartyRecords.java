@@ -133,7 +133,8 @@ public record PartyRecords(
                                     .allMatch(replica -> replica.getOldest().getEpoch() > head + 1);
                 })
                 .map(shard ->
-                        "All nodes of shard %d have left epoch %d of generation %d behind, the newest epoch that ZooKeeper has on record."
+                        ("All nodes of shard %d have moved past epoch %d of generation %d, the newest epoch that"
+                                + " ZooKeeper has on record.")
                                 .formatted(shard.id(), head, generation));
     }
 }

@@ -117,7 +117,7 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
         }
         if (clusters.size() > 1) {
             throw FailureReason.REQUEST_INVALID.because("The nodes that answer hold rows of several clusters: "
-                    + clusters + ". Stop those that are not this party's, and ask again.");
+                    + clusters + ". Stop those that are not this party's, and try again.");
         }
         return new ClusterId(clusters.keySet().iterator().next());
     }
@@ -183,7 +183,7 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
     private static MorphogenException incomplete(List<NodeHoldings> nodes) {
         List<String> answered = nodes.stream().map(NodeHoldings::nodeId).toList();
         return FailureReason.UNAVAILABLE.because("The nodes that answer " + answered
-                + " do not hold a whole generation. Start the party's other nodes, and"
-                + " ask again once all have loaded their rows.");
+                + " do not hold a whole generation. Start the party's other nodes, and try again once all have loaded"
+                + " their rows.");
     }
 }

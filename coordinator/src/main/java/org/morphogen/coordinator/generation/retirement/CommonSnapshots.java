@@ -54,7 +54,8 @@ public record CommonSnapshots(int party, List<AnsweredGeneration> own, OtherPart
         GenerationNeed need = need(generation);
         if (need.kind() != GenerationNeed.Kind.NONE) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "force: %s Once the other party serves the snapshot that this one serves, generation %d can go; to give it up all the same, add --force."
+                    ("force: %s Once the other party serves the snapshot that this one serves, generation %d can be"
+                            + " retired; to abandon it anyway, add --force.")
                             .formatted(need.why(), generation));
         }
     }
@@ -78,7 +79,7 @@ public record CommonSnapshots(int party, List<AnsweredGeneration> own, OtherPart
             case NONE ->
                 " Generation %1$d is still held, and no client needs it any more: 'morphogen admin abandon %1$d' frees its room."
                         .formatted(generation);
-            case CERTAIN -> " Generation %d takes room too and has to stay: %s".formatted(generation, need.why());
+            case CERTAIN -> " Generation %d also takes up room and must be kept: %s".formatted(generation, need.why());
             case UNKNOWN, NOT_CONFIGURED ->
                 " Generation %1$d is still held. %2$s If it serves the snapshot that this party serves, 'morphogen admin abandon %1$d --force' frees the room; if not, that stops all lookups."
                         .formatted(generation, need.why());

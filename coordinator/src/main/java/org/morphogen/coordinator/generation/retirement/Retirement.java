@@ -40,7 +40,7 @@ public final class Retirement {
             if (need.outlastsGrace()) {
                 neededNanos.put(generation, nowNanos);
                 if (isGraceOver && kept.put(generation, need.kind()) != need.kind()) {
-                    LOG.warn("Generation {} is kept past its grace. {}", generation, need.why());
+                    LOG.warn("Generation {} is kept past its grace period. {}", generation, need.why());
                 }
             } else if (isGraceOver && nowNanos - neededNanos.getOrDefault(generation, since) >= moveNanos()) {
                 retire(record);

@@ -22,16 +22,17 @@ public record Difference(String subject, String description, String advice) {
                                         .map(Replica::getNodeId)
                                         .collect(Collectors.joining(", ")),
                                 differing.table().name()),
-                "A third answer decides: set otherParty.coordinators, or have another replica. If you suspect one node's"
-                        + " machine, stop it, empty its dataDirectory and start it again: it copies its rows from others.");
+                "A third answer decides: set otherParty.coordinators, or add another replica. If you suspect one"
+                        + " node's machine, stop it, empty its dataDirectory and start it again: it copies its rows"
+                        + " from others.");
     }
 
     static Difference betweenParties(int otherParty, ShardTable differing) {
         return new Difference(
                 "party " + otherParty,
-                "Table %s has other rows at party %d, so some lookups fail."
+                "Table %s has different rows at party %d, so some lookups fail."
                         .formatted(differing.table().name(), otherParty),
-                "Compare what 'morphogen admin digests --block N' prints at both parties. The party that is wrong publishes"
-                        + " its snapshot again with 'morphogen admin publish NAME --again'.");
+                "Compare what 'morphogen admin digests --block N' prints at both parties. The party that is wrong must"
+                        + " publish its snapshot again with 'morphogen admin publish NAME --again'.");
     }
 }

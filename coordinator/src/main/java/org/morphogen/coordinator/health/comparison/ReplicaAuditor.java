@@ -89,7 +89,7 @@ public final class ReplicaAuditor {
                 compare(view.current().getServing());
             }
         } catch (MorphogenException e) {
-            LOG.warn("The rows of replicas are not compared now. {}", e.explain());
+            LOG.warn("Skipping the comparison of replicas. {}", e.explain());
         }
     }
 
@@ -131,7 +131,7 @@ public final class ReplicaAuditor {
                     .map(each -> Difference.betweenParties(1 - party, each));
             untilParties = BETWEEN_PARTIES;
         } catch (MorphogenException e) {
-            LOG.debug("The other party's rows are not compared now. {}", e.explain());
+            LOG.debug("Skipping the comparison with the other party. {}", e.explain());
         }
     }
 }

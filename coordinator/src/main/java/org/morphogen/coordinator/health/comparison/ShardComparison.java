@@ -165,7 +165,8 @@ record ShardComparison(KnownNodes nodes, int party, long term, ServedGeneration 
                             .join();
             if (renewed) {
                 LOG.error(
-                        "{} has wrong rows in chunk {} and copies them again from others. Check its machine.",
+                        "{} has wrong rows in chunk {} and is copying them again from other replicas. Check its"
+                                + " machine.",
                         node,
                         chunk);
             }

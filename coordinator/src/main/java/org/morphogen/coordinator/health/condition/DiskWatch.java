@@ -22,7 +22,7 @@ final class DiskWatch {
     private static final int RENEWAL_SNAPSHOTS = 4;
 
     private static final String NODE_ADVICE =
-            "Free space or enlarge the disk. A node with a full disk takes no blocks.";
+            "Free space or enlarge the disk. A node with a full disk cannot apply blocks.";
     private static final String COORDINATOR_ADVICE =
             "Delete unused snapshots with 'morphogen admin prune', lower 'keepBlocks', or enlarge the disk.";
 
@@ -40,7 +40,7 @@ final class DiskWatch {
             if (trend.daysLeft() < WARNING_DAYS) {
                 long days = Math.max(1, (long) Math.ceil(trend.daysLeft()));
                 warnings.add(
-                        warning(disk, "at its present rate is full within " + (days == 1 ? "a day" : days + " days")));
+                        warning(disk, "at the current rate will be full within " + (days == 1 ? "a day" : days + " days")));
             } else if (disk.freeBytes() < disk.neededBytes()) {
                 warnings.add(warning(
                         disk,

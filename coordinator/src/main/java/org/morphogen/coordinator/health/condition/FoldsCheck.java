@@ -19,7 +19,8 @@ final class FoldsCheck {
                 .setKind(PartyWarning.Kind.FOLDS_OFF)
                 .setDescription(
                         "Folds are off, because a node of " + (ownLack ? "this" : "the other")
-                                + " party scans on a GPU or is older than 0.6.0. Nodes on CPUs, at either party, therefore carry less than half as many small reads of a large state.")
+                                + " party scans on a GPU or is older than 0.6.0. Nodes on CPUs, at either party,"
+                                + " therefore support fewer than half as many small reads of a large state.")
                 .setAdvice(
                         "Lookups work. Agree with the other operator on one kind of engine, or plan for more cores; see docs/operating/gpus.md.")
                 .build());

@@ -97,7 +97,7 @@ record OtherPartyCheck(ObservedParty party) {
                         other(),
                         description,
                         "Correct that setting. Until then, whether clients can look up is not known.")
-                : away(description, " If its own status is fine, mend 'otherParty' here, or the network between you.");
+                : away(description, " If its own status is fine, fix 'otherParty' here, or the network between you.");
     }
 
     private Optional<Problem> unanswered(GenerationPair used) {
@@ -110,8 +110,8 @@ record OtherPartyCheck(ObservedParty party) {
                     .findFirst()
                     .map(why -> away(
                             "No node of " + other() + " answers lookups in a part of the state. " + why,
-                            " If its own status is fine, 'morphogen probe' from a third place tells whether only this"
-                                    + " machine is kept out."))
+                            " If its own status is fine, 'morphogen probe' from another network shows whether only"
+                                    + " this machine is blocked."))
                     .orElseGet(() -> away("No node of " + other() + " is ready for a part of the state.", "")));
         }
         // Of the served generation, ShardCheck knows more than the view.
@@ -154,8 +154,8 @@ record OtherPartyCheck(ObservedParty party) {
         return problem(
                 "",
                 "The parties have different states of block " + Math.min(ownHead, theirHead) + ".",
-                "If only one has followed a reorg yet, this passes. Otherwise compare 'morphogen admin digests' at"
-                        + " both.");
+                "If only one has followed a reorg so far, this resolves itself. Otherwise compare 'morphogen admin"
+                        + " digests' at both.");
     }
 
     /** Returns what to do for this party, which is behind. */
@@ -165,7 +165,8 @@ record OtherPartyCheck(ObservedParty party) {
                 .orElse(
                         moved.plus(MOVING).isAfter(party.blockAge().now())
                                 ? "Wait: this party is catching up."
-                                : "This party's head does not move: check its execution client, and read the leader's log.");
+                                : "This party's head is not advancing: check its execution client, and read the"
+                                        + " leader's log.");
     }
 
     /** Returns what to do if something is known to keep this party from new blocks. */
@@ -173,7 +174,7 @@ record OtherPartyCheck(ObservedParty party) {
         if (!party.maintenance().fallbacks().followsChain()) {
             return Optional.of("This party follows no chain: set 'ethereumNode', and restart its coordinators.");
         }
-        String mend = "Mend what %s names; this party then catches up by itself.";
+        String mend = "Fix the problem under %s; this party then catches up by itself.";
         if (!party.zooKeeperConnected()) {
             return Optional.of(mend.formatted(Kind.ZOOKEEPER_AWAY));
         }
@@ -190,7 +191,7 @@ record OtherPartyCheck(ObservedParty party) {
                 own.getBaseEpoch().getBlockNumber() < theirs.getBaseEpoch().getBlockNumber();
         return problem(
                 "",
-                "The parties answer no snapshot in common: this one serves %s, and %s serves %s."
+                "The parties have no snapshot in common: this one serves %s, and %s serves %s."
                         .formatted(snapshot(own), other(), snapshot(theirs)),
                 "Agree on one snapshot with its operator. To take the newer one, %s runs 'morphogen snapshot fetch' and 'morphogen admin publish'."
                         .formatted(isOwnOlder ? "this party" : other()));

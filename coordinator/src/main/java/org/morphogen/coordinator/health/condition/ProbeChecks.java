@@ -31,7 +31,7 @@ final class ProbeChecks {
                         Kind.NO_CLIENT_ACCESS,
                         "",
                         "No coordinator of this party answers at its address for clients.",
-                        "Mend what CLIENT_PORT_UNREACHABLE names."));
+                        "Fix the problem under CLIENT_PORT_UNREACHABLE."));
     }
 
     /** Returns a problem for each address that has failed, unless another problem says that its node is not there. */
@@ -57,8 +57,9 @@ final class ProbeChecks {
         return why.contains("its certificate")
                 ? "Serve a valid certificate for that name, with its whole chain, or correct '" + setting
                         + "'. If clients name a CA of your own, put it into 'probe.tls.trusted'."
-                : "Check that the process runs, its '" + setting + "', and the firewall or load balancer before it. If"
-                        + " only this machine cannot reach that address, as behind a NAT, set 'probe.parties: other'.";
+                : "Check that the process is running, then its '" + setting + "', and the firewall or load balancer in"
+                        + " front of it. If only this machine cannot reach that address, as behind a NAT, set"
+                        + " 'probe.parties: other'.";
     }
 
     /** A wrong sum does not tell whose answer was wrong. */

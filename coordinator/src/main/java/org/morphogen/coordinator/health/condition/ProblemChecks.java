@@ -91,7 +91,7 @@ final class ProblemChecks {
                     Kind.NO_GENERATION,
                     "",
                     "The party has paused to load its next generation.",
-                    "This needs only time."));
+                    "Wait for it to finish."));
         }
         return party.view().hasServing()
                 ? Stream.empty()
@@ -139,7 +139,7 @@ final class ProblemChecks {
                 : Stream.of(problem(
                         Kind.NO_LEADER,
                         "",
-                        "No coordinator leads: nothing can be published, and no new block is taken in.",
+                        "There is no leader: nothing can be published, and no new blocks are applied.",
                         "Another coordinator takes over within seconds. If none does, read the coordinators' logs."));
     }
 
@@ -151,7 +151,7 @@ final class ProblemChecks {
                                 "",
                                 "This party's head is block "
                                         + party.headBlock()
-                                        + ", and no newer one is taken in. "
+                                        + ", and no newer blocks are being applied. "
                                         + party.stalled(),
                                 "See 'When the head stalls' in docs/operating/troubleshooting.md for each reason.")
                         .toBuilder()
@@ -165,7 +165,7 @@ final class ProblemChecks {
                 ? Stream.of(problem(
                         Kind.HEAD_BEHIND,
                         "",
-                        "This party's head is block %d, and the execution client has %d blocks more."
+                        "This party's head is block %d, and the execution client is %d blocks ahead."
                                 .formatted(party.headBlock(), behind),
                         "After a publication, or when nodes were down, check again in a minute. If the number does"
                                 + " not fall, read the leader's log."))
@@ -179,8 +179,8 @@ final class ProblemChecks {
                         "",
                         "A table is crowded: some keys have found no row. Clients still find them, in a list that all"
                                 + " of them fetch for each block.",
-                        "Run 'morphogen admin renew' at both parties soon: the next generation has other hash seeds and more"
-                                + " room. When the list has 1 MiB, no newer block is taken in."))
+                        "Run 'morphogen admin renew' at both parties soon: the next generation has new hash seeds and"
+                                + " more room. When the list reaches 1 MiB, the head stalls."))
                 : Stream.empty();
     }
 
@@ -197,15 +197,15 @@ final class ProblemChecks {
         }
         boolean isDue = renewal.getPhase() != RenewalStatus.Phase.WAITING;
         String due = isDue
-                ? "The next generation, from block %d, is due, and coordinator %s cannot make it. "
+                ? "The next generation, from block %d, is due, and coordinator %s cannot build it. "
                         .formatted(renewal.getBlock(), party.coordinatorId())
                 : "";
         return Stream.of(problem(
                 Kind.RENEWAL_FAILED,
                 party.coordinatorId(),
                 due + renewal.getProblem(),
-                (party.view().hasServing() ? "The generation before is served meanwhile. " : "")
-                        + (isDue ? "It is tried again within an hour. " : "")
+                (party.view().hasServing() ? "The previous generation is served meanwhile. " : "")
+                        + (isDue ? "It will be retried within an hour. " : "")
                         + "See 'Renew generations' in docs/operating/snapshots.md."));
     }
 
@@ -217,7 +217,7 @@ final class ProblemChecks {
                         Kind.BACKUP_FAILED,
                         party.coordinatorId(),
                         problem,
-                        "Earlier backups stay. Coordinator " + party.coordinatorId() + " tries again every minute."));
+                        "Earlier backups are kept. Coordinator " + party.coordinatorId() + " tries again every minute."));
     }
 
     private static Stream<Problem> missingNodes(ObservedParty party) {
@@ -228,7 +228,7 @@ final class ProblemChecks {
                         Kind.NODE_MISSING,
                         replica.getNodeId(),
                         "Node " + replica.getNodeId()
-                                + " should hold rows and is not registered in ZooKeeper; it was at "
+                                + " should hold rows but is not registered in ZooKeeper; it was at "
                                 + replica.getEndpoint() + ".",
                         "Start it again, or start another node with its nodeId."))
                 // A node can be a replica of several shards.
@@ -263,7 +263,7 @@ final class ProblemChecks {
             return Stream.of(problem(
                     Kind.NODE_UNREACHABLE,
                     id,
-                    "Node " + id + " is registered and does not answer. " + node.problem(),
+                    "Node " + id + " is registered but does not answer. " + node.problem(),
                     "Check whether its process hangs, and whether coordinators can reach "
                             + node.registration().endpoint() + "."));
         }

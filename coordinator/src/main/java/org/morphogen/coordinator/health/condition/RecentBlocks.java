@@ -30,7 +30,7 @@ public final class RecentBlocks implements ChainStepListener {
     public RecentBlocks(MeterRegistry registry, ChainStepListener next) {
         this.next = next;
         this.times = Latency.histogram(
-                registry, "morphogen.block", "From a block's arrival at the leader until clients can ask for it.");
+                registry, "morphogen.block", "Time from a block's arrival at the leader until clients can ask for it.");
     }
 
     @Override

@@ -13,7 +13,7 @@ final class RecordChecks {
     static Stream<Problem> lost(ObservedParty party) {
         String effect = party.lossWithoutNodes().isPresent()
                 ? " No running node holds rows."
-                : " Lookups go on, and nothing is changed: no block is taken in.";
+                : " Lookups continue, but nothing is changed and no blocks are applied.";
         String withoutRows = party.lossWithoutNodes().isPresent()
                 ? " If the nodes' rows are lost too, "
                         + party.maintenance().fallbacks().wayBack()
@@ -48,7 +48,7 @@ final class RecordChecks {
                         Kind.GENERATION_UNRECORDED,
                         "generation " + generation,
                         "Nodes hold generation " + generation
-                                + ", of which ZooKeeper has no record, and keep it; it takes their memory.",
+                                + ", of which ZooKeeper has no record, and keep it; it takes up their memory.",
                         "If it is not needed, 'morphogen admin abandon " + generation + "' deletes it."));
     }
 

@@ -98,14 +98,15 @@ final class ShardCheck {
                                     ? "It was placed on fewer nodes than 'replicas' asks for now: publish the snapshot again"
                                             + " with 'morphogen admin publish NAME --again'."
                                     : ports().orElse(
-                                                    "Start or repair these nodes; one that loads or catches up needs only time.")));
+                                                    "Start or repair these nodes; if one is loading or catching up,"
+                                                            + " wait for it.")));
         }
         return Optional.empty();
     }
 
     /** Returns advice if a replica's only problem is that clients cannot reach it. */
     private Optional<String> ports() {
-        return Optional.of("Mend what CLIENT_PORT_UNREACHABLE names.")
+        return Optional.of("Fix the problem under CLIENT_PORT_UNREACHABLE.")
                 .filter(_ -> shard.getReplicasList().stream()
                         .anyMatch(replica ->
                                 inside(replica).isEmpty() && flaw(replica).isPresent()));
@@ -126,7 +127,7 @@ final class ShardCheck {
         if (areRowsLost() || party.lossWithoutNodes().isPresent()) {
             return "The rows are lost, and waiting does not help: " + command;
         }
-        return "A node that loads or catches up needs only time. If the rows are gone for good, " + command;
+        return "If a node is loading or catching up, wait for it. If the rows are gone for good, " + command;
     }
 
     private boolean areRowsLost() {
@@ -167,12 +168,12 @@ final class ShardCheck {
             return Optional.of("was not ready when the party last had a leader, and clients still skip it");
         }
         if (areRowsLost() && shard.getReplicasList().stream().noneMatch(Replica::getReady)) {
-            return Optional.of("has no rows that lead to the newest block");
+            return Optional.of("has no rows from which it can reach the newest block");
         }
         boolean hasProblem = node.held(party.view().getServing().getGeneration())
                 .filter(held -> !held.getProblem().isEmpty())
                 .isPresent();
         return Optional.of(
-                hasProblem ? "takes no blocks ('morphogen admin nodes' says why)" : "is not at the newest block yet");
+                hasProblem ? "is not applying blocks ('morphogen admin nodes' says why)" : "is not at the newest block yet");
     }
 }

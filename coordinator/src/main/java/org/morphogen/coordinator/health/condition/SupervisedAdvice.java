@@ -19,7 +19,7 @@ import org.morphogen.protocol.v1.Problem.Kind;
  */
 public record SupervisedAdvice(Path adminSettings) {
     private static final String RESTARTS =
-            "The party restarts a server that ends or hangs. If this lasts, its output says why.";
+            "The party restarts a server that exits or hangs. If this persists, its output says why.";
 
     /** "Its" introduces a command of the other party's operator. */
     private static final Pattern OWN_COMMAND = Pattern.compile("(?<!its )'morphogen admin ");
@@ -30,12 +30,13 @@ public record SupervisedAdvice(Path adminSettings) {
         PartyCondition.Builder result = condition.toBuilder();
         for (Problem.Builder problem : result.getProblemsBuilderList()) {
             if (rowsLost && problem.getKind() == Kind.HEAD_STALLED) {
-                problem.setDescription("No block is taken in, because the node has lost rows.");
+                problem.setDescription("No blocks are being applied, because the node has lost rows.");
             }
             if (lacksBlocks && problem.getKind() == Kind.HEAD_STALLED) {
                 problem.setDescription(problem.getDescription().replace(", or publish a snapshot of a newer block", ""))
                         .setAdvice(
-                                "See that the execution client runs. If the blocks are gone for good, the party joins the other one again by itself.");
+                                "Check that the execution client is running. If the blocks are gone for good, the"
+                                        + " party rejoins the other one automatically.");
             }
             problem.setDescription(withSettings(problem.getDescription()))
                     .setAdvice(withSettings(advice(problem.getKind(), rowsLost).orElse(problem.getAdvice())));
@@ -49,7 +50,8 @@ public record SupervisedAdvice(Path adminSettings) {
                 && Set.of(Kind.SHARD_DOWN, Kind.HEAD_STALLED, Kind.NODE_DEGRADED)
                         .contains(kind)) {
             return Optional.of(
-                    "The party loads its snapshot again, or else joins the other party. If it needs you, its output says so.");
+                    "The party loads its snapshot again, or else joins the other party. If you need to act, its output"
+                            + " says so.");
         }
         return Optional.ofNullable(Map.of(
                         Kind.ZOOKEEPER_AWAY,
@@ -61,11 +63,12 @@ public record SupervisedAdvice(Path adminSettings) {
                         Kind.NO_LEADER,
                         "The coordinator leads again within a minute of reaching ZooKeeper.",
                         Kind.SHARD_DOWN,
-                        "A node that starts, loads or catches up needs only time. Any other cause is listed below.",
+                        "If the node is starting, loading or catching up, wait for it. Any other cause is"
+                                + " listed below.",
                         Kind.RECORDS_LOST,
                         "The party rebuilds the records once its node has loaded its rows.",
                         Kind.NO_GENERATION,
-                        "The party publishes its snapshot by itself. If it needs you, its output says so.")
+                        "The party publishes its snapshot by itself. If you need to act, its output says so.")
                 .get(kind));
     }
 

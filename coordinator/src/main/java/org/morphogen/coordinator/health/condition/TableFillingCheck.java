@@ -46,10 +46,10 @@ record TableFillingCheck(TableLoad load, long headBlock, long renewalBlock) {
         return ProblemChecks.problem(
                 Problem.Kind.TABLES_FILLING,
                 table,
-                "Table %s %s, and %s. When it is full, no newer block is taken in."
+                "Table %s %s, and %s. When it is full, the head stalls."
                         .formatted(table, finding, isOverdue ? "the renewal is overdue" : "no renewal is due soon"),
                 isOverdue
-                        ? "See in 'morphogen admin status' what the renewal waits for."
+                        ? "Run 'morphogen admin status' to see what the renewal is waiting for."
                         : "Run 'morphogen admin renew' at both parties within days. If 'morphogen snapshot inspect' shows"
                                 + " the sizing 'fixed', rebuild the snapshot instead: see docs/operating/upgrades.md.");
     }

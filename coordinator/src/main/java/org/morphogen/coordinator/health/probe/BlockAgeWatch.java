@@ -69,7 +69,7 @@ public final class BlockAgeWatch {
             return headers.of(Set.of(number));
         } catch (MorphogenException e) {
             // This is usual at a start, and the status reports a lasting cause. The next poll asks again.
-            LOG.debug("Block {} cannot be dated: {}", number, e.getMessage());
+            LOG.debug("Cannot get the timestamp of block {}: {}", number, e.getMessage());
             return List.of();
         }
     }

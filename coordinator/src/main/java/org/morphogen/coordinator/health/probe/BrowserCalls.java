@@ -85,7 +85,7 @@ final class BrowserCalls {
         try {
             return socket.thenCompose(_ -> exchange.answer).get(deadline.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw FailureReason.DEADLINE_PASSED.because(to.endpoint() + ": there is no answer in time");
+            throw FailureReason.DEADLINE_PASSED.because(to.endpoint() + ": the request timed out");
         } catch (ExecutionException e) {
             throw failure(to, Objects.requireNonNullElse(e.getCause(), e));
         } finally {
@@ -117,7 +117,7 @@ final class BrowserCalls {
         }
         String why = new HandshakeProblem("probe.tls.trusted", trust.trusted(), "", Optional.empty())
                 .in(cause)
-                .orElse(cause instanceof ConnectException ? "there is no connection" : "no WebSocket can be opened");
+                .orElse(cause instanceof ConnectException ? "cannot connect" : "no WebSocket can be opened");
         return FailureReason.UNAVAILABLE.because(to.endpoint() + ": " + why).causedBy(cause);
     }
 
@@ -174,7 +174,7 @@ final class BrowserCalls {
                 failure.setReason(fields.path("reason").asText())
                         .setMessage(fields.path("message").asText());
             } catch (JsonProcessingException e) {
-                failure.setMessage("what it sends is no answer");
+                failure.setMessage("it sent a malformed response");
             }
             return FailureCodec.fromMessage(name, failure.build());
         }

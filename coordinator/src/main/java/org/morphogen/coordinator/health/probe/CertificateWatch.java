@@ -50,8 +50,8 @@ public final class CertificateWatch {
                     address,
                     "has not been renewed, and expires at " + validity.end() + ". Lookups there will then fail.",
                     address.party() == party
-                            ? "Renew it. If it comes by ACME, the log of 'morphogen party' or of your ACME client says"
-                                    + " why that fails."
+                            ? "Renew it. If it is issued through ACME, the log of 'morphogen party' or of your ACME"
+                                    + " client says why that fails."
                             : "Tell the operator of party " + address.party() + ".");
         }
     }
@@ -63,7 +63,7 @@ public final class CertificateWatch {
             try {
                 Files.write(marker, new byte[0]);
             } catch (IOException e) {
-                LOG.debug("That the certificate is trusted is known only until a restart: {}", e.toString());
+                LOG.debug("Cannot record that the certificate is trusted; a restart forgets it: {}", e.toString());
             }
         }
     }
@@ -76,7 +76,7 @@ public final class CertificateWatch {
         warn(
                 PartyWarning.Kind.CERTIFICATE_UNTRUSTED,
                 address,
-                "leads to no CA that this coordinator trusts. Clients refuse it unless they name its CA.",
+                "does not chain to a CA that this coordinator trusts. Clients refuse it unless they name its CA.",
                 "Serve the whole chain, with its intermediate certificates. If the CA is your own, name it in"
                         + " 'probe.tls.trusted'.");
         return true;

@@ -39,7 +39,7 @@ public final class ClientCalls implements ProbeCalls {
     /** Two failures and the pauses around them must fit into the 30 s within which the status is right. */
     private static final Duration DEADLINE = Duration.ofSeconds(8);
 
-    private static final String WEB_WITH_PROXY = "a port for browsers is not tried through Tor";
+    private static final String WEB_WITH_PROXY = "a port for browsers is not probed through Tor";
 
     private final int party;
     private final boolean namesTrust;
@@ -104,7 +104,7 @@ public final class ClientCalls implements ProbeCalls {
             }
             return answer.getRows();
         } catch (InvalidProtocolBufferException e) {
-            throw FailureReason.UNAVAILABLE.because(node.endpoint() + ": what it sends is no answer");
+            throw FailureReason.UNAVAILABLE.because(node.endpoint() + ": it sent a malformed response");
         }
     }
 
@@ -168,7 +168,7 @@ public final class ClientCalls implements ProbeCalls {
             boolean lacksToken = isOwn
                     ? wantsToken && own.trust().token().isEmpty()
                     : other.trust().token().isEmpty();
-            return Optional.of("it wants a token in '" + (isOwn ? "probe" : "otherParty") + ".tls.token'")
+            return Optional.of("it requires a token in '" + (isOwn ? "probe" : "otherParty") + ".tls.token'")
                     .filter(_ -> lacksToken);
         }
         if (!isOwn || namesTrust) {

@@ -102,7 +102,7 @@ final class ProbeRound {
                 var _ = probe.get();
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a probe broke off", e.getCause());
+            throw new IllegalStateException("a probe failed unexpectedly", e.getCause());
         }
     }
 

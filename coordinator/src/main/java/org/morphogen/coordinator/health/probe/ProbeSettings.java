@@ -18,15 +18,16 @@ import org.morphogen.transport.TrustSettings;
 public record ProbeSettings(
         @Setting(
                 value =
-                        "Whose addresses for clients this coordinator tries with a lookup every 5 s. Set 'other' if it cannot"
-                                + " reach its own party's, as behind a NAT.",
+                        "Which parties' client addresses this coordinator probes with a lookup every 5 s. Set 'other'"
+                                + " if it cannot reach its own party's, as behind a NAT.",
                 byDefault = "both")
         Parties parties,
 
         TrustSettings tls,
 
         @Setting(
-                "SOCKS5 proxy through which this party is tried, such as socks5h://127.0.0.1:9050 if it is an onion service.")
+                "SOCKS5 proxy through which this party is probed, such as socks5h://127.0.0.1:9050 if it is an onion"
+                        + " service.")
         Optional<SocksProxy> proxy) {
     public static final ProbeSettings NONE = new ProbeSettings(Parties.NONE, TrustSettings.NONE, Optional.empty());
 

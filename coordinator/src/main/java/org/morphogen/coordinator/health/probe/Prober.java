@@ -42,7 +42,7 @@ public final class Prober {
     /** The other party controls the text of its addresses. */
     private static final int MAX_SENTENCE_CHARS = 500;
 
-    private static final String SEE_LOG = "the probes broke off; see this coordinator's log";
+    private static final String SEE_LOG = "the probes failed unexpectedly; see this coordinator's log";
     private static final ProbeResults BROKEN_OFF =
             new ProbeResults(Set.of(), Map.of(), Map.of(0, SEE_LOG, 1, SEE_LOG), Optional.empty(), List.of());
 
@@ -215,7 +215,8 @@ public final class Prober {
         found.sharedWebAddresses().stream()
                 .filter(address -> !sharedBefore.contains(address))
                 .forEach(address -> LOG.warn(
-                        "Node {} shares {} with another node, so it takes no replica's place. Give each its own 'web.advertise'.",
+                        "Node {} shares {} with another node, so it cannot stand in for another replica. Give each its"
+                                + " own 'web.advertise'.",
                         address.id(),
                         address.endpoint()));
         found.failed().forEach((address, why) -> {

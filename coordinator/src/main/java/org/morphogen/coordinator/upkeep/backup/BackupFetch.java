@@ -73,7 +73,7 @@ public record BackupFetch(String place, SnapshotStore store, String own, Snapsho
                 .max(Comparator.comparing((Stored backup) -> backup.changed().isBefore(plausible))
                         .thenComparing(Stored::changed))
                 .map(Stored::name)
-                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("There is no whole backup " + own + "... in "
+                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("There is no complete backup " + own + "... in "
                         + place + ". Name another party's, or publish a snapshot that you have."));
     }
 

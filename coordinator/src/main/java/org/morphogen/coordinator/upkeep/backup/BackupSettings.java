@@ -12,7 +12,7 @@ import org.morphogen.settings.Setting;
  */
 public record BackupSettings(
         @Setting(
-                value = "Where backups go, if backups is set: a folder of another machine, or s3://BUCKET/PREFIX.",
+                value = "Where backups go, if backups is set: a folder on another machine, or s3://BUCKET/PREFIX.",
                 pathOrUrl = true)
         String to,
 
@@ -23,11 +23,11 @@ public record BackupSettings(
         int keep) {
     public BackupSettings {
         if (to.isBlank()) {
-            throw new IllegalArgumentException("to: names no place");
+            throw new IllegalArgumentException("to: must name a folder or an S3 URL");
         }
         if (!to.startsWith("s3://") && to.matches("[A-Za-z][A-Za-z0-9+.-]+:/.*")) {
-            throw new IllegalArgumentException("to: the only kind of URL is s3://BUCKET/PREFIX, in small letters;"
-                    + " mount other storage, and name its folder");
+            throw new IllegalArgumentException("to: the only supported URL is s3://BUCKET/PREFIX, in lower case; mount"
+                    + " other storage, and name its folder");
         }
         if (!every.isPositive()) {
             throw new IllegalArgumentException("every: must be positive");

@@ -237,7 +237,7 @@ public final class Backups implements AutoCloseable {
         }
         // It may have taken the place of a damaged one, where no newer block has come.
         damaged.remove(name);
-        LOG.info("The backup {} is whole", name);
+        LOG.info("The backup {} is complete", name);
     }
 
     /** Each attempt has a newer block, and so a new folder. The next leader may be writing to this one, though. */
@@ -247,7 +247,7 @@ public final class Backups implements AutoCloseable {
                 deleteUnfinished(begun -> begun.name().equals(name));
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("The unfinished backup {} is deleted later", name, e);
+            LOG.debug("The unfinished backup {} will be deleted later", name, e);
         }
     }
 
@@ -312,7 +312,7 @@ public final class Backups implements AutoCloseable {
     }
 
     private void report(String backup, String what) {
-        damaged.put(backup, "In the backup " + backup + ", " + what + ". Delete it, and look after the disk it is on.");
+        damaged.put(backup, "In the backup " + backup + ", " + what + ". Delete it, and check the disk it is on.");
         LOG.error("{}", damaged.get(backup));
     }
 

@@ -101,7 +101,7 @@ public final class JoinClient implements AutoCloseable {
             throw explained(FailureCodec.fromStatus(party.toString(), e));
         } catch (IllegalArgumentException e) {
             throw FailureReason.PARTY_MISBEHAVES
-                    .because(party + " gives an impossible answer: " + e.getMessage() + ".")
+                    .because(party + " sent an invalid answer: " + e.getMessage() + ".")
                     .causedBy(e);
         }
     }
@@ -120,18 +120,18 @@ public final class JoinClient implements AutoCloseable {
             return failure.advising("Ask its operator for the current join token, and save it in " + tokenFile + ".");
         }
         if (reason == FailureReason.CAPACITY_LACKING) {
-            return failure.advising("Ask its operator to make room; then give the same command again.");
+            return failure.advising("Ask its operator to make room; then rerun the command.");
         }
         if (reason == FailureReason.RELEASE_TOO_OLD) {
             return FailureReason.SETTINGS_INVALID
-                    .because(party + " permits no join, or is no party.")
+                    .because(party + " does not allow joins, or is not a party.")
                     .advising("Check the name. Its operator needs a release after 0.5.0, and the setting joinToken.")
                     .causedBy(failure);
         }
         return reason.isRetryableAtAnotherReplica()
                 ? FailureReason.UNAVAILABLE
                         .because(message)
-                        .advising("Check the name, and try again once that party serves.")
+                        .advising("Check the name, and try again once that party is serving.")
                         .causedBy(failure)
                 : failure;
     }

@@ -72,7 +72,7 @@ public final class JoinCopy {
 
     void noteUse() {
         if (!folder.toFile().setLastModified(clock.millis())) {
-            LOG.debug("The use of {} could not be noted", folder);
+            LOG.debug("Cannot update the modification time of {}", folder);
         }
     }
 

@@ -87,7 +87,7 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
     public void fetch(FetchRequest request, StreamObserver<FilePiece> reply) {
         SnapshotDirectory snapshot = snapshots.find(DeltaCodec.snapshotDigest(request.getSnapshotDigest()));
         FairShares.Share place = OpenCall.takePlace(
-                transfers, Refusal.FILE, "This party is sending as many files as it may. Try again later.");
+                transfers, Refusal.FILE, "This party is sending too many files. Try again later.");
         try {
             FilePieces pieces = SnapshotEndpoint.publicPieces(snapshot, request);
             StreamSender.start(reply, paced(pieces, Peer.current()), pieces::close, place::close);

@@ -18,7 +18,7 @@ public record JoinOffer(int party, long matrixBytes, BlockInfo block) {
             throw new IllegalArgumentException("party: " + party + " is neither 0 nor 1");
         }
         if (matrixBytes <= 0 || matrixBytes > MAX_MATRIX_BYTES) {
-            throw new IllegalArgumentException("matrixBytes: " + matrixBytes + " is no size of a matrix");
+            throw new IllegalArgumentException("matrixBytes: " + matrixBytes + " is not a valid matrix size");
         }
     }
 }

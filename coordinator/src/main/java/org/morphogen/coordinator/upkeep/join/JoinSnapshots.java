@@ -104,7 +104,7 @@ public final class JoinSnapshots implements AutoCloseable {
         if (now.awaitsRenewal()) {
             return Optional.of("The other party renews its tables at block "
                     + now.renewal().getBlock()
-                    + ". The join goes on once it serves the new ones."
+                    + ". The join continues once it serves the new ones."
                     + (now.renewal().getProblem().isEmpty() ? "" : " The renewal has a problem; tell its operator."));
         }
         if (clock.instant().isBefore(retryAt)) {
@@ -156,14 +156,14 @@ public final class JoinSnapshots implements AutoCloseable {
         Bytes32 first = DeltaCodec.snapshotDigest(serving.getSnapshotDigest());
         BlockInfo block = DeltaCodec.read(at).block();
         BooleanSupplier cancelled = () -> closed || holds(now -> !now.isUseful(first, block));
-        LOG.info("Saving the rows of block {} for a party that joins", block.number());
+        LOG.info("Saving the rows of block {} for a joining party", block.number());
         saving = Optional.of(SaveProgress.getDefaultInstance());
         try {
             copy.save(target -> saver.save(serving, at, target, progress -> saving = Optional.of(progress), cancelled));
             failures = 0;
         } catch (RuntimeException e) {
             if (!cancelled.getAsBoolean()) {
-                LOG.warn("The rows could not be saved for a party that joins: {}", e.getMessage());
+                LOG.warn("The rows could not be saved for a joining party: {}", e.getMessage());
                 retryAt = clock.instant().plus(AFTER_FAILURE.after(++failures));
             }
         } finally {

@@ -56,7 +56,7 @@ public final class JoinToken {
         if (lines.size() != 1 || !TOKEN.matcher(lines.getFirst()).matches()) {
             throw FailureReason.SETTINGS_INVALID
                     .because(setting + ": " + file
-                            + (lines.isEmpty() ? " is empty." : " holds more or less than a token."))
+                            + (lines.isEmpty() ? " is empty." : " does not contain exactly one valid token."))
                     .advising("Save the join token alone, as one line of plain text in UTF-8. It has 16 to 256"
                             + " letters, digits or characters of ._~+/=:-");
         }
@@ -71,7 +71,7 @@ public final class JoinToken {
     /** Stores a token in a file that only this user can read. */
     static synchronized void store(String token, Path file) {
         if (!TOKEN.matcher(token).matches()) {
-            throw FailureReason.REQUEST_INVALID.because("join_token: is no token.");
+            throw FailureReason.REQUEST_INVALID.because("join_token: is not a valid token.");
         }
         try {
             DurableFile.writePrivate(file, token + "\n");

@@ -82,7 +82,7 @@ public final class LoadHistory {
         try {
             ChecksummedFile.write(file, JSON.writeValueAsBytes(checks));
         } catch (IOException e) {
-            LOG.warn("The tables' load is not noted in {}: {}", file, e.toString());
+            LOG.warn("Cannot record the tables' load in {}: {}", file, e.toString());
         }
     }
 

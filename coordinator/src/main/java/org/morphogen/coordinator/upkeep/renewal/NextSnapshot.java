@@ -58,14 +58,14 @@ record NextSnapshot(Manifest now) {
     Optional<String> whyNot() {
         if (now.tries().isEmpty()) {
             return Optional.of(
-                    "The party does not serve the state of a chain, and other tables cannot be renewed: their"
-                            + " rows do not tell their keys. Build a new snapshot from their source.");
+                    "The party does not serve the state of a chain, and other tables cannot be renewed: their rows do"
+                            + " not reveal their keys. Build a new snapshot from their source.");
         }
         return now.tables().stream()
                 .map(TableManifest::name)
                 .filter(name -> !StateTables.ALL.contains(name))
                 .findFirst()
-                .map(own -> "Table " + own + " is one of your own, whose rows do not tell their keys. Build a new"
+                .map(own -> "Table " + own + " is one of your own, whose rows do not reveal their keys. Build a new"
                         + " snapshot from its source.");
     }
 

@@ -190,7 +190,7 @@ public final class Renewal implements AutoCloseable {
             return;
         }
         if (!problem.equals(lastProblem)) {
-            LOG.warn("The renewal at block {} does not go on: {}", status.getBlock(), problem);
+            LOG.warn("The renewal at block {} is stalled: {}", status.getBlock(), problem);
         }
         lastProblem = problem;
         status = status.toBuilder().setProblem(problem).build();
@@ -254,7 +254,10 @@ public final class Renewal implements AutoCloseable {
     }
 
     private String skipped(long due, long instead) {
-        return "Coordinator %s did not run, or could not copy the party's rows, when the renewal at block %d was due. The next one is at block %d. Do not wait for that if the other party has renewed already, since it keeps two generations until then: name an earlier block at both parties, with 'morphogen admin renew --block N'."
+        return ("Coordinator %s was not running, or could not copy the party's rows, when the renewal at block %d was"
+                        + " due. The next one is at block %d. Do not wait for that if the other party has renewed"
+                        + " already, since it keeps two generations until then: name an earlier block at both parties,"
+                        + " with 'morphogen admin renew --block N'.")
                 .formatted(context.coordinatorId(), due, instead);
     }
 
@@ -357,7 +360,9 @@ public final class Renewal implements AutoCloseable {
     private MorphogenException missed(long block) {
         report(block, Phase.WAITING, "", 0, 0);
         return FailureReason.EPOCH_OUTSIDE_WINDOW.because(
-                "Coordinator %s did not run, or could not save, when block %d came, and the party answers for newer blocks only. If another coordinator has the folder renewed-%d, copy it here. Otherwise name a later block at both parties: 'morphogen admin renew'."
+                ("Coordinator %s was not running, or could not save, when block %d arrived, and the party answers for"
+                        + " newer blocks only. If another coordinator has the folder renewed-%d, copy it here."
+                        + " Otherwise name a later block at both parties: 'morphogen admin renew'.")
                         .formatted(context.coordinatorId(), block, block));
     }
 
@@ -417,7 +422,7 @@ public final class Renewal implements AutoCloseable {
 
         @Override
         public void placementFailed(String table, int attempt) {
-            LOG.info("Some keys of {} found no row with the hash seeds of attempt {}; others follow", table, attempt);
+            LOG.info("Some keys of {} found no row with the hash seeds of attempt {}; trying new seeds", table, attempt);
         }
 
         @Override

@@ -80,7 +80,7 @@ record RenewalFolders(Path directory) {
             if (own.matches()) {
                 boolean hasManifest = own.group(1).equals("renewed") && !".unfinished".equals(own.group(4));
                 if (hasManifest ? isOver(folder, isOver) : Long.parseLong(own.group(2)) != due) {
-                    LOG.info("Deleting {}, which is over", folder);
+                    LOG.info("Deleting {}, which is no longer needed", folder);
                     WorkFolder.remove(folder);
                 }
             }

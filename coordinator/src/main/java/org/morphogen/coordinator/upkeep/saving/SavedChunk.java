@@ -59,10 +59,10 @@ final class SavedChunk {
                         written == bytes
                                 && DeltaCodec.bytes(received)
                                         .equals(part.getEnd().getSha256()),
-                        "it sent " + written + " of " + bytes + " bytes, or others than it says");
+                        "it sent " + written + " of " + bytes + " bytes, or their checksum is wrong");
                 whole = Optional.of(received);
             }
-            case PART_NOT_SET -> require(false, "it sent something unknown");
+            case PART_NOT_SET -> require(false, "it sent an unknown message");
         }
     }
 
@@ -87,7 +87,7 @@ final class SavedChunk {
 
     private static void require(boolean right, String problem) {
         if (!right) {
-            throw FailureReason.UNAVAILABLE.because("The node cannot give the chunk: " + problem + ".");
+            throw FailureReason.UNAVAILABLE.because("The node cannot supply the chunk: " + problem + ".");
         }
     }
 }

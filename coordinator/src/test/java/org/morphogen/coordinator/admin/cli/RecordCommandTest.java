@@ -90,7 +90,7 @@ class RecordCommandTest {
         record("--after", 10, "--until", 12);
         String before = Files.readString(file());
 
-        assertUsageError(record("--after", 5, "--until", 14), "Leave --after out, or name a new file");
+        assertUsageError(record("--after", 5, "--until", 14), "Omit --after, or name a new file");
         assertThat(file()).hasContent(before);
     }
 

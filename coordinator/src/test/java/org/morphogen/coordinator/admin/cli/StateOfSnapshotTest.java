@@ -71,7 +71,7 @@ class StateOfSnapshotTest {
     void verifyTellsWhatIsProvedAndWhatNot() {
         assertThat(SnapshotMain.run("verify", first()).out())
                 .contains("proved: 100 accounts")
-                .contains("not proved: that block 7 has this state root");
+                .contains("not proved: only the snapshot's creator says that block 7 has this state root");
         assertThat(SnapshotMain.run("verify", first(), "--ethereum-node", url()).out())
                 .contains("proved: the execution client has block 7 with this hash and state root");
         assertThat(SnapshotMain.run("verify", first(), "--state-root", stateRoot.substring(2))
@@ -87,7 +87,7 @@ class StateOfSnapshotTest {
 
             assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
             assertThat(refused.err())
-                    .contains("of another block than it should be")
+                    .contains("of the wrong block")
                     .contains(wrong);
         }
         stateRoot = wrong;

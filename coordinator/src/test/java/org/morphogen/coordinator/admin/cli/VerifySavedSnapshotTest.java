@@ -194,7 +194,7 @@ class VerifySavedSnapshotTest {
     void anotherRootIsRefused() throws IOException {
         root = Bytes32.ZERO;
 
-        assertRefused("of another block");
+        assertRefused("of the wrong block");
     }
 
     @Test

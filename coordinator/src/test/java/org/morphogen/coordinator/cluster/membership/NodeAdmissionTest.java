@@ -36,7 +36,7 @@ final class NodeAdmissionTest {
         for (String id : Set.of("approved", "holder", "new")) {
             Problem problem = APPROVED.obstacle(node(id, "CN=other")).orElseThrow();
             assertThat(problem.getKind()).isEqualTo(Kind.NODE_MISNAMED);
-            assertThat(problem.getDescription()).contains("it is that of CN=other");
+            assertThat(problem.getDescription()).contains("it was issued to CN=other");
             assertThat(problem.getAdvice()).contains("node:" + id + "@HOST");
         }
     }

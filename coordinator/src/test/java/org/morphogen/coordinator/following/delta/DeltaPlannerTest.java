@@ -177,13 +177,13 @@ class DeltaPlannerTest {
 
     @Test
     void refusesAReaderThatGivesOtherRowsThanAsked() {
-        requireRefused(places -> List.of(), "the reader gave 0");
+        requireRefused(places -> List.of(), "the reader returned 0");
         requireRefused(
                 places -> places.stream()
                         .map(place -> new byte[TestTable.ROW_BYTES - 1])
                         .toList(),
                 "31");
-        requireRefused(places -> places.stream().map(place -> new byte[0]).toList(), "gave one of 0");
+        requireRefused(places -> places.stream().map(place -> new byte[0]).toList(), "returned one of 0");
     }
 
     @Test

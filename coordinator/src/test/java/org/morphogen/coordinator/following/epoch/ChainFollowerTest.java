@@ -145,7 +145,7 @@ class ChainFollowerTest {
 
         party.chain().fail("The node at 127.0.0.1 is away.");
         await().untilAsserted(() -> assertThat(party.store().status().stalled())
-                .contains("No blocks come")
+                .contains("Cannot get new blocks")
                 .contains("The node at 127.0.0.1 is away."));
         assertThat(party.store().status().position()).isEqualTo(HeadPosition.UNKNOWN);
         assertThat(party.store().status().atHead())

@@ -129,7 +129,7 @@ class FollowedStateTest {
             assertThat(impossible.why().explanation())
                     .contains(
                             "block 1 ",
-                            "does not lead to its state root " + block.block().stateRoot());
+                            "do not produce its state root " + block.block().stateRoot());
         });
     }
 

@@ -160,7 +160,7 @@ class NodeFailuresTest {
                 .contains("Block 103 ")
                 .contains("n0")
                 .contains("This node refuses.")
-                .contains("tried again");
+                .contains("will be retried");
         await().untilAsserted(() -> assertThat(party.store().status().atHead())
                 .as("they still answer for the block before")
                 .hasSize(4));

@@ -77,7 +77,7 @@ class PartyRecordsTest {
     void recordsThatKnowLessThanTheNodesAreOld() {
         assertContradiction("holds generation 4, which is newer", node("a", OWN, held(3, 40, 100), held(4, 0, 0)));
         assertContradiction(
-                "All nodes of shard 0 have left epoch 100 of generation 3 behind",
+                "All nodes of shard 0 have moved past epoch 100 of generation 3",
                 node("a", OWN, held(3, 110, 164)),
                 node("b", OWN, held(3, 102, 164)));
     }

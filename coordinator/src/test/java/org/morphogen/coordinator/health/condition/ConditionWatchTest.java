@@ -79,7 +79,7 @@ class ConditionWatchTest {
         assertThat(watch.check().getState()).isEqualTo(State.DEGRADED);
         assertThat(watch.check().getProblemsList()).singleElement().satisfies(problem -> {
             assertThat(problem.getKind()).isEqualTo(Kind.HEAD_BEHIND);
-            assertThat(problem.getDescription()).contains("block 100").contains("6 blocks more");
+            assertThat(problem.getDescription()).contains("block 100").contains("6 blocks ahead");
         });
     }
 

@@ -61,7 +61,7 @@ class PartyConditionTest {
                 .as("since the same moment")
                 .isEqualTo(away);
         assertThatThrownBy(() -> party.admin().askLeader(stub -> stub.abandon(AbandonRequest.getDefaultInstance())))
-                .hasMessageContaining("does not reach its ZooKeeper");
+                .hasMessageContaining("cannot reach its ZooKeeper");
         party.zooKeeper().start();
         awaitState("c1", State.SERVING);
     }
@@ -160,7 +160,7 @@ class PartyConditionTest {
 
             assertThat(condition.getState()).isEqualTo(State.DEGRADED);
             assertThat(condition.getProblems(0).getDescription())
-                    .startsWith("This party's head is block 5, and no newer one is taken in.")
+                    .startsWith("This party's head is block 5, and no newer blocks are being applied.")
                     .contains("is not on the chain");
         }
     }

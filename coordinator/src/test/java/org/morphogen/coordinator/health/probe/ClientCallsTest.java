@@ -50,7 +50,7 @@ class ClientCallsTest {
 
     @Test
     void aRefusalIsNoOutageIfTheOtherPartyHasGivenNoToken() {
-        assertThat(excuse(1, Optional.empty())).contains("it wants a token in 'otherParty.tls.token'");
+        assertThat(excuse(1, Optional.empty())).contains("it requires a token in 'otherParty.tls.token'");
     }
 
     @Test

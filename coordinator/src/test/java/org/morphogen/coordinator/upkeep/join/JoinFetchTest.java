@@ -223,7 +223,7 @@ class JoinFetchTest {
         assertFails(client::describe, FailureReason.UNAVAILABLE, "serves nothing yet");
 
         serve(List.of());
-        assertFails(client::describe, FailureReason.SETTINGS_INVALID, "permits no join", "joinToken");
+        assertFails(client::describe, FailureReason.SETTINGS_INVALID, "does not allow joins", "joinToken");
     }
 
     @Test

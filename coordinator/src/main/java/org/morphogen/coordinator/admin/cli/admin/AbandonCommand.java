@@ -22,8 +22,8 @@ final class AbandonCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Retire also an earlier generation that clients may still need. All lookups fail from then on"
-                    + " if the other party answers none of this party's newer snapshots.")
+            description = "Retire an earlier generation even if clients may still need it. All lookups fail from then"
+                    + " on if the other party answers none of this party's newer snapshots.")
     private boolean force;
 
     @Override

@@ -134,7 +134,7 @@ public final class AdminClient {
     }
 
     private <T> T first(List<Endpoint> among, long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
-        MorphogenException last = FailureReason.SETTINGS_INVALID.because("No coordinator is named.");
+        MorphogenException last = FailureReason.SETTINGS_INVALID.because("No coordinator is specified.");
         for (Endpoint coordinator : among) {
             boolean isLast =
                     coordinator.equals(among.getLast()) && leaderEndpoint(last).isEmpty();
@@ -257,7 +257,7 @@ public final class AdminClient {
     /** Waits a moment before the same question is sent again; fails with DEADLINE_PASSED when the command's time is over. */
     void pause() {
         pauseOrThrow(FailureReason.DEADLINE_PASSED.because(
-                "What the command waits for did not come in time; allow more with --timeout."));
+                "The command timed out while waiting; allow more time with --timeout."));
     }
 
     private void pauseOrThrow(MorphogenException last) {

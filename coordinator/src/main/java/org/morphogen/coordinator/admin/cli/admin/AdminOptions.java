@@ -58,14 +58,14 @@ final class AdminOptions {
             scope = ScopeType.INHERIT,
             names = "--tls-passphrase-file",
             paramLabel = "FILE",
-            description = "File with the pass phrase of the private key, if that is encrypted.")
+            description = "File with the passphrase of the private key, if that is encrypted.")
     private @Nullable Path passphraseFile;
 
     @Option(
             scope = ScopeType.INHERIT,
             names = "--tls-trusted",
             paramLabel = "FILE",
-            description = "Certificates that sign the coordinators', PEM.")
+            description = "CA certificates for verifying the coordinators, PEM.")
     private @Nullable Path trusted;
 
     @Option(

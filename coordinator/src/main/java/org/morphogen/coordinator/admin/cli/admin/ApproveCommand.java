@@ -31,7 +31,7 @@ final class ApproveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "The node's id.")
     private String node = "";
 
-    @Option(names = "--undo", description = "Take the approval back. The node must hold nothing; drain it first.")
+    @Option(names = "--undo", description = "Revoke the approval. The node must hold nothing; drain it first.")
     private boolean undo;
 
     /** The JSON document. */

@@ -15,8 +15,9 @@ import picocli.CommandLine.Mixin;
         name = "changes",
         mixinStandardHelpOptions = true,
         description = {
-            "List what administrators have changed, or tried to change, the newest first: up to 500" + " calls.",
-            "A call without an outcome still goes on, or its coordinator ended in the middle. CALL marks its lines in that coordinator's log."
+            "List what administrators have changed, or tried to change, newest first: up to 500" + " calls.",
+            "A call without an outcome is still running, or its coordinator stopped during it. CALL marks its lines in"
+                    + " that coordinator's log."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {

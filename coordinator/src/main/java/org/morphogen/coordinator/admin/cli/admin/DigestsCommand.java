@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:all replicas of each chunk hold the same",
+            "0:all replicas of each chunk agree",
             "1:failed",
             "2:usage",
             "3:some replica differs, or returned no digest"

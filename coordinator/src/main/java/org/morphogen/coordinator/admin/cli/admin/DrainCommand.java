@@ -16,12 +16,12 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         mixinStandardHelpOptions = true,
         description = {
-            "Move everything that a node holds to others, so that it can be switched off. Lookups go" + " on.",
-            "'morphogen admin nodes' says DRAINED when it holds nothing any more; 'morphogen admin plan' shows beforehand what would"
-                    + " move."
+            "Move everything that a node holds to others, so that it can be switched off. Lookups" + " continue.",
+            "'morphogen admin nodes' says DRAINED once it is empty; 'morphogen admin plan' shows beforehand what"
+                    + " would move."
         },
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:begun; the node is emptied in the background", "1:failed; nothing changed", "2:usage"},
+        exitCodeList = {"0:started; the node is emptied in the background", "1:failed; nothing changed", "2:usage"},
         footer = "JSON: draining, a list of all nodes that are being drained, or have been.")
 final class DrainCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -32,7 +32,7 @@ final class DrainCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "The node's id.")
     private String node = "";
 
-    @Option(names = "--undo", description = "Take the node back into use.")
+    @Option(names = "--undo", description = "Return the node to service.")
     private boolean undo;
 
     /** The JSON document. */

@@ -39,8 +39,8 @@ final class InterruptNotice implements AutoCloseable {
         if (number > 0) {
             err.println();
             err.println(
-                    ("The publication of generation %1$d goes on without this command. The same command joins it again;"
-                                    + " 'morphogen admin abandon %1$d' gives it up.")
+                    ("The publication of generation %1$d continues in the background. Rerun the command to follow it;"
+                                    + " 'morphogen admin abandon %1$d' cancels it.")
                             .formatted(number));
             err.flush();
         }

@@ -21,9 +21,9 @@ import picocli.CommandLine.ParameterException;
         name = "prune",
         mixinStandardHelpOptions = true,
         description = {
-            "Delete snapshots in the snapshot directories of all coordinators that are named. The"
-                    + " snapshots of generations that are published, served or still held stay, and the newest"
-                    + " others.",
+            "Delete snapshots in the snapshot directories of all coordinators that are named. The snapshots of"
+                    + " generations that are published, served or still held are kept, as are the newest of"
+                    + " the rest.",
             "Nothing else deletes a snapshot that you have put there or saved."
         },
         exitCodeListHeading = "Exit codes:%n",
@@ -43,7 +43,7 @@ final class PruneCommand implements Callable<Integer> {
                     "Number of unused snapshots to keep, those of the newest blocks. Default:" + " ${DEFAULT-VALUE}.")
     private int keep;
 
-    @Option(names = "--dry-run", description = "Delete nothing; list what would go.")
+    @Option(names = "--dry-run", description = "Delete nothing; list what would be deleted.")
     private boolean dryRun;
 
     /** One snapshot in the JSON document. */

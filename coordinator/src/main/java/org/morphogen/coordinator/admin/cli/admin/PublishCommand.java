@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "publish",
         mixinStandardHelpOptions = true,
-        description = "Publish a snapshot as a new generation and wait until it is served. If the party follows"
-                + " the chain, the new generation first catches up with the block of the served one."
-                + " Interrupting the command does not stop the publication: run the same command to join it"
-                + " again, or 'admin abandon' to cancel it.",
+        description = "Publish a snapshot as a new generation and wait until it is served. If the party follows the"
+                + " chain, the new generation first catches up with the block of the served one. Interrupting the"
+                + " command does not stop the publication: rerun the command to follow it, or 'admin abandon' to"
+                + " cancel it.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:served",
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "2:usage",
             "3:with --wait: served, but the party has stopped catching up"
         },
-        footer = "JSON: snapshot, generation, changed (false: it was served already), note.")
+        footer = "JSON: snapshot, generation, changed (false: it was already served), note.")
 final class PublishCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofHours(24);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
@@ -47,7 +47,7 @@ final class PublishCommand implements Callable<Integer> {
 
     @Option(
             names = "--again",
-            description = "Publish the snapshot even if it is served already. Its chunks are placed on the nodes that"
+            description = "Publish the snapshot even if it is already served. Its chunks are placed on the nodes that"
                     + " are running now, e.g. after a node was lost for good.")
     private boolean again;
 
@@ -61,8 +61,8 @@ final class PublishCommand implements Callable<Integer> {
     @Option(
             names = "--rolling",
             description =
-                    "If nodes have no room for two generations, replace the served one replica by replica. Until the old"
-                            + " one is over, each chunk has fewer replicas: back up before.")
+                    "If nodes have no room for two generations, replace the served one replica by replica. Until the"
+                            + " old one is retired, each chunk has fewer replicas, so make a backup first.")
     private boolean rolling;
 
     @Option(

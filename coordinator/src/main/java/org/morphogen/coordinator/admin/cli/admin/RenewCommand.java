@@ -14,13 +14,13 @@ import picocli.CommandLine.Option;
         name = "renew",
         mixinStandardHelpOptions = true,
         description = {
-            "Build and serve the party's next generation from its own tables at one block, with new"
-                    + " hash seeds and room for growth. Lookups and blocks go on.",
-            "Give the same command at the other party: both must build from the same block. 'morphogen admin status' shows how"
-                    + " far it is."
+            "Build and serve the party's next generation from its own tables at one block, with new hash seeds and"
+                    + " room for growth. Lookups and block processing continue.",
+            "Run the same command at the other party: both must build from the same block. 'morphogen admin status'"
+                    + " shows the progress."
         },
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:done; the party goes on in the background", "1:failed; nothing changed", "2:usage"},
+        exitCodeList = {"0:done; the party continues in the background", "1:failed; nothing changed", "2:usage"},
         footer = "JSON: blockNumber, 0 if none is named.")
 final class RenewCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -37,7 +37,7 @@ final class RenewCommand implements Callable<Integer> {
 
     @Option(
             names = "--undo",
-            description = "Forget the block that was named, unless the next generation is served already.")
+            description = "Forget the block that was named, unless the next generation is already served.")
     private boolean undo;
 
     /** The JSON document. */
@@ -59,8 +59,8 @@ final class RenewCommand implements Callable<Integer> {
     private static String text(Renewed renewed) {
         return renewed.blockNumber() == 0
                 ? "No block is named for the next generation any more."
-                : ("The next generation is built from block %1$d. 'morphogen admin status' shows how far it is.\nThe other party"
-                                + " must do the same: morphogen admin renew --block %1$d")
+                : ("The next generation is built from block %1$d. 'morphogen admin status' shows the progress.\nThe"
+                                + " other party must do the same: morphogen admin renew --block %1$d")
                         .formatted(renewed.blockNumber());
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Load a backup from the coordinators' 'backups.to', and serve it. If the party follows"
                     + " the chain, the command waits until it has caught up from the backup's block.",
-            "The party then holds the same rows as the other one, which has nothing to do. Give the same command again if it"
+            "The party then holds the same rows as the other one, whose operator need not act. Rerun the command if it"
                     + " was interrupted."
         },
         exitCodeListHeading = "Exit codes:%n",

@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
         name = "save",
         mixinStandardHelpOptions = true,
         description = {
-            "Write what the party serves at one block into a new snapshot, on the disk of the"
-                    + " coordinator that answers. Lookups and blocks go on.",
-            "It is a backup, a start for another party, and the state from which 'morphogen snapshot build --state' makes a new"
-                    + " generation. Both parties get the same digest for the same block."
+            "Write what the party serves at one block into a new snapshot, on the disk of the coordinator that"
+                    + " answers. Lookups and block processing continue.",
+            "It is a backup, a starting point for another party, and the state from which 'morphogen snapshot build"
+                    + " --state' makes a new generation. Both parties get the same digest for the same block."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:done", "1:failed; no snapshot was made", "2:usage"},
@@ -33,7 +33,7 @@ final class SaveCommand implements Callable<Integer> {
     @Mixin
     private AdminCall admin = new AdminCall();
 
-    @Parameters(paramLabel = "SNAPSHOT", description = "Folder to make under the coordinator's snapshot directory.")
+    @Parameters(paramLabel = "SNAPSHOT", description = "Folder to create under the coordinator's snapshot directory.")
     private String snapshot = "";
 
     @Option(
@@ -78,7 +78,7 @@ final class SaveCommand implements Callable<Integer> {
     }
 
     private static String text(Saved saved) {
-        return "Snapshot %s of block %d is there. Its digest is %s."
+        return "Snapshot %s of block %d is saved. Its digest is %s."
                 .formatted(saved.snapshot(), saved.blockNumber(), saved.snapshotDigest());
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:SERVING: lookups succeed and nothing is missing",
             "2:usage",
-            "3:DEGRADED: lookups succeed, and some problem needs you",
+            "3:DEGRADED: lookups succeed, but a problem needs attention",
             "4:DOWN or NOTHING_PUBLISHED: lookups fail, at this party or the other one",
             "5:not known: no coordinator that was named could tell"
         },

@@ -42,7 +42,7 @@ final class StatusText {
         if (status.bytesComing() != 0) {
             line(
                     "loading",
-                    new ByteSize(status.bytesComing()) + " still come to nodes"
+                    new ByteSize(status.bytesComing()) + " left for nodes to load"
                             + PublishProgressDisplay.timeLeft(status.minutesLeft()));
         }
         if (status.shards().stream()
@@ -89,7 +89,7 @@ final class StatusText {
             line("", "stalled: " + next.stalled());
             line(
                     "",
-                    "serve it as it is: morphogen admin serve %1$d; give it up: morphogen admin abandon %1$d"
+                    "serve it as it is: morphogen admin serve %1$d; cancel it: morphogen admin abandon %1$d"
                             .formatted(next.generation()));
         }
     }

@@ -280,7 +280,7 @@ class AdminCommandTest {
         assertThat(publication).failsWithin(Waits.TIMEOUT);
         party.awaitGeneration(2, "FAILED");
         assertThat(admin("generations")).isZero();
-        assertThat(out).contains("An administrator gave the generation up.");
+        assertThat(out).contains("An administrator abandoned the generation.");
     }
 
     @Test
@@ -301,7 +301,7 @@ class AdminCommandTest {
             publish.toHandle().destroy();
 
             assertThat(output.lines())
-                    .anyMatch(last -> last.startsWith("The publication of generation 1 goes on without this command."));
+                    .anyMatch(last -> last.startsWith("The publication of generation 1 continues in the background."));
         } finally {
             publish.destroyForcibly();
         }
@@ -335,7 +335,7 @@ class AdminCommandTest {
 
         TestParty.awaitThat("the leader to step down", () -> {
             admin("abandon", "1");
-            return Optional.of(err).filter(text -> text.contains("does not reach its ZooKeeper"));
+            return Optional.of(err).filter(text -> text.contains("cannot reach its ZooKeeper"));
         });
         assertThat(err).doesNotContain(" does.").doesNotContain("Ask the leader");
     }

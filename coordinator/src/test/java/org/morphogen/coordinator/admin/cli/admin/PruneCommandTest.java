@@ -106,7 +106,7 @@ class PruneCommandTest {
         TestParty.awaitThat(
                 "the coordinator to miss ZooKeeper",
                 () -> Optional.of(prune("--dry-run", "--keep", "0"))
-                        .filter(run -> run.err().contains("does not reach ZooKeeper")));
+                        .filter(run -> run.err().contains("cannot reach ZooKeeper")));
         assertThat(prune("--keep", "0").exit()).isEqualTo(1);
 
         party.zooKeeper().loseEverything();
@@ -115,7 +115,7 @@ class PruneCommandTest {
                 "the coordinator to find ZooKeeper empty",
                 () -> Optional.of(prune("--keep", "0"))
                         .filter(run ->
-                                run.err().contains("ZooKeeper") && !run.err().contains("does not reach")));
+                                run.err().contains("ZooKeeper") && !run.err().contains("cannot reach")));
         assertThat(prune("--keep", "0").exit()).isEqualTo(1);
         assertThat(snapshots()).isEqualTo(all);
     }
