@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * Logs each problem once, however often it recurs in a row. Keeps the latest problem of each subject: a node, or a part
  * of the leader's work. Thread-safe.
  */
-final class ProblemLog {
+public final class ProblemLog {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemLog.class);
 
     private final Map<String, String> problems = new HashMap<>();
@@ -18,14 +18,14 @@ final class ProblemLog {
     /**
      * Records a problem of {@code subject}, usually a node, and logs it unless the subject's last problem was the same.
      */
-    synchronized void report(String subject, String problem) {
+    public synchronized void report(String subject, String problem) {
         if (!problem.equals(problems.put(subject, problem))) {
             LOG.warn("Problem with {}: {}", subject, problem);
         }
     }
 
     /** Like {@link #report}, for a bug, which is logged with its stack trace. */
-    synchronized void unexpected(String subject, Throwable thrown) {
+    public synchronized void unexpected(String subject, Throwable thrown) {
         String problem = thrown.toString();
         if (!problem.equals(problems.put(subject, problem))) {
             LOG.error("A step of {} failed; retrying", subject, thrown);
@@ -33,7 +33,7 @@ final class ProblemLog {
     }
 
     /** Records that {@code subject}, usually a node, has no problem any more. */
-    synchronized void resolved(String subject) {
+    public synchronized void resolved(String subject) {
         if (problems.remove(subject) != null) {
             LOG.info("Problem solved: {}", subject);
         }

@@ -7,6 +7,7 @@ import org.morphogen.coordinator.cluster.leadership.FencedWriter;
 import org.morphogen.coordinator.cluster.leadership.LeaderTerm;
 import org.morphogen.coordinator.cluster.leadership.LeadershipLostException;
 import org.morphogen.coordinator.following.epoch.ChainFollowers;
+import org.morphogen.coordinator.following.epoch.ProblemLog;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.nodes.Approvals;
@@ -48,7 +49,7 @@ public final class GenerationControl implements AutoCloseable {
     private final ChainFollowerStatuses statuses = new ChainFollowerStatuses();
     private final UnrecordedGenerations unrecorded = new UnrecordedGenerations();
     private Optional<String> contradiction = Optional.empty();
-    private String lastFailure = "";
+    private final ProblemLog problems = new ProblemLog();
 
     /**
      * Reads the party's records from ZooKeeper and starts the leader's work. Fails with UNAVAILABLE or STORAGE_FAILED
@@ -135,14 +136,11 @@ public final class GenerationControl implements AutoCloseable {
             instructions.send(now, context.sources());
             unrecorded.warn(now);
             views.update(now, statuses());
-            lastFailure = "";
+            problems.resolved("the leader's loop");
         } catch (LeadershipLostException e) {
             loop.endTerm(e.failure());
         } catch (RuntimeException e) {
-            if (!lastFailure.equals(e.toString())) {
-                LOG.error("A tick of the leader's loop failed; the loop continues", e);
-            }
-            lastFailure = e.toString();
+            problems.unexpected("the leader's loop", e);
         } catch (Error e) {
             // The error ends the loop that does the leader's work, so this coordinator must give up its term.
             LOG.error("The leader's loop ended with an error", e);

@@ -13,6 +13,7 @@ import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
+import org.morphogen.coordinator.following.epoch.ProblemLog;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.generation.publication.Room;
@@ -67,7 +68,7 @@ public final class Renewal implements AutoCloseable {
     private Optional<CopiedBlock> watched = Optional.empty();
     private int failures;
     private long failedNanos;
-    private String lastProblem = "";
+    private final ProblemLog problems = new ProblemLog();
     /** The last block that was due and skipped, so that the log says so once. */
     private volatile long lastSkipped;
 
@@ -171,7 +172,7 @@ public final class Renewal implements AutoCloseable {
         try {
             step();
             failures = 0;
-            lastProblem = "";
+            problems.resolved("the renewal");
         } catch (MorphogenException e) {
             failed(e.explain());
         } catch (RuntimeException | IOException e) {
@@ -189,10 +190,7 @@ public final class Renewal implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (!problem.equals(lastProblem)) {
-            LOG.warn("The renewal at block {} is stalled: {}", status.getBlock(), problem);
-        }
-        lastProblem = problem;
+        problems.report("the renewal", "stalled at block " + status.getBlock() + ". " + problem);
         status = status.toBuilder().setProblem(problem).build();
         failures++;
         failedNanos = clock.nanos();
