@@ -119,13 +119,13 @@ function ether(wei: bigint): string {
 function showFailure(error: unknown): void {
   const failure = error instanceof MorphogenError ? error : undefined;
   if (failure?.reason === 'PROOF_INVALID') {
-    say('bad', 'Caught', 'The answers do not lead to the block’s state root. So this page shows none of them.');
+    say('bad', 'Caught', 'The answers do not match the block’s state root, so this page shows none of them.');
     liar?.resume();
   } else {
     say('bad', 'No answer', failure?.message ?? `${error}`);
   }
   element('steps').replaceChildren();
-  element('root').textContent = failure?.reason === 'PROOF_INVALID' ? 'It breaks off: some hash does not fit.' : '';
+  element('root').textContent = failure?.reason === 'PROOF_INVALID' ? 'The proof is invalid: a hash does not match.' : '';
 }
 
 function say(kind: 'good' | 'bad', headline: string, text: string): void {
@@ -150,7 +150,7 @@ function showProof(account: Account): void {
   element('root').replaceChildren(
     `The header of block ${block.number} names the state root `,
     code(block.stateRoot.slice(2)),
-    '. It came from an execution client, not from the parties. An account’s place follows from the hash of its address, ',
+    '. It came from an execution client, not from the parties. An account’s path in the trie is the hash of its address, ',
     code(keccak(address.slice(2).toLowerCase())),
     '.',
   );
@@ -183,7 +183,7 @@ function items(key: Hex, proof: Slot['proof']): HTMLElement[] {
         'names the next one for ',
         mark,
         ': ',
-        next === undefined ? 'it stands within this one' : code(next),
+        next === undefined ? 'it is embedded in this one' : code(next),
         '.',
       );
     }

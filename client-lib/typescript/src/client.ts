@@ -81,8 +81,8 @@ const MOST_ATTEMPTS = 3;
  * only on the kind of the question and the number of accounts and slots.
  *
  * Failures are `MorphogenError`s and never contain what was looked up. PROOF_INVALID means that one party lies or is
- * damaged: do not ask again because of it. After three such answers within a day the client sends nothing more until
- * `resume`.
+ * damaged: do not ask again because of it. After three such answers within a day lookups are blocked until the first
+ * of them is a day old, or until `resume`.
  */
 export class Client implements Reader {
   private readonly parties: readonly [Party, Party];
@@ -114,7 +114,7 @@ export class Client implements Reader {
     const { tor = false } = settings;
     requireReachable(coordinators.flat(), tor);
     if (coordinators.flat().some((url) => isExposed(url, tor))) {
-      warnOnce('a party is reached in plain text. Who reads both connections learns what is looked up: use https://.');
+      warnOnce('a party is reached in plain text. Anyone reading both connections learns what is looked up: use https://.');
     }
     this.vouching = new Vouching(settings.headers);
     this.maxCodeBytes = settings.maxCodeBytes ?? 24_576;
@@ -155,7 +155,7 @@ export class Client implements Reader {
     if (first === second) {
       throw new MorphogenError(
         'PARTY_MISBEHAVES',
-        `The parties are both party ${first}. Name two parties that work together.`,
+        `The parties are both party ${first}. Use two parties that work together.`,
       );
     }
     return first === 1;
@@ -394,7 +394,7 @@ function webSocketsOf(settings: Settings<PartyNames>): readonly WebSocketClass[]
   if (classes.length !== 2 || classes.some((one) => typeof one !== 'function')) {
     throw new MorphogenError(
       'REQUEST_INVALID',
-      "webSocket: is needed outside of browsers, e.g. that of the package 'ws'.",
+      "webSocket: is required outside browsers, e.g. from the package 'ws'.",
     );
   }
   return classes;

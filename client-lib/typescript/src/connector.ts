@@ -35,7 +35,7 @@ export class Connector {
     if (await this.client.areSwapped()) {
       const { otherOrder } = this;
       if (otherOrder === undefined) {
-        throw new MorphogenError('PARTY_MISBEHAVES', 'The parties are swapped: name party 0 first.', { party: '0' });
+        throw new MorphogenError('PARTY_MISBEHAVES', 'The parties are swapped: list party 0 first.', { party: '0' });
       }
       this.close();
       this.client = new Client(otherOrder);

@@ -27,7 +27,7 @@ const ASK_NEXT = {
   INTERNAL: 'anybody',
 } as const;
 
-/** Why a lookup has failed: a name of the list in docs/protocol.md, section 7. */
+/** Why a lookup has failed: a name of the list in docs/protocol/services.md, section 7. */
 export type Reason = keyof typeof ASK_NEXT;
 
 /** A failed lookup. It never contains anything of what was looked up. */
@@ -69,7 +69,7 @@ export function reported(by: string, reason: string, message: string, facts: Rec
  */
 export function asFailure(error: unknown): MorphogenError {
   const name = (error as Error | undefined)?.name;
-  return error instanceof MorphogenError ? error : new MorphogenError('INTERNAL', `A lookup broke off: ${name}.`);
+  return error instanceof MorphogenError ? error : new MorphogenError('INTERNAL', `A lookup failed: ${name}.`);
 }
 
 /** Returns the failure of a party that contradicts itself or the protocol. */

@@ -45,7 +45,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
       if (contracts === undefined) {
         throw new ProviderError(
           CODE.unsupported,
-          `${method} runs a contract. Give the provider 'contracts' that does so, e.g. Helios.`,
+          `${method} runs a contract. Set 'contracts' to a provider that can, e.g. Helios.`,
         );
       }
       const [call, block, ...overrides] = params;
@@ -123,7 +123,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
       if (fallback === undefined) {
         throw new ProviderError(
           CODE.unsupported,
-          `${method} is not answered here, and there is no 'fallback' that does.`,
+          `${method} is not supported, and no 'fallback' is set.`,
         );
       }
       if (!isHarmless(method)) {

@@ -66,8 +66,8 @@ test('addresses, tokens and lists stand side by side', () => {
   assert.deepEqual(contractListOf([{ tokens }, [ONE]], 1), [ONE, TWO]);
   assert.deepEqual(contractListOf({ tokens }, 1), [TWO]);
   assert.deepEqual(contractListOf([], 1), []);
-  assertRefused(tokens, 'publicContracts: has no contract of chain 5', 5);
-  assertRefused([ONE, TWO.slice(0, -1)], 'publicContracts[1], line 1: has something that is no address');
+  assertRefused(tokens, 'publicContracts: has no contract on chain 5', 5);
+  assertRefused([ONE, TWO.slice(0, -1)], 'publicContracts[1], line 1: has an invalid address');
 });
 
 test('what is no list is refused with the settings', () => {
@@ -81,7 +81,7 @@ test('what is no list is refused with the settings', () => {
 test('contracts and characters are bounded', () => {
   const full = numbered(10_000);
   assert.equal(contractListOf([full, 'default'], 1).length, 10_000 + MAINNET_CONTRACTS.length);
-  assertRefused([full, ONE], '10001 contracts together');
-  assertRefused(numbered(10_001).join('\n'), 'line 10001: is beyond');
+  assertRefused([full, ONE], '10001 contracts in total');
+  assertRefused(numbered(10_001).join('\n'), 'line 10001: exceeds the limit');
   assertRefused(ONE.padEnd((8 << 20) + 1), 'larger than 8 MiB');
 });

@@ -6,7 +6,7 @@ import { depthOf, keyBytes, keyPair } from '../src/pir/dpf.js';
 import { expand } from './party/expansion.js';
 import { vectors } from './vectors.js';
 
-/** Encodes a key of the vectors as docs/protocol.md says. */
+/** Encodes a key of the vectors as docs/protocol/formats.md says. */
 function encoded(key: any): Uint8Array {
   const words: any[] = key.correction_words;
   const controls = new Uint8Array(Math.ceil(words.length / 4));

@@ -55,7 +55,7 @@ test('a Worker passes on results, reads and errors, and is replaced after a cras
   await assert.rejects(call([{ to: TO }], { read: () => Promise.reject(moved) }), (error) => error === moved);
   await assert.rejects(
     call([{ to: TO }], { signal: leaving.signal, read: hanging(() => leaving.abort()) }),
-    /given up/,
+    /call was aborted/,
   );
   await assert.rejects(call([{ to: TO, value: 1n }]), { code: -32602 });
   await assert.rejects(call([{ to: TO }], { read: hanging(() => worker.terminate()) }), /Worker has ended/);

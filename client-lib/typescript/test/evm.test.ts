@@ -147,7 +147,7 @@ test('a call that is given up stops at its next slice, and is not done', async (
   const now = (): number => (++millis === 100 ? (controller.abort(), millis) : millis);
   const state = Object.assign(new State(LOOP), { signal: controller.signal });
 
-  await assert.rejects(call(evmWith({ now }), state), /given up/);
+  await assert.rejects(call(evmWith({ now }), state), /call was aborted/);
   assert.ok(millis < 130, `${millis}`);
   assert.deepEqual(state.lastRead, []);
 });

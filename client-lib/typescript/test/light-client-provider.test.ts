@@ -53,7 +53,7 @@ test('a stale checkpoint rejects the start, and is a problem after an offline on
   t.mock.method(console, 'warn', () => {});
   const consensus = (await beaconOf(15)).settings;
 
-  await assert.rejects(both.provider({ consensus }), /more than two weeks old\. Give 'consensus.checkpoint'/);
+  await assert.rejects(both.provider({ consensus }), /more than two weeks old\. Set 'consensus.checkpoint'/);
   const { facts } = await nextProblem(await both.provider({ consensus, startOffline: true, chainId: 1 }));
   assert.equal(facts.consensus, 'STALE_CHECKPOINT');
 });
@@ -120,7 +120,7 @@ test('unusable settings are refused before the consensus client is asked', async
     [{ consensus: { url, fetch }, checkpoint: '0x12' }, /Use consensus: { url, checkpoint }/],
     [{ consensus: { url, fetch: 'tor' } }, /must be a function/],
     [{ consensus: 'http://user:secret@127.0.0.1:1' }, /cannot hold a password/],
-    [{ consensus: { url, fetch }, headers: () => undefined }, /takes the place of 'headers'/],
+    [{ consensus: { url, fetch }, headers: () => undefined }, /conflicts with 'headers'/],
     [{ consensus: { url: 'http://consensus.onion', fetch } }, /only Tor reaches/],
     [{ consensus: 'https://127.0.0.1:1', tor: true }, /would be called without Tor/],
     [{ consensus: { url, fetch }, tor: true }, /consensus: use https/],

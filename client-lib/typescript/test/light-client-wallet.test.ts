@@ -53,7 +53,7 @@ test('parties that replace a signed block are contradicted', { skip }, async () 
   wallet.parties.behaviour = { head: 'forged' };
   await wallet.pass(4);
 
-  await assert.rejects(wallet.balance(), /another block 1 than the source of headers/);
+  await assert.rejects(wallet.balance(), /a different block 1 than the source of headers/);
 });
 
 test('a forged change list counts only with trustChangeLists', { skip }, async () => {

@@ -131,7 +131,7 @@ for (const name of ["the platform's fetch", 'node-fetch']) {
 
   test(`with ${name}, a bad reply is a problem that quotes neither URL nor server`, options, async (t) => {
     const replies: [RequestListener, RegExp][] = [
-      [(_, response) => response.end(`{"data":"${'secret'.repeat(1 << 18)}"}`), /too large a reply/],
+      [(_, response) => response.end(`{"data":"${'secret'.repeat(1 << 18)}"}`), /an oversized reply/],
       [(_, response) => response.end('secret'), /other than JSON/],
       [(_, response) => response.writeHead(429).end('secret'), /HTTP status 429/],
       [(_, response) => response.writeHead(302, { location: '/elsewhere' }).end(), /cannot be reached/],

@@ -84,7 +84,7 @@ test("the EVM and the list of contracts get the parties' chain id", async () => 
   const returnsChainId = { data: '0x4660005260206000f3' };
 
   assert.equal(Number(await ethereum.request({ method: 'eth_call', params: [returnsChainId] })), 5);
-  await assert.rejects(both.provider({ publicContracts: listOf(1) }), /no contract of chain 5/);
+  await assert.rejects(both.provider({ publicContracts: listOf(1) }), /no contract on chain 5/);
 });
 
 test('neither provider sends through a wallet that is on another chain', async () => {

@@ -97,7 +97,7 @@ test('a client with asynchronous notes stays silent after three corrupted answer
   const notes = new SlowStorage();
   notes.kept.set('morphogen-corrupted', JSON.stringify(Array(3).fill(Number.MAX_SAFE_INTEGER)));
 
-  await assert.rejects((await both.connect({ notes })).account(`0x${'11'.repeat(20)}`), /sends nothing more/);
+  await assert.rejects((await both.connect({ notes })).account(`0x${'11'.repeat(20)}`), /Lookups are blocked/);
 });
 
 test('a write that hangs is not overtaken, and ends the wait for it in time', async (t) => {

@@ -82,7 +82,7 @@ test('a flipped bit costs a back-off that outlives the page, not a day', async (
 
   kept.set('morphogen-pause', JSON.stringify({ millis: 3_600_000, until: Number.MAX_SAFE_INTEGER }));
   const reloaded = await both.provider({ notes });
-  await assert.rejects(reloaded.request(balance), /Lookups go on in/);
+  await assert.rejects(reloaded.request(balance), /Lookups resume in/);
   reloaded.resume();
   assert.equal(await reloaded.request(balance), '0x0');
 });
@@ -188,7 +188,7 @@ test('a source that only knows hashes does not vouch for numbers, so a block tha
   const numbered = await both.provider({ headers: { hash, stateRoot, number }, maxAgeSeconds: 0 });
   assert.equal(await numbered.request(balance(quantity(number))), '0x0');
   const renumbered = await both.provider({ headers: { hash, stateRoot, number: 7 }, maxAgeSeconds: 0 });
-  await assert.rejects(renumbered.request(balance('latest')), /another state root or number/);
+  await assert.rejects(renumbered.request(balance('latest')), /a different state root or number/);
 });
 
 test('the provider without an EVM asks the source anew for a named block', async () => {

@@ -81,8 +81,8 @@ test("a wave of slots alone spares the accounts' tables", async () => {
   assert.ok(seen.length > 0 && seen.every((line) => line.includes(' slot-')));
   assert.deepEqual(await traffic(client, empty), seen);
   await assert.rejects(client.wave(BLOCK, { ...slots, known: slots.known.slice(1) }), /known: must/);
-  await assert.rejects(client.wave(BLOCK, { ...empty, shape: { ...empty.shape, codes: 1 } }), /slots alone/);
-  await assert.rejects(client.wave(BLOCK, { ...empty, shape: { ...empty.shape, slots: 0 } }), /slots alone/);
+  await assert.rejects(client.wave(BLOCK, { ...empty, shape: { ...empty.shape, codes: 1 } }), /only slots/);
+  await assert.rejects(client.wave(BLOCK, { ...empty, shape: { ...empty.shape, slots: 0 } }), /only slots/);
 });
 
 test('a wave tells once that its branch keys are sent, before it asks for groups', async () => {

@@ -39,7 +39,7 @@ export class BeaconApi {
   async *updates(firstPeriod: number, count: number): AsyncIterable<unknown> {
     const path = `${LIGHT_CLIENT}/updates?start_period=${firstPeriod}&count=${count}`;
     const reply = served(await this.get(path, NOT_SERVED, MAX_UPDATES_BYTES));
-    requireThat(Array.isArray(reply), 'its updates are no list');
+    requireThat(Array.isArray(reply), 'its updates are not a list');
     for (const element of reply.slice(0, count)) {
       yield dataOf(element);
     }
@@ -66,7 +66,7 @@ export class BeaconApi {
 
   async spec(): Promise<ConfigKeys> {
     const data = dataOf(served(await this.get('/eth/v1/config/spec')));
-    requireThat(typeof data === 'object' && !Array.isArray(data), 'its config is no object');
+    requireThat(typeof data === 'object' && !Array.isArray(data), 'its config is not an object');
     return data as ConfigKeys;
   }
 
@@ -86,7 +86,7 @@ export class BeaconApi {
       // The platform's own message may quote the URL, which may hold an API key.
       throw error instanceof Problem
         ? error
-        : unreachable(error instanceof RangeError ? 'sends too large a reply' : 'cannot be reached');
+        : unreachable(error instanceof RangeError ? 'sent an oversized reply' : 'cannot be reached');
     } finally {
       request.abort();
     }
@@ -94,7 +94,7 @@ export class BeaconApi {
 
   private async exchange(path: string, lacking: number[], maxBytes: number, signal: AbortSignal): Promise<unknown> {
     if (this.isClosed) {
-      throw unreachable('is no longer asked');
+      throw unreachable('is no longer in use');
     }
     // Called unbound, since a browser's fetch refuses any other `this`.
     const { send } = this;
@@ -156,8 +156,8 @@ function served(reply: unknown): unknown {
   if (reply === undefined) {
     throw new Problem(
       'NO_LIGHT_CLIENT_API',
-      "The consensus client does not serve the light-client API. Check that the URL is a Beacon API's, and not an " +
-        "execution client's. Turn on its light-client server, or give 'consensus' another URL.",
+      "The consensus client does not serve the light-client API. Check that the URL points to a Beacon API, not an " +
+        "execution client. Turn on its light-client server, or give 'consensus' another URL.",
     );
   }
   return reply;

@@ -9,7 +9,7 @@ import { Verifier } from './verifier.js';
 /** The members of an older committee may have withdrawn their stake, and could then sign anything unpunished. */
 const MAX_AGE_MILLIS = 14 * 24 * 3600 * 1000;
 const NAME_A_CHECKPOINT =
-  "Give 'consensus.checkpoint' a finalized checkpoint root of the last two weeks, from a source that you trust.";
+  "Set 'consensus.checkpoint' to a finalized checkpoint root under two weeks old, from a source that you trust.";
 
 type Line = Pick<Checkpoint, 'origin' | 'isOriginTrusted'>;
 
@@ -100,7 +100,7 @@ function stale({ isOriginTrusted }: Line): Problem {
 function notServed(root: Hex): Problem {
   return new Problem(
     'CHECKPOINT_NOT_SERVED',
-    `The consensus client has no bootstrap for the checkpoint ${root}. ${NAME_A_CHECKPOINT} Or name another ` +
+    `The consensus client has no bootstrap for the checkpoint ${root}. ${NAME_A_CHECKPOINT} Or use another ` +
       'consensus client.',
   );
 }

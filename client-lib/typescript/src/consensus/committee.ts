@@ -81,7 +81,7 @@ function decompress(packed: Uint8Array): Key {
   const number = bytesToNumberBE(packed);
   const [flags, x] = [number >> FLAGS_SHIFT, number & ((1n << FLAGS_SHIFT) - 1n)];
   if ((flags !== SMALLER_Y && flags !== LARGER_Y) || !Fp.isValid(x)) {
-    throw new RangeError('The bytes are no compressed key.');
+    throw new RangeError('Invalid compressed key.');
   }
   const y = Fp.sqrt(Fp.add(Fp.mul(Fp.sqr(x), x), 4n));
   const isLarger = y > Fp.neg(y);

@@ -186,7 +186,7 @@ export class LightClient {
 function trustedCheckpoint(root: Hex): Warning {
   const message =
     `The light client began with the checkpoint ${root}, which was trusted on the word of the consensus client ` +
-    "('consensus'). Unless that client is your own, compare the root with another source, or name a finalized " +
+    "('consensus'). Unless that client is your own, compare the root with another source, or set a finalized " +
     "checkpoint root in 'consensus.checkpoint'.";
   return { code: 'TRUSTED_CHECKPOINT', message };
 }

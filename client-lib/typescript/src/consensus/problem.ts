@@ -36,8 +36,8 @@ export function requireThat(holds: boolean, flaw: string): asserts holds {
 export function invalidUpdate(flaw: string): Problem {
   return new Problem(
     'INVALID_UPDATE',
-    `The light client refused a message of the consensus client: ${flaw}. If that lasts, check that 'consensus' ` +
-      'serves this chain, or name another consensus client.',
+    `The light client rejected a message from the consensus client: ${flaw}. If it persists, check that 'consensus' ` +
+      'serves this chain, or use another consensus client.',
   );
 }
 

@@ -25,7 +25,7 @@ export function compareSpec(ours: ChainConfig, spec: ConfigKeys): Warning | unde
     return undefined;
   }
   const message =
-    `The consensus client has other forks than the light client: ${differences.join('; ')}. If an independent source ` +
+    `The consensus client and the light client disagree on forks: ${differences.join('; ')}. If an independent source ` +
     "agrees with it, upgrade @morphogen/client, or correct the value in 'consensus.config'.";
   return { code: 'OTHER_CONFIG', message };
 }

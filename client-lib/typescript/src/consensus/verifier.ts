@@ -27,7 +27,7 @@ export class Verifier {
     { header, committee }: Bootstrap,
     currentSlot: number,
   ) {
-    requireThat(toHex(header.root) === checkpoint, 'the bootstrap is of another block than the checkpoint');
+    requireThat(toHex(header.root) === checkpoint, 'the bootstrap does not match the checkpoint');
     requireNotFuture(header.slot, currentSlot);
     this.finalized = header;
     this.heads = [header];
@@ -100,7 +100,7 @@ function requireNotFuture(slot: number, currentSlot: number): void {
   if (slot > currentSlot + 1) {
     throw new Problem(
       'FUTURE_SLOT',
-      `The consensus client sent a message of slot ${slot}, but this machine's clock says slot ${currentSlot}. ` +
+      `The consensus client sent a message for slot ${slot}, but this machine's clock says slot ${currentSlot}. ` +
         "Check the clock, and that 'consensus' serves this chain.",
     );
   }

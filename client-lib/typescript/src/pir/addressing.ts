@@ -12,7 +12,7 @@ export interface Target {
   readonly rows: readonly number[];
 }
 
-/** Returns where a key can be (docs/protocol.md, section 2). */
+/** Returns where a key can be (docs/protocol/formats.md, section 2). */
 export function targetOf(seeds: TableSeeds, rowsPerWay: number, key: Uint8Array): Target {
   const ways = BigInt(rowsPerWay);
   const part = (hash: bigint) => (hash * ways) >> 64n;

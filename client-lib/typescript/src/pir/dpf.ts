@@ -33,7 +33,7 @@ export function keyBytes(depth: number): number {
 
 /**
  * Returns a new pair of DPF keys, encoded, that selects one row: party 0's and party 1's. The keys of one pair reveal
- * the row to whoever has both, and nothing to whoever has one (docs/protocol.md, section 1).
+ * the row to whoever has both, and nothing to whoever has one (docs/protocol/formats.md, section 1).
  *
  * @param rows rows of the way, up to 2^40
  * @param wanted the row; without one, the pair selects nothing, and looks like any other

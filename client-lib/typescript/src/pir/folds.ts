@@ -1,4 +1,4 @@
-// Folds: several keys are scanned as one, and rotations keep their stripes apart (docs/protocol.md, "Folds").
+// Folds: several keys are scanned as one, and rotations keep their stripes apart (docs/protocol/lookups.md, "Folds").
 import { concatBytes } from '@noble/hashes/utils.js';
 import { randomFraction, shuffled } from '../read/batch.js';
 import { lanesFor, stripeRows } from './lanes.js';

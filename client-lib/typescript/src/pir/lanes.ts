@@ -1,4 +1,4 @@
-// Lanes: each stripe of rows is scanned with one key of each lane, not with all keys (docs/protocol.md, "Lanes").
+// Lanes: each stripe of rows is scanned with one key of each lane, not with all keys (docs/protocol/lookups.md, "Lanes").
 import { shuffled } from '../read/batch.js';
 import { type Seed, sipHash } from './siphash.js';
 

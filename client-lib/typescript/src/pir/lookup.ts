@@ -49,7 +49,7 @@ export interface TableAnswers {
 
 /**
  * Looks keys up. What is sent, to whom and in which order depends only on the tables, the number of keys and the
- * parties' views, never on the keys (docs/protocol.md, "A lookup").
+ * parties' views, never on the keys (docs/protocol/lookups.md, "A lookup").
  */
 export class Lookups {
   private readonly turns = new Turns(MOST_MESSAGES);
@@ -223,7 +223,7 @@ function requireAsked({ party, ways }: ShardPlan, rowBytes: number, answer: read
   if (!isAsked || answer.some(({ rows }) => rows.length !== rowBytes)) {
     throw misbehaves(
       party,
-      'a node has answered for other ways than it was asked for, or with too many or too few rows',
+      'a node answered for the wrong ways, or with too many or too few rows',
     );
   }
 }

@@ -9,7 +9,7 @@ export interface OverflowEntry {
   readonly content: Uint8Array;
 }
 
-/** Reads the list of an epoch's keys without a row (docs/protocol.md, section 5), whose digest both parties state. */
+/** Reads the list of an epoch's keys without a row (docs/protocol/formats.md, section 5), whose digest both parties state. */
 export function readOverflow(list: Uint8Array): OverflowEntry[] {
   const view = new DataView(list.buffer, list.byteOffset, list.length);
   const entries: OverflowEntry[] = [];

@@ -9,7 +9,7 @@ export interface Schema {
   readonly rowBytes: number;
 }
 
-/** Returns whether a row ends with the seal of its place and content (docs/protocol.md, section 3). */
+/** Returns whether a row ends with the seal of its place and content (docs/protocol/formats.md, section 3). */
 export function isSealed(way: number, number: number, row: Uint8Array): boolean {
   const place = new Uint8Array(12);
   const view = new DataView(place.buffer);

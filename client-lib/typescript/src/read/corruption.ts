@@ -13,8 +13,8 @@ const PERIOD_MILLIS = 24 * 60 * 60 * 1000;
 /**
  * Silences a client that has received three corrupted answers within a day. A party that lies can make a proof fail
  * only for a key that it has guessed; the client's reaction may then confirm the guess. So there are no more than these
- * few reactions until the user decides. They are noted where they outlive a page, since people load a page anew when it
- * shows an error.
+ * few reactions a day, unless the user decides otherwise. They are noted where they outlive a page, since people reload
+ * a page when it shows an error.
  */
 export class CorruptionLimit {
   constructor(private readonly notes: Notes) {}
@@ -29,9 +29,9 @@ export class CorruptionLimit {
     if (times.length === MOST && times[0] + PERIOD_MILLIS > Date.now()) {
       throw new MorphogenError(
         'PARTY_MISBEHAVES',
-        `${MOST} answers within a day were corrupted. One of the parties is malicious, or its memory is damaged.` +
-          ' This client sends nothing more until its user decides so. Inform both operators, without naming what was' +
-          ' looked up.',
+        `${MOST} answers within a day were corrupted. One of the parties is lying or has faulty memory.` +
+          ' Lookups are blocked until the first of these answers is a day old, or you resume them.' +
+          ' Inform both operators, without saying what you read.',
       );
     }
   }

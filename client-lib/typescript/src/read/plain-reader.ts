@@ -137,6 +137,6 @@ class PlainStateReader {
 
 function requireAtMost(what: string, count: number, limit: number): void {
   if (count > limit) {
-    throw new MorphogenError('REQUEST_TOO_LARGE', `${what}: ${count} in one plain read; at most ${limit} are taken.`);
+    throw new MorphogenError('REQUEST_TOO_LARGE', `${what}: ${count} in one plain read; at most ${limit} are allowed.`);
   }
 }

@@ -106,7 +106,7 @@ export function proveAccount(block: BlockInfo, root: Account['root'], address: s
 /** Reads the word of which a storage trie holds the bytes without leading zeros. */
 function wordOf(value: string): bigint {
   const item = read(value);
-  require(item.encoded === value && item.content !== '', 'a slot has no word');
+  require(item.encoded === value && item.content !== '', 'a slot is malformed');
   return numberOf(contentOf(item), 32);
 }
 

@@ -202,15 +202,15 @@ export class WaveRead {
         shape.codes,
         0,
         16,
-      ), 'shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes; or slots alone.');
+      ), 'shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes; or only slots.');
     require(within(replica, 0, Number.MAX_SAFE_INTEGER), 'replica: must be a whole number from 0.');
     require(addresses.size === this.wanted.length &&
       this.withCode.every((address) =>
         addresses.has(address.slice(2)),
-      ), 'leaves: must have each account once, those of the codes included.');
-    require(shape.accounts > 0 || unknown === 0, 'known: must have each account, if the shape has slots alone.');
+      ), 'leaves: must list each account once, including those read for code.');
+    require(shape.accounts > 0 || unknown === 0, 'known: must list each account if the shape has only slots.');
     require(unknown <= shape.accounts &&
-      this.wanted.flatMap(({ slots }) => slots).length <= shape.slots, 'leaves: are more than the shape has places.');
+      this.wanted.flatMap(({ slots }) => slots).length <= shape.slots, 'leaves: too many for the shape.');
     require([...this.known.values()].every(
       ({ block }) => block.hash === `0x${hash}` && block.stateRoot === `0x${stateRoot}`,
     ), 'known: has an account that was proven at another block.');

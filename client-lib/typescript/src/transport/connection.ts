@@ -113,7 +113,7 @@ export class Connection implements NodeConnection {
       }
     } catch (error) {
       const isKnown = error instanceof MorphogenError;
-      this.end(isKnown ? error : misbehaves(this.door.party, `${this.url} has sent what the protocol does not allow`));
+      this.end(isKnown ? error : misbehaves(this.door.party, `${this.url} violated the protocol`));
     }
   }
 

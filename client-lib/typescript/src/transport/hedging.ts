@@ -16,7 +16,7 @@ export interface Shape {
 }
 
 /**
- * Decides when a query that one replica has not answered goes to the next one too ("Hedging" in docs/protocol.md). Each party has
+ * Decides when a query that one replica has not answered goes to the next one too ("Hedging" in docs/protocol/lookups.md). Each party has
  * its own, which knows only how long that party took for queries whose sizes it saw.
  */
 export class Hedging {

@@ -9,7 +9,7 @@ const MAX_CALLS = 32;
 const MAX_PIECES = 4096;
 const IDLE_MILLIS = 60_000;
 
-/** The calls that share one connection ("Over WebSocket" in docs/protocol.md). */
+/** The calls that share one connection ("Over WebSocket" in docs/protocol/services.md). */
 export class Multiplexer implements Listener {
   private readonly calls = new Map<bigint, { listener: Listener; pieces: Uint8Array[]; length: number }>();
   private readonly pings: (() => void)[] = [];
@@ -67,7 +67,7 @@ export class Multiplexer implements Listener {
 
   ended(failure?: MorphogenError): void {
     clearTimeout(this.idle);
-    const why = failure ?? new MorphogenError('UNAVAILABLE', `${this.connection.name}: has ended the connection.`);
+    const why = failure ?? new MorphogenError('UNAVAILABLE', `${this.connection.name}: closed the connection.`);
     const open = [...this.calls.values()];
     this.calls.clear();
     open.forEach(({ listener }) => listener.ended(why));

@@ -114,7 +114,7 @@ export class Nodes {
         const rows = await this.stream(node).ask(query.message, Math.max(0, end - performance.now()) / left, isOver);
         // A node of an earlier release scans as if there were no lanes or folds.
         if (rows.some((way) => way.lanes !== query.lanes || way.folds !== query.folds)) {
-          throw new MorphogenError('UNAVAILABLE', `${node}: answers with other lanes or folds than it was asked for.`);
+          throw new MorphogenError('UNAVAILABLE', `${node}: answered with the wrong lanes or folds.`);
         }
         return rows;
       },
@@ -231,14 +231,14 @@ class NodeStream implements Listener {
   received(message: Uint8Array): void {
     const { id, outcome } = readAnswer(this.connection.name, message);
     if (id < 1 || id > this.lastId) {
-      throw misbehaves(this.door.party, `${this.url} has answered what was never asked`);
+      throw misbehaves(this.door.party, `${this.url} sent an unsolicited answer`);
     }
     this.settle(id, outcome);
   }
 
   ended(failure?: MorphogenError): void {
     this.onEnd();
-    const why = failure ?? new MorphogenError('UNAVAILABLE', `${this.connection.name}: has ended the connection.`);
+    const why = failure ?? new MorphogenError('UNAVAILABLE', `${this.connection.name}: closed the connection.`);
     [...this.waiting.keys()].forEach((id) => this.settle(id, why));
     clearTimeout(this.idle);
   }

@@ -131,7 +131,7 @@ export class Party {
       try {
         const bytes = await this.fetch(url, snapshot);
         if (bytesToHex(sha256(bytes)) !== snapshot) {
-          throw misbehaves(this.door.party, 'its manifest does not have the SHA-256 that names it');
+          throw misbehaves(this.door.party, 'its manifest does not match its SHA-256');
         }
         return new TextDecoder().decode(bytes);
       } catch (error) {
@@ -190,7 +190,7 @@ export class Party {
     return this.pool.ask(url, FETCH, fetchRequest(snapshot, 'manifest.json', 0), MANIFEST_MILLIS, (message) => {
       const { offset, data, totalBytes } = readPiece(message);
       if (offset !== length || totalBytes > MAX_MANIFEST_BYTES) {
-        throw misbehaves(this.door.party, 'it sends its manifest out of order, or too long a one');
+        throw misbehaves(this.door.party, 'its manifest is out of order or too long');
       }
       pieces.push(data);
       length += data.length;

@@ -23,7 +23,7 @@ export function keysPerPlainRead({ seeds, schema }: Table): number {
   return Math.min(MAX_KEYS, Math.floor(MAX_ROW_BYTES / (seeds.ways.length * schema.rowBytes)));
 }
 
-/** Asks one node for the items under keys, which it sees (docs/protocol.md, "Plain reads"). */
+/** Asks one node for the items under keys, which it sees (docs/protocol/lookups.md, "Plain reads"). */
 export async function readPlain(
   nodes: Nodes,
   node: string,

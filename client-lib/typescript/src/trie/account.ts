@@ -20,7 +20,7 @@ export const NO_ACCOUNT: AccountLeaf = { nonce: 0, balance: 0n, storageHash: EMP
 /** Reads the value that a leaf of the world trie has. */
 export function readAccount(value: string): AccountLeaf {
   const [nonce, balance, storageHash, codeHash] = fields(value);
-  require(storageHash.length === 64 && codeHash.length === 64, 'an account has a hash that is none');
+  require(storageHash.length === 64 && codeHash.length === 64, 'an account has a malformed hash');
   return { nonce: Number(numberOf(nonce, 8)), balance: numberOf(balance, 32), storageHash, codeHash };
 }
 
@@ -39,6 +39,6 @@ export function numberOf(digits: string, mostBytes: number): bigint {
 
 function fields(account: string): string[] {
   const items = readList(account).map(contentOf);
-  require(items.length === 4, 'an account has four fields');
+  require(items.length === 4, 'an account must have four fields');
   return items;
 }

@@ -7,7 +7,7 @@ import { read } from './rlp.js';
 /** The contents that rows hold under the key of a piece: usually one or none, but others can have the same tag. */
 export type Items = (key: string) => readonly Uint8Array[];
 
-/** Many leaves: the first node below a prefix that has several children (docs/protocol.md, section 9). */
+/** Many leaves: the first node below a prefix that has several children (docs/protocol/tries.md, section 9). */
 export interface Branch {
   /** The nibbles that all leaves share beyond the prefix. */
   readonly skipped: string;

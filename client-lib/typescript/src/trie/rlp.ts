@@ -51,7 +51,7 @@ export function read(from: string, at = 0): Item {
   const end = start + 2 * bytes;
   require(end <= from.length, 'an item is cut off');
   const content = from.slice(start, end);
-  require(first !== 0x81 || content >= '80', 'a byte that stands for itself has a head');
+  require(first !== 0x81 || content >= '80', 'a single byte has a needless prefix');
   return { isList, content, encoded: from.slice(at, end) };
 }
 
@@ -67,13 +67,13 @@ export function readAll(from: string): Item[] {
 /** Reads the items of a list that has nothing behind it. */
 export function readList(from: string): Item[] {
   const item = read(from);
-  require(item.isList && item.encoded.length === from.length, 'the bytes are no list');
+  require(item.isList && item.encoded.length === from.length, 'expected a list');
   return readAll(item.content);
 }
 
 /** Returns the content of an item, which must be a string. */
 export function contentOf(item: Item): string {
-  require(!item.isList, 'a list stands where a string must be');
+  require(!item.isList, 'expected a string, not a list');
   return item.content;
 }
 

@@ -63,15 +63,15 @@ function follow(root: string, key: string, nodes: string[]): string | undefined 
       return undefined;
     }
     node = typeof next === 'string' ? listed(next, nodes, depth) : next;
-    require(node.kind === 'fork' || !isExtension, 'no fork is below an extension');
+    require(node.kind === 'fork' || !isExtension, 'no branch follows an extension');
   }
 }
 
 /** Takes the next node of the list, which must have this hash. */
 function listed(hash: string, nodes: string[], depth: number): Node {
   const node = nodes.shift();
-  require(node !== undefined && keccak(node) === hash, 'a node is missing, or has another hash than its parent says');
-  require(depth === 0 || node!.length >= KEY_DIGITS, 'a small node does not stand in its parent');
+  require(node !== undefined && keccak(node) === hash, 'a node is missing, or has the wrong hash');
+  require(depth === 0 || node!.length >= KEY_DIGITS, 'a small node is not inlined');
   return parse(node!, depth);
 }
 
@@ -83,8 +83,8 @@ function parse(node: string, depth: number): Node {
   }
   require(items.length === 17 && depth < KEY_DIGITS, 'a node has neither 2 items nor 17, or is too deep');
   const children = items.slice(0, 16).map((item) => childOf(item, depth + 1));
-  require(children.filter((child) => child !== undefined).length > 1, 'a fork has fewer than two children');
-  require(contentOf(items[16]) === '', 'a fork has a value');
+  require(children.filter((child) => child !== undefined).length > 1, 'a branch has fewer than two children');
+  require(contentOf(items[16]) === '', 'a branch has a value');
   return { kind: 'fork', children };
 }
 
@@ -105,7 +105,7 @@ function parsePath([first, last]: Item[], depth: number): Node {
 
 function childOf(item: Item, depth: number): Child {
   if (item.isList) {
-    require(item.encoded.length < KEY_DIGITS, 'a node stands within its parent though it is large');
+    require(item.encoded.length < KEY_DIGITS, 'a large node is inlined');
     return parse(item.encoded, depth);
   }
   require(item.content === '' || item.content.length === KEY_DIGITS, 'a child is neither a hash nor a node');

@@ -25,7 +25,7 @@ export function agreementOf(views: readonly [PartyView, PartyView]): Agreement {
   if (pairs.length === 0) {
     throw new MorphogenError(
       'PARTIES_DISAGREE',
-      'The parties serve different snapshots. If that lasts for minutes, trust neither and inform both operators.',
+      'The parties serve different snapshots. If it persists for minutes, trust neither and inform both operators.',
       { 'party 0 snapshot digest': zero[0].snapshot, 'party 1 snapshot digest': one[0].snapshot },
     );
   }
@@ -57,7 +57,7 @@ export function epochOf({ generations, epochs }: Agreement, choice: BlockChoice)
   const [first, last] = [`${epochs[0].block.number}`, `${newest.block.number}`];
   throw new MorphogenError(
     'EPOCH_OUTSIDE_WINDOW',
-    `Not both parties answer for block ${choice}. Blocks ${first} to ${last} can be looked up.`,
+    `At least one party does not serve block ${choice}. Blocks ${first} to ${last} can be looked up.`,
     { 'first block': first, 'last block': last },
   );
 }
@@ -66,7 +66,7 @@ function requireOneChain([{ chainId: zero }, { chainId: one }]: readonly [PartyV
   if (zero && one && zero !== one) {
     throw new MorphogenError(
       'PARTIES_DISAGREE',
-      `The parties state different chain ids, ${zero} and ${one}. Name two parties of one chain.`,
+      `The parties state different chain ids, ${zero} and ${one}. Use two parties on the same chain.`,
       { 'party 0 chain id': `${zero}`, 'party 1 chain id': `${one}` },
     );
   }
@@ -74,7 +74,7 @@ function requireOneChain([{ chainId: zero }, { chainId: one }]: readonly [PartyV
 
 function answered({ party, paused, generations }: PartyView): readonly Generation[] {
   if (generations.length === 0) {
-    const why = paused === '' ? 'serves no generation yet' : `answers nothing at the moment: ${paused}`;
+    const why = paused === '' ? 'serves no generation yet' : `is not serving right now: ${paused}`;
     throw new MorphogenError('NOT_SERVING', `Party ${party} ${why}.`, { party: `${party}` });
   }
   return generations;

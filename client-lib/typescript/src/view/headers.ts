@@ -107,7 +107,7 @@ export class Vouching {
         if (next && other && other.hash !== `0x${next.hash}`) {
           throw new MorphogenError(
             'PARTIES_DISAGREE',
-            `Both parties have another block ${next.number} than the source of headers. After a reorg this passes.`,
+            `Both parties have a different block ${next.number} than the source of headers. This is normal after a reorg.`,
           );
         }
         return block;
@@ -142,7 +142,7 @@ export class Vouching {
 export function contradicted(number: number): MorphogenError {
   return new MorphogenError(
     'PARTY_MISBEHAVES',
-    `Both parties state another state root or number for block ${number} than its header.`,
+    `Both parties report a different state root or number for block ${number} than its header.`,
   );
 }
 

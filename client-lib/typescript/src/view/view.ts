@@ -125,7 +125,7 @@ function readGeneration(served: wire.ServedGeneration, previous: PartyView | und
   require(isSame(window[window.length - 1], head), 'its window does not end with the head');
   const shards = served.shards.map(readShard);
   require(shards.length <= MOST_SHARDS, 'it has too many shards');
-  require(new Set(shards.map((shard) => shard.id)).size === shards.length, 'a shard stands twice');
+  require(new Set(shards.map((shard) => shard.id)).size === shards.length, 'a shard appears twice');
   // Digests that do not fit the window cost lookups, and do not make the view invalid.
   const listed = served.changeLists.length === served.window.length ? served.changeLists : [];
   const digests = [
@@ -171,7 +171,7 @@ function readShard(shard: wire.Shard): Shard {
     hasFolds: replica.folds,
   }));
   require(replicas.length <= MOST_REPLICAS, 'a shard has too many replicas');
-  require(new Set(ways.map(({ table, way }) => `${table}/${way}`)).size === ways.length, 'a way stands twice');
+  require(new Set(ways.map(({ table, way }) => `${table}/${way}`)).size === ways.length, 'a way appears twice');
   return { id: shard.id, ways, replicas };
 }
 
@@ -193,7 +193,7 @@ function readWay(chunks: wire.WayChunks): HeldWay {
 
 /** Returns a text that messages may contain. */
 function nameOf(name: string): string {
-  require(/^[!-~]{0,300}$/.test(name), 'a name is not up to 300 printable characters');
+  require(/^[!-~]{0,300}$/.test(name), 'a name is unprintable or over 300 characters');
   return name;
 }
 

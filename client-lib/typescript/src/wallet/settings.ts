@@ -114,7 +114,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
   if (settings.startOffline && settings.chainId === undefined) {
     throw new MorphogenError(
       'REQUEST_INVALID',
-      "startOffline: needs 'chainId', which no party can tell while offline.",
+      "startOffline: needs 'chainId', which cannot be fetched offline.",
     );
   }
   if (settings.evmWorker !== undefined && typeof settings.evmWorker !== 'function') {
@@ -134,7 +134,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
   if (urls.some((url) => isExposed(url, tor))) {
     throw new MorphogenError(
       'REQUEST_INVALID',
-      'parties: use https://. Who reads both connections in plain text learns what is looked up.',
+      'parties: use https://. Anyone reading both connections in plain text learns what is looked up.',
     );
   }
   for (const [name, value] of Object.entries({ chainId, searchBlocks, historyBlocks })) {
@@ -157,7 +157,7 @@ function requireNoFlagNames(settings: object): void {
   };
   for (const [name, instead] of Object.entries(advice)) {
     if ((settings as Record<string, unknown>)[name] !== undefined) {
-      throw new MorphogenError('REQUEST_INVALID', `${name}: is no setting of the provider. ${instead}`);
+      throw new MorphogenError('REQUEST_INVALID', `${name}: is not a provider setting. ${instead}`);
     }
   }
 }
@@ -167,7 +167,7 @@ function requireValidConsensus({ consensus, headers, tor }: WalletSettings<Party
     return;
   }
   if (headers !== undefined) {
-    throw new MorphogenError('REQUEST_INVALID', "consensus: takes the place of 'headers'. Leave one of them out.");
+    throw new MorphogenError('REQUEST_INVALID', "consensus: conflicts with 'headers'. Leave one of them out.");
   }
   consensusSettingsOf(consensus, tor);
 }
@@ -206,7 +206,7 @@ function requireValidCover({ coverSeconds, upstream, publicLogs }: WalletSetting
     throw new MorphogenError(
       'REQUEST_INVALID',
       `${upstream === undefined ? 'publicLogs' : 'upstream'}: an upstream would see when you ask for history, which ` +
-        'coverSeconds is to hide. Leave one of them out.',
+        'coverSeconds should hide. Leave one of them out.',
     );
   }
 }
@@ -215,7 +215,7 @@ function requireUsableThroughTor(name: string, url: string): void {
   if (bypassesTor()) {
     throw new MorphogenError(
       'REQUEST_INVALID',
-      `${name}: in Node.js, a URL would be called without Tor. Give an object with request(), as docs/provider.md shows.`,
+      `${name}: in Node.js, a URL would be called without Tor. Pass an object with request(), as docs/provider.md shows.`,
     );
   }
   if (URL.canParse(url) && isExposed(url, true)) {

@@ -296,13 +296,13 @@ export class WalletNode {
   private async forward(method: string, params: unknown): Promise<unknown> {
     const { fallback } = this.peers;
     if (!isWalletMethod(method) && !this.settings.forward?.includes(method)) {
-      throw refused(method, "the provider answers only what it can verify without telling anybody. See 'forward'.");
+      throw refused(method, "the provider answers only what it can verify privately. See 'forward'.");
     }
     if (fallback === undefined || this.relay === undefined) {
       if (method === 'eth_accounts') {
         return [];
       }
-      throw refused(method, "it needs a wallet or a node. Set 'fallback'.");
+      throw refused(method, "it needs a wallet or an execution client. Set 'fallback'.");
     }
     const bound = await boundToChain(this.peers.chainId, fallback, method, params);
     if (method === 'eth_sendRawTransaction') {

@@ -15,7 +15,7 @@ export interface Pieces {
 }
 
 /**
- * Cuts a trie into pieces (docs/protocol.md, section 9), and returns what a parent holds of the top one.
+ * Cuts a trie into pieces (docs/protocol/tries.md, section 9), and returns what a parent holds of the top one.
  *
  * @param leaves at least one, in ascending order, all beginning with the prefix
  */

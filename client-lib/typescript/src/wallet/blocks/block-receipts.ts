@@ -41,7 +41,7 @@ export class BlockReceipts {
   /** Verifies an eth_getBlockReceipts result against receiptsRoot; throws on a mismatch. */
   static of(block: VerifiedBlock, sent: unknown, blobPrices: BlobPrices): BlockReceipts {
     if (!Array.isArray(sent) || sent.length !== block.transactions.length) {
-      throw new RangeError('it has not one receipt for each transaction');
+      throw new RangeError('the receipt and transaction counts differ');
     }
     const receipts = sent.map((one) => RECEIPT.encode(one));
     requireRoot(block, receipts);

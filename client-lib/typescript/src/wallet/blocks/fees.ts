@@ -60,7 +60,7 @@ export class Fees {
     const price = this.blocks.areFromParties ? this.blobPrices.after(latest) : undefined;
     if (price === undefined && this.upstreamFees === undefined) {
       throw failed(
-        'The price of blobs is unknown: the parties do not state a blob schedule that fits this chain. Check chainId, ' +
+        'The blob base fee is unknown: the parties do not state a blob schedule that fits this chain. Check chainId, ' +
           "upgrade Morphogen, or set 'upstream'.",
       );
     }

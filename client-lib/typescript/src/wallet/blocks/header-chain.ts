@@ -35,8 +35,8 @@ export interface Anchors {
  */
 export function notCachedError(what: string): ProviderError {
   return failed(
-    `${what} With coverSeconds, no block is fetched for a request: the cached ones are those since shortly before the start, and the ` +
-      'last 128 at most. A provider without it has more, and shows the parties when you ask.',
+    `${what} With coverSeconds, blocks are not fetched on demand: the cache has at most the last 128, from shortly before startup.` +
+      ' A provider without it has more, but shows the parties when you ask.',
   );
 }
 

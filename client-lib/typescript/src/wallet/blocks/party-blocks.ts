@@ -151,7 +151,7 @@ export class PartyBlocks {
     }
     await Promise.all(headers.map(async ({ hash }) => this.attempts.get(hash)?.batch.end));
     return headers.map(
-      (header) => this.blocks.get(header.hash) ?? this.notSent(header, 'They are asked again in the background.'),
+      (header) => this.blocks.get(header.hash) ?? this.notSent(header, 'Retrying in the background.'),
     );
   }
 
@@ -172,7 +172,7 @@ export class PartyBlocks {
     );
     return headers
       .filter(({ number }) => contains(wanted, number))
-      .map((header) => found.get(header.hash) ?? this.notSent(header, 'Ask again.'));
+      .map((header) => found.get(header.hash) ?? this.notSent(header, 'Try again.'));
   }
 
   /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */
@@ -287,8 +287,8 @@ export class PartyBlocks {
 
   private notSent({ number }: BlockHeader, advice: string): never {
     throw new Overdue(
-      `Neither party has sent block ${number} with receipts that fit its header${this.upstream ? ', nor has the upstream' : ''}. ` +
-        `${advice} If it lasts, inform both operators; if the chain has had a fork, upgrade Morphogen.`,
+      `Neither party has sent block ${number} with receipts that match its header${this.upstream ? ', nor has the upstream' : ''}. ` +
+        `${advice} If it persists, inform both operators; if the chain has forked, upgrade Morphogen.`,
     );
   }
 }

@@ -36,7 +36,7 @@ const FIRST_PROTECTED_V = 35n;
 
 function shapeOf(type: number): Struct {
   if (TYPES[type] === undefined) {
-    throw new RangeError('a transaction has a type that this release does not know');
+    throw new RangeError('a transaction has an unsupported type');
   }
   return TYPES[type];
 }

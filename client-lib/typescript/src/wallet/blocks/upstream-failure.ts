@@ -7,17 +7,17 @@ import { failed, type ProviderError } from '../rpc/rpc-error.js';
  * how their message ends, so no advice text may be a suffix of another.
  */
 const ADVICE = {
-  rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
-  quota: 'Its quota is spent. Wait until that is renewed, raise it, or name another upstream.',
-  pruned: 'It has pruned that part of the history. Name one that keeps it.',
-  unknownMethod: 'It does not offer that method. Name one that does.',
-  unauthorized: 'It refuses the authorization. Check the key or the password in its URL.',
+  rateLimit: 'Its rate limit was reached. Try again: fetched data is kept.',
+  quota: 'Its quota is used up. Wait for it to reset, raise it, or use another upstream.',
+  pruned: 'It has pruned that part of the history. Use one that keeps it.',
+  unknownMethod: 'It does not support that method. Use one that does.',
+  unauthorized: 'It rejected the credentials. Check the key or password in its URL.',
   tooLarge: 'The reply is too large.',
-  tooManyBlocks: 'It searches too few blocks at a time. Name another one.',
+  tooManyBlocks: 'It searches too few blocks at a time. Use another one.',
   behind: 'Check that it is in sync, and on the same chain.',
-  timeout: 'It is too slow, or cannot be reached. Ask later, or name another one.',
-  unreachable: 'Check that it runs and can be reached.',
-  other: 'Ask again, or name another one.',
+  timeout: 'It is too slow, or cannot be reached. Try later, or use another one.',
+  unreachable: 'Check that it is running and reachable.',
+  other: 'Try again, or use another one.',
 } as const;
 
 export type UpstreamFailure = keyof typeof ADVICE;
@@ -118,5 +118,5 @@ export function isCausedBy(error: unknown, ...failures: UpstreamFailure[]): bool
 
 /** Returns the error for a request that has timed out waiting for the upstream's rate limit. */
 export function rateLimitTimeout(): ProviderError {
-  return upstreamError('rateLimit', 'refuses calls as too many');
+  return upstreamError('rateLimit', 'is throttling calls');
 }

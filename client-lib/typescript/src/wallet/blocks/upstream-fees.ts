@@ -90,7 +90,7 @@ export class UpstreamFees {
 
 function number(sent: unknown): bigint {
   if (!isQuantity(sent)) {
-    throw failed('The upstream sent fees that cannot be read. Ask again, or name another one.');
+    throw failed('The upstream sent malformed fees. Try again, or use another one.');
   }
   return BigInt(sent);
 }

@@ -121,7 +121,7 @@ export class Upstream {
       );
       const header = HeaderJson.parse(sent);
       if (!isAbsent(sent) && header?.hash !== hash) {
-        throw unusable('a header', new RangeError('it has another hash than was asked for'));
+        throw unusable('a header', new RangeError('its hash is not the requested one'));
       }
       return this.keep(header);
     });
@@ -239,7 +239,7 @@ function verified<T>(what: string, verify: () => T): T {
 function unusable(what: string, error: unknown): ProviderError {
   const why = error instanceof RangeError ? error.message : 'it is malformed';
   return failed(
-    `The upstream sent ${what} in a form that cannot be verified: ${why}. Name another one; if the chain has had a ` +
-      'fork, upgrade Morphogen.',
+    `The upstream sent ${what} in a form that cannot be verified: ${why}. Use another one; if the chain has forked,` +
+      ' upgrade Morphogen.',
   );
 }

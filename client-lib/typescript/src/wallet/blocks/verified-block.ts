@@ -40,7 +40,7 @@ export class VerifiedBlock {
   static ofRlp(header: BlockHeader, content: Uint8Array): VerifiedBlock {
     const [sentHeader, transactions, uncles, withdrawals] = rlpItems(content);
     if (hashOfBytes(sentHeader.encoded) !== header.hash || uncles.content.length > 0) {
-      throw new RangeError('it has another header');
+      throw new RangeError('its header does not match');
     }
     const raw = rlpItems(transactions.content).map((one) => (one.isList ? one.encoded : one.content));
     // Check the root before decoding transactions, since forged ones could be expensive to parse.
@@ -62,7 +62,7 @@ export class VerifiedBlock {
       VerifiedBlock.requireRoot(header, 'withdrawals', withdrawals);
     }
     if (header.fields.sha3Uncles !== KECCAK256_RLP_ARRAY_S) {
-      throw new RangeError('blocks with uncles are not read');
+      throw new RangeError('blocks with uncles are not supported');
     }
     return new VerifiedBlock(header, transactions, withdrawals);
   }
@@ -74,7 +74,7 @@ export class VerifiedBlock {
     values: readonly Uint8Array[],
   ): void {
     if (ListTrie.root(values) !== fields[`${list}Root`]) {
-      throw new RangeError(`its ${list} do not have the root that the header states`);
+      throw new RangeError(`its ${list} do not match the root in the header`);
     }
   }
 

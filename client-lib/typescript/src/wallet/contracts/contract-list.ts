@@ -58,7 +58,7 @@ export function contractListOf(setting: PublicContracts | undefined, chainId: nu
   });
   const all = new Set(sources.some(isToken) ? [...listed, ...loose.addresses()] : listed);
   if (all.size > MAX_CONTRACTS) {
-    refuse(`the lists have ${all.size} contracts together, and at most ${MAX_CONTRACTS} are read. Leave a list out.`);
+    refuse(`the lists have ${all.size} contracts in total, but at most ${MAX_CONTRACTS} are allowed. Remove a list.`);
   }
   if (sources.includes('default') && chainId === MAINNET) {
     MAINNET_CONTRACTS.forEach((address) => all.add(address.toLowerCase() as Hex));
@@ -86,7 +86,7 @@ function readString(source: string, entries: ListEntries): void {
   if (beginsJson(text)) {
     readJson(parseJson(text, entries), entries);
   } else if (FILE_NAME.test(text)) {
-    throw entries.refusal('is the name of a file, or a URL. Load the list, and give its text.');
+    throw entries.refusal('is the name of a file, or a URL. Load the list, and pass its text.');
   } else {
     readText(text, entries);
   }

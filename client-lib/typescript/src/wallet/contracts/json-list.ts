@@ -13,7 +13,7 @@ export function parseJson(text: string, entries: ListEntries): object {
     // Not every JavaScript engine reports the position of a syntax error.
     const position = /at position (\d+)/.exec(String(error))?.[1];
     throw entries.refusal(
-      'is not valid JSON. If it is cut off, download it again; comments and last commas must go.',
+      'is not valid JSON. If it is truncated, download it again; remove comments and trailing commas.',
       position === undefined ? undefined : `line ${text.slice(0, Number(position)).split(/\r\n?|\n/).length}`,
     );
   }
@@ -54,7 +54,7 @@ function tokensOf(list: object, entries: ListEntries): readonly unknown[] {
   const keyed = membersOf(tokens);
   if (!keyed.some(([key]) => isAddress(key))) {
     throw entries.refusal(
-      "is no Token List, since it has no array 'tokens'. If it is a server's error, download the list again.",
+      "is not a Token List, since it has no array 'tokens'. If it is an error response, download the list again.",
     );
   }
   return keyed.map(([key, token]) => (field(token, ADDRESS_FIELDS) === undefined ? key : token));

@@ -57,7 +57,7 @@ export class ListEntries {
     // If the chain is not a number, an Ethereum address might be meant for this chain. Any other address belongs to a
     // non-EVM chain, and is skipped.
     if (chain !== undefined && !isChainId(chain) && isAddress(address)) {
-      throw this.refusal('its chain is not a number. Give the chain id, such as 1 for mainnet.', place);
+      throw this.refusal('its chain is not a number. Use the chain id, such as 1 for mainnet.', place);
     }
     if (chain !== undefined && !this.enterChain(chain)) {
       return;
@@ -68,7 +68,7 @@ export class ListEntries {
     }
     if (this.contracts.size > MAX_CONTRACTS) {
       throw this.refusal(
-        `is beyond the ${MAX_CONTRACTS} contracts that are read. Take a shorter list that many others use.`,
+        `exceeds the limit of ${MAX_CONTRACTS} contracts. Choose a shorter list that many others use.`,
         place,
       );
     }
@@ -98,8 +98,8 @@ export class ListEntries {
     if (this.contracts.size === 0 && !(this.hasOtherChains && this.chainId === UNKNOWN_CHAIN)) {
       throw this.refusal(
         this.hasOtherChains
-          ? `has no contract of chain ${this.chainId}. Check the chain id, or take this chain's list.`
-          : "lists no contract. To go without a list, say 'none'.",
+          ? `has no contract on chain ${this.chainId}. Check the chain id, or use this chain's list.`
+          : "lists no contract. To run without a list, use 'none'.",
       );
     }
     return [...this.contracts];

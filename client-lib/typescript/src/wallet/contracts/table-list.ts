@@ -54,7 +54,7 @@ export class TableList {
         row.append(lines[next++]);
       }
       if (row.isQuoted) {
-        throw entries.refusal('has a quote that is not closed. Close or remove it.', place);
+        throw entries.refusal('has an unclosed quote. Close or remove it.', place);
       }
       const cells = row.cells();
       if (cells.some(Boolean)) {
@@ -68,7 +68,7 @@ export class TableList {
     const width = this.header.length;
     if (cells.length <= lastRead || cells.slice(width).some(Boolean)) {
       throw entries.refusal(
-        `has ${cells.length} cells, and the header has ${width}. Complete it, or quote the cell that has a separator.`,
+        `has ${cells.length} cells, but the header has ${width}. Complete it, or quote the cell that has a separator.`,
         place,
       );
     }

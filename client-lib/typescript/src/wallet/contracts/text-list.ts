@@ -25,15 +25,15 @@ export function readText(text: string, entries: ListEntries): void {
 
 function readLine(place: string, line: string, entries: ListEntries): void {
   if (/^\s*[a-z]+:\/\//i.test(line)) {
-    throw entries.refusal('is a URL. Download the list, and give that.', place);
+    throw entries.refusal('is a URL. Download the list, and pass that.', place);
   }
   if (beginsJson(line) || line.startsWith('```json')) {
-    throw entries.refusal('belongs to JSON, which must stand alone. Remove comments and code fences around it.', place);
+    throw entries.refusal('looks like JSON mixed with other text. Remove comments and code fences around it.', place);
   }
   for (const [word] of line.replace(/(?:#|\/\/).*/s, '').matchAll(WORD)) {
     if (!isAddress(word)) {
       throw entries.refusal(
-        'has something that is no address of 0x and 40 hex digits. Put # before a comment; a table needs a header ' +
+        'has an invalid address (expected 0x and 40 hex digits). Put # before a comment; a table needs a header ' +
           "with the column 'address'.",
         place,
       );

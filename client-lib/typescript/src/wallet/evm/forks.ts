@@ -42,13 +42,13 @@ export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: 
   const fitting = FORKS.filter((fork) => FIELD_COUNTS[fork] === fieldCount);
   if (fitting.length === 0) {
     throw failed(
-      `The block's header has ${fieldCount} fields, as that of no fork from London to Amsterdam has, so the rules ` +
-        'for calls are unknown. If the chain has had a fork, upgrade Morphogen.',
+      `The block's header has ${fieldCount} fields, which fits no fork from London to Amsterdam, so the rules ` +
+        'for calls are unknown. If the chain has forked, upgrade Morphogen.',
     );
   }
   if (set !== undefined) {
     if (!fitting.includes(set)) {
-      throw failed(`The fork is set to ${set}, but the block's header is one of ${fitting.join(' or ')}. Change it.`);
+      throw failed(`The fork is set to ${set}, but the block's header is from ${fitting.join(' or ')}. Change it.`);
     }
     return set;
   }

@@ -81,7 +81,7 @@ export class MemoryShare {
   throwIfRefused(): void {
     if (this.isRefused) {
       throw failed(
-        `execution aborted: the calls that run now would need more memory than the ${MAX_BYTES >> 20} MiB that all ` +
+        `execution aborted: the running calls would exceed the ${MAX_BYTES >> 20} MiB of memory they ` +
           'share. Send fewer at a time, or smaller ones.',
       );
     }

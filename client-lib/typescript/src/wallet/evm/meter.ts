@@ -37,7 +37,7 @@ export class Meter {
     }
     this.checkedAt = this.instructions;
     if (this.instructions > MAX_INSTRUCTIONS) {
-      throw failed(`execution aborted: a request gets the work of ${MAX_INSTRUCTIONS} instructions here`);
+      throw failed(`execution aborted: a request is limited to the work of ${MAX_INSTRUCTIONS} instructions here`);
     }
     return this.check(this.instructions);
   }

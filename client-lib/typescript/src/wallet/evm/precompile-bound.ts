@@ -74,7 +74,7 @@ async function priceOf(precompile: Precompile, input: PrecompileInput): Promise<
   await precompile({ ...input, gasLimit: 0n, _debug: hook as unknown as NonNullable<PrecompileInput['_debug']> });
   const price = /gasUsed=(\d+)/.exec(said.join('\n'));
   if (price === null) {
-    throw new Error('a precompile does not tell its price');
+    throw new Error('a precompile reports no gas cost');
   }
   return BigInt(price[1]);
 }

@@ -175,7 +175,7 @@ function withdrawalOf(entry: unknown): Withdrawal {
 function withKeys(what: string, value: unknown, keys: readonly string[]): Fields {
   const fields = fieldsOf(what, value ?? {});
   if (Object.keys(fields).some((key) => !keys.includes(key))) {
-    throw invalid(`${what}: must have no other fields than ${keys.join(', ')}.`);
+    throw invalid(`${what}: may only have the fields ${keys.join(', ')}.`);
   }
   return fields;
 }

@@ -73,7 +73,7 @@ export class Turns {
 
   throwIfAborted(): void {
     if (this.signal?.aborted) {
-      throw failed('The call was given up.');
+      throw failed('The call was aborted.');
     }
   }
 

@@ -108,7 +108,7 @@ export class WarmUps {
     const missing = [...this.missing];
     this.missing.clear();
     if (missing.some((leaf) => found[leaf] === undefined)) {
-      throw new Error('a warm-up has not got all that it asked for');
+      throw new Error('a warm-up did not get all it asked for');
     }
     missing.filter(isValue).forEach((leaf) => this.values.set(leaf, valueOf(found[leaf])));
     for (const leaf of missing.filter((name) => !isValue(name))) {

@@ -237,7 +237,7 @@ export class ChainHead {
       if (head === undefined && !mayBeTransient) {
         throw (
           failure ??
-          failed(this.cover ? 'A party has dropped the latest block. Ask again.' : 'The provider has no block yet.')
+          failed(this.cover ? 'A party has dropped the latest block. Try again.' : 'The provider has no block yet.')
         );
       }
       await sleep(STEP_MILLIS);

@@ -46,7 +46,7 @@ export class ChainId {
     const isKnown = this.given ?? this.taken ?? this.agreed();
     return (
       this.contradiction() ??
-      (isKnown ? undefined : "Not both parties state a chain id, so 1 (mainnet) is assumed. Set 'chainId'.") ??
+      (isKnown ? undefined : "At least one party states no chain id, so 1 (mainnet) is assumed. Set 'chainId'.") ??
       (this.parties.chain().isPastAmsterdam ? UNKNOWN_RULES : undefined)
     );
   }

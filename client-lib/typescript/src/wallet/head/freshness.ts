@@ -32,7 +32,7 @@ export class Freshness {
     if (behind > MAX_LAG) {
       return (
         `The latest block, ${number}, is ${behind} blocks behind the source of headers: a party lags, or answers too ` +
-        'slowly. If that lasts, inform both operators.'
+        'slowly. If it persists, inform both operators.'
       );
     }
     if (this.maxAgeSeconds === 0) {
@@ -40,14 +40,14 @@ export class Freshness {
     }
     if (time === undefined) {
       return (
-        `The age of block ${number} is unknown: the parties do not serve its header, and the source of headers does ` +
-        "not tell its time. Set 'upstream'."
+        `The age of block ${number} is unknown: the parties do not serve its header, and the source of headers gives no timestamp.` +
+        " Set 'upstream'."
       );
     }
     return nowMillis / 1000 - time <= this.maxAgeSeconds
       ? undefined
-      : `The latest block, ${number}, is of ${new Date(time * 1000).toISOString()}, more than ${this.maxAgeSeconds} s ` +
+      : `The latest block, ${number}, is dated ${new Date(time * 1000).toISOString()}, more than ${this.maxAgeSeconds} s ` +
           `ago by this machine's clock, which says ${new Date(nowMillis).toISOString()}. If that is wrong, correct ` +
-          'the clock. Otherwise the chain, a party or the source of headers stands still.';
+          'the clock. Otherwise the chain, a party or the source of headers has stalled.';
   }
 }

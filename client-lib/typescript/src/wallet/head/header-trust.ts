@@ -142,8 +142,8 @@ export class HeaderTrust {
     } else if (!isSame(reported, block)) {
       throw new MorphogenError(
         reported.hash === block.hash ? 'PARTY_MISBEHAVES' : 'PARTIES_DISAGREE',
-        `Both parties have another block ${block.number} than the source of headers. After a reorg this passes; if it ` +
-          'lasts, they follow another chain or lie.',
+        `Both parties have a different block ${block.number} than the source of headers. This is normal after a reorg; if it ` +
+          'persists, they follow another chain or lie.',
       );
     }
     return reported?.time;

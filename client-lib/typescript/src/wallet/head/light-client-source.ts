@@ -102,9 +102,9 @@ export class LightClientSource implements TrustedBlocks {
     throw new MorphogenError(
       'UNAVAILABLE',
       heads.length === 0
-        ? 'The light client has verified no block yet. Ask again.'
+        ? 'The light client has verified no block yet. Try again.'
         : 'The parties have none of the blocks that the light client has verified. They lag, or follow another ' +
-            'chain. If that lasts, inform both operators.',
+            'chain. If it persists, inform both operators.',
     );
   }
 }

@@ -119,7 +119,7 @@ export class NamedBlocks {
       return { number };
     }
     if (this.upstream === undefined) {
-      throw failed(`Not both parties tell which block is ${tag}. Set 'upstream'.`);
+      throw failed(`At least one party does not report which block is ${tag}. Set 'upstream'.`);
     }
     return (await this.upstream.call('eth_getBlockByNumber', tag, false)) as object | null;
   }

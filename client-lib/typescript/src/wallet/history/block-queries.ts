@@ -115,7 +115,7 @@ export class BlockQueries {
   /** Returns the number of a block that is named by a number or a tag. */
   async number(name: BlockName, latest: Block): Promise<number> {
     if (isHash(name)) {
-      throw invalid('This block must be named by a number or a tag.');
+      throw invalid('This block must be specified by number or tag.');
     }
     return typeof name === 'number' ? name : this.names.number(name, latest);
   }

@@ -64,7 +64,7 @@ export class Filter {
   static async ofLogs(history: History, filter: LogFilter): Promise<Filter> {
     const { blocks } = history;
     if (filter.block !== undefined) {
-      throw invalid("A filter of new logs cannot name a block's hash.");
+      throw invalid("A filter for new logs cannot specify a block hash.");
     }
     const start = await blocks.names.head.latest();
     history.keepFollowing(start);
@@ -86,7 +86,7 @@ export class Filter {
       const latest = await this.names.head.latest();
       if (!this.history.canResumeAfter(latest, this.delivered[this.delivered.length - 1].block.number)) {
         this.delivered = [{ block: latest, logs: NONE }];
-        throw failed('filter not found: it has missed more blocks than can be had without an upstream.');
+        throw failed('filter not found: it has missed more blocks than are available without an upstream.');
       }
       const kept = [...this.delivered];
       let changes: unknown[] = [];

@@ -23,7 +23,7 @@ export function logContractsOf(texts: readonly string[] = []): LogContract[] {
       );
     }
     if ((firstBlocks.get(address as Hex) ?? Number(block)) !== Number(block)) {
-      refuse('an address is named with two different blocks.');
+      refuse('an address is listed with two different blocks.');
     }
     firstBlocks.set(address as Hex, Number(block));
   }

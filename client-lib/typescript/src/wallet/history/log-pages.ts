@@ -66,7 +66,7 @@ export class LogPages {
           if (!isCausedBy(error, 'rateLimit')) {
             this.resetLimits();
           }
-          const advice = `If the contract was deployed after block ${page.first}, say when: ADDRESS@BLOCK in publicLogs.`;
+          const advice = `If the contract was deployed after block ${page.first}, add its block: ADDRESS@BLOCK in publicLogs.`;
           throw isCausedBy(error, 'pruned') ? failed(`${(error as Error).message} ${advice}`) : error;
         }
         if (isCausedBy(error, 'tooManyBlocks')) {
@@ -92,8 +92,8 @@ export class LogPages {
     if (Math.floor(needed / allowed) > MAX_PAGES) {
       this.resetLimits();
       throw failed(
-        `The upstream searches fewer than ${2 * allowed} blocks at a time, too few for these logs. Name another one, ` +
-          "or the block of the contract's deployment: ADDRESS@BLOCK in publicLogs.",
+        `The upstream searches fewer than ${2 * allowed} blocks at a time, too few for these logs. Use another one, ` +
+          "or set the contract's deployment block: ADDRESS@BLOCK in publicLogs.",
       );
     }
   }

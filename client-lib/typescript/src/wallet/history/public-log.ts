@@ -28,16 +28,16 @@ export function bytesOfLogs(logs: readonly PublicLog[]): number {
  */
 export function publicLogsOf(sent: unknown, address: Hex, page: Range): PublicLog[] {
   try {
-    check(Array.isArray(sent), 'they are no list');
+    check(Array.isArray(sent), 'they are not a list');
     const logs = (sent as unknown[]).map((one) => logOf(one, address));
     logs.forEach((log, i) => {
-      check(contains(page, log.number), 'one is of another block');
+      check(contains(page, log.number), 'one is from another block');
       check(i === 0 || compareLogs(logs[i - 1], log) < 0, 'they are out of order');
     });
     return logs;
   } catch (error) {
     const why = error instanceof RangeError ? error.message : 'one is malformed';
-    throw failed(`The upstream sent logs that cannot be used: ${why}. Name another one.`);
+    throw failed(`The upstream sent invalid logs: ${why}. Use another one.`);
   }
 }
 
@@ -45,7 +45,7 @@ function logOf(sent: unknown, address: Hex): PublicLog {
   const fields = fieldsOf('log', sent);
   const number = (name: string): Hex => quantity(uint64Of(name, fields[name]));
   const topics = listOf('topics', fields.topics).map((topic) => hashOf('topic', topic));
-  check(String(fields.address).toLowerCase() === address, 'one is of another contract');
+  check(String(fields.address).toLowerCase() === address, 'one is from another contract');
   check(topics.length <= MAX_TOPICS && fields.removed !== true, 'one is malformed');
   return publicLogOf({
     address,

@@ -148,7 +148,7 @@ export class PublicLogs {
     const page = await this.pages.get(contract)!.first(this.uncachedPrefix(contract, range), end - range.first + 1);
     const hashes = new Map(this.chain.cachedAncestry(latest.hash, MIN_DEPTH).map(({ number, hash }) => [number, hash]));
     if (page.logs.some(({ number, blockHash }) => (hashes.get(number) ?? blockHash) !== blockHash)) {
-      throw upstreamError('other', "has sent logs of another branch than the parties'");
+      throw upstreamError('other', "has sent logs from a different branch than the parties'");
     }
     this.cache.add(contract, { first: range.first, last: Math.min(page.last, lastCacheable, search.finalized) }, page);
     return page;

@@ -69,7 +69,7 @@ export class Relay {
       if (IN_POOL.test(String(message))) {
         this.accept(record, false);
       } else if (typeof code !== 'number' || INTERRUPTED.test(String(name))) {
-        throw this.unanswered('The relay has not answered. The transaction may have been sent all the same.');
+        throw this.unanswered('The relay has not answered. The transaction may have been sent anyway.');
       } else if (before === undefined && !this.sent.find(hash)?.isAccepted) {
         this.sent.remove(hash);
       }

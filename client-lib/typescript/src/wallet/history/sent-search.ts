@@ -35,7 +35,7 @@ export class SentSearch {
    */
   await(hash: Hex): Promise<SentTransaction | undefined> {
     return within(MAX_WAIT_MILLIS, this.enqueueSearch(hash), () =>
-      failed('The blocks since the transaction was sent are still being searched. Ask again.'),
+      failed('The blocks since the transaction was sent are still being searched. Try again.'),
     );
   }
 
@@ -120,7 +120,7 @@ export class SentSearch {
         return this.search(one, found.header.number, latest);
       }
     }
-    throw notCachedError('The blocks since the transaction was sent are not all cached, and it is in none that is.');
+    throw notCachedError('The blocks since the transaction was sent are not all cached, and it is not in the cached ones.');
   }
 
   private async verifyCanonical(

@@ -71,7 +71,7 @@ export function holdingsMethod(
 
   return async ([given, block], signal) => {
     if ((block ?? 'latest') !== 'latest') {
-      throw invalid('Holdings are read at the latest block only. Leave the block out.');
+      throw invalid('Holdings are read at the latest block only. Omit the block.');
     }
     const holder = addressOf('address', given);
     return contracts.length === 0

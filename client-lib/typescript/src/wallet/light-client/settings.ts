@@ -52,13 +52,13 @@ function requireUsableUrl({ url, fetch }: ConsensusSettings, tor: boolean): void
   }
   const { username, password } = new URL(url);
   if ((username || password) && fetch === undefined) {
-    throw invalid("a URL cannot hold a password. Give a 'fetch' that adds the Authorization header.");
+    throw invalid("a URL cannot hold a password. Pass a 'fetch' that adds the Authorization header.");
   }
   if (!tor && isOnion(url)) {
     throw invalid("only Tor reaches an onion service; see the setting 'tor'.");
   }
   if (tor && fetch === undefined && bypassesTor()) {
-    throw invalid('in Node.js, a URL would be called without Tor. Give { url, fetch }, as docs/provider.md shows.');
+    throw invalid('in Node.js, a URL would be called without Tor. Pass { url, fetch }, as docs/provider.md shows.');
   }
   if (tor && isExposed(url, true)) {
     throw invalid('use https://. An exit relay can read and forge plain text.');

@@ -50,7 +50,7 @@ function knownFields(given: Fields): Fields {
     throw failed('both "data" and "input" are set and not equal. Please use "input" to pass transaction call data');
   }
   if (!isAbsent(given.blobs) && isAbsent(given.blobVersionedHashes)) {
-    throw invalid('blobs: no commitments are computed here. Give blobVersionedHashes, and add the sidecar yourself.');
+    throw invalid('blobs: no commitments are computed here. Set blobVersionedHashes, and add the sidecar yourself.');
   }
   const present = (names: string[]): string[] => names.filter((name) => !isAbsent(given[name]));
   return {
@@ -105,7 +105,7 @@ async function feesOf(fields: Fields, ask: Ask): Promise<Fields> {
     return fees;
   }
   const blobFee = await ask('eth_blobBaseFee');
-  check(blobFee !== null, 'The price of blob gas is unknown on this chain. Give maxFeePerBlobGas.');
+  check(blobFee !== null, 'The price of blob gas is unknown on this chain. Set maxFeePerBlobGas.');
   return { ...fees, maxFeePerBlobGas: quantity(2n * BigInt(blobFee)) };
 }
 

@@ -40,7 +40,7 @@ export class FilterMethods {
       case 'logs':
         return Filter.ofLogs(await this.history.require('eth_subscribe'), new LogFilter(logs ?? {}));
       default:
-        throw refused('eth_subscribe', 'there are subscriptions to newHeads and logs alone.');
+        throw refused('eth_subscribe', 'only newHeads and logs subscriptions are supported.');
     }
   }
 

@@ -43,7 +43,7 @@ export class Subscriptions {
 
   private subscribe(filter: Filter): string {
     if (this.running.size >= MAX_SUBSCRIPTIONS) {
-      throw failed(`There are ${MAX_SUBSCRIPTIONS} subscriptions already. End some.`);
+      throw failed(`There are ${MAX_SUBSCRIPTIONS} subscriptions already. Cancel some.`);
     }
     const id = Filter.newId();
     this.running.set(id, filter);

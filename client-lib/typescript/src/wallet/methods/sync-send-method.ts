@@ -32,7 +32,7 @@ export function syncSendMethod(
         return outcome.value;
       }
       if (isClosed()) {
-        throw new ProviderError(NOT_MINED, 'The transaction was sent, but the provider has been closed since.', hash);
+        throw new ProviderError(NOT_MINED, 'The transaction was sent, but the provider has since been closed.', hash);
       }
       if (clock.now() >= end || signal?.aborted) {
         const why = outcome.status === 'rejected' ? `. ${(asProviderError(outcome.reason) as Error).message}` : '';

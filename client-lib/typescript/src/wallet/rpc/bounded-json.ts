@@ -63,14 +63,14 @@ class BoundedText {
   add(piece: Uint8Array): void {
     this.bytes += piece.length;
     if (this.bytes > this.maxBytes) {
-      throw new RangeError(`The node's reply is longer than ${this.maxBytes} bytes.`);
+      throw new RangeError(`The reply is longer than ${this.maxBytes} bytes.`);
     }
     for (const byte of piece) {
       this.count(byte);
     }
     const maxValues = Math.max(DEFAULT_MAX_VALUES, Math.floor(this.maxBytes / BYTES_PER_VALUE));
     if (this.values > maxValues) {
-      throw new RangeError(`The node's reply has more than ${maxValues} values.`);
+      throw new RangeError(`The reply has more than ${maxValues} values.`);
     }
     this.text += this.decoder.decode(piece, { stream: true });
   }
@@ -88,7 +88,7 @@ class BoundedText {
     } else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) {
       this.values++;
       if (++this.depth > MAX_DEPTH) {
-        throw new RangeError(`The node's reply is nested more than ${MAX_DEPTH} levels deep.`);
+        throw new RangeError(`The reply is nested more than ${MAX_DEPTH} levels deep.`);
       }
     }
   }

@@ -24,7 +24,7 @@ export function requestsOf<T extends Requests>(node: T | string | undefined): T 
     return node;
   }
   if (!URL.canParse(node) || !/^https?:/i.test(node)) {
-    throw new MorphogenError('REQUEST_INVALID', 'A node must be named by a URL such as http://127.0.0.1:8545.');
+    throw new MorphogenError('REQUEST_INVALID', 'An execution client needs a URL such as http://127.0.0.1:8545.');
   }
   return new HttpNode(node);
 }
@@ -71,7 +71,7 @@ class HttpNode implements Requests {
     const { code, message, data } = typeof error === 'object' && error ? error : ({ message: error } as ProviderError);
     const failure = error
       ? new ProviderError(code, this.withoutSecrets(String(message)), data)
-      : new Error(`The node has sent no JSON-RPC reply, with HTTP status ${status}.`);
+      : new Error(`The execution client sent no JSON-RPC reply, with HTTP status ${status}.`);
     throw Object.defineProperties(failure, { status: { value: status }, headers: { value: headers } });
   }
 

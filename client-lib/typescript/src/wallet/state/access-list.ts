@@ -40,7 +40,7 @@ export function readAccessList(rlp: Uint8Array): Map<Hex, AccountWrites> {
   for (const entry of RLP.decode(rlp) as unknown as Entry[]) {
     // Reject unknown fields: a later fork may use them for state changes that this code would miss.
     if (entry.length !== FIELDS) {
-      throw new RangeError('an entry has other fields');
+      throw new RangeError('an entry is malformed');
     }
     const [address, written, , balances, nonces, codes] = entry;
     if (written.length + balances.length + nonces.length + codes.length > 0) {

@@ -34,7 +34,7 @@ export function changeListKey(name: Hex): Hex {
   return hashOfBytes(hexToBytes(name)).slice(0, 2 + 2 * KEY_BYTES) as Hex;
 }
 
-/** Decodes a change list (a block's state diff), as specified in docs/protocol.md. Throws if it is malformed. */
+/** Decodes a change list (a block's state diff), as specified in docs/protocol/services.md. Throws if it is malformed. */
 export function readChangeList(rlp: Uint8Array): ChangeList {
   const top = items(RLP.decode(rlp));
   const blockHash = hash(top[0]);

@@ -126,7 +126,7 @@ export class CoverStream extends WaveStream {
     const limit = Math.max(MAX_WAIT, MAX_TICKS_OF_A_CALL * this.tick);
     if (now > read.openedAt + limit) {
       return failed(
-        `The call has not ended within ${limit / 1000} s. With coverSeconds, a tick reads ${SHAPE.accounts} accounts and ` +
+        `The call did not finish within ${limit / 1000} s. With coverSeconds, a tick reads ${SHAPE.accounts} accounts and ` +
           `${SHAPE.slots} slots: ask for less at a time. With a source of headers, trustChangeLists keeps what was read ` +
           'when the latest block moves.',
       );
@@ -223,8 +223,8 @@ export class CoverStream extends WaveStream {
       this.reportFault(
         new MorphogenError(
           'UNAVAILABLE',
-          `A tick has passed without a wave, since ${MAX_IN_FLIGHT} were on their way: a party does not answer, or the ` +
-            'line is too slow for coverSeconds.',
+          `A wave was skipped, since ${MAX_IN_FLIGHT} were in flight: a party is not responding, or the ` +
+            'connection is too slow for coverSeconds.',
         ),
       );
     }
@@ -251,7 +251,7 @@ export class CoverStream extends WaveStream {
       }
     } catch (error) {
       const { reason, message } = asFailure(error);
-      this.reportFault(new MorphogenError(reason, `A wave has got no answer. ${message}`));
+      this.reportFault(new MorphogenError(reason, `A wave got no answer. ${message}`));
     } finally {
       this.flights--;
     }

@@ -43,6 +43,6 @@ export class OutageWatch {
     const [party] = isOverdue ? this.parties.withoutNode() : [];
     return party === undefined
       ? undefined
-      : failed(`Party ${party} has no node ready for a part of the state. Ask again later, or inform its operator.`);
+      : failed(`Party ${party} has no node ready for a part of the state. Try again later, or inform its operator.`);
   }
 }

@@ -70,7 +70,7 @@ export class Reading {
     const { stream, contracts, cache, remembered } = this.sources;
     await stream.prepare(block);
     if (this.signal?.aborted) {
-      throw failed('The client has left.');
+      throw failed('The caller disconnected.');
     }
     if (this.pending !== undefined) {
       stream.restart(this.pending, block);

@@ -33,8 +33,8 @@ export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): 
 export function missedList(outcome: StateDiffOutcome, block: number, hasCoverTraffic: boolean): MorphogenError {
   return new MorphogenError(
     outcome === 'digests differ' ? 'PARTIES_DISAGREE' : 'UNAVAILABLE',
-    `${CAUSES[outcome]} of block ${block}, so values are looked up anew, which costs time and traffic.` +
-      `${hasCoverTraffic ? ' Under cover traffic, that can also mark your transaction by its fees.' : ''} If that lasts, ` +
+    `${CAUSES[outcome]} of block ${block}, so values are looked up again, which costs time and traffic.` +
+      `${hasCoverTraffic ? ' Under cover traffic, that can also mark your transaction by its fees.' : ''} If it persists, ` +
       `inform both operators${outcome === 'unreadable' ? ', or upgrade Morphogen' : ''}.`,
   );
 }

@@ -13,7 +13,7 @@ import type { StateCache } from './state-cache.js';
 export const MAX_CALLS = 4096;
 export const MAX_SILENCE = 60_000;
 export const MAX_WAIT = 600_000;
-export const TIMEOUT_MESSAGE = 'The parties have not answered in time.';
+export const TIMEOUT_MESSAGE = 'The parties did not answer in time.';
 
 /**
  * Returns whether an error means that the parties no longer serve the block, as after a reorg. RPC requests for
@@ -24,7 +24,7 @@ export function isBlockUnavailable(error: unknown): boolean {
 }
 
 export function tooManyReads(): Error {
-  return failed('Too many reads wait already.');
+  return failed('Too many reads are queued.');
 }
 
 function closed(): Error {
@@ -134,7 +134,7 @@ export abstract class WaveStream {
       });
     }
     if (read.isAbandoned) {
-      throw failed('The client has left.');
+      throw failed('The caller disconnected.');
     }
     if (read.needs.length > 0) {
       read.needs = [];

@@ -1,7 +1,7 @@
 // Errors that tell the user about invalid answers from a party.
 import { MorphogenError } from '../../failure.js';
 
-const ADVICE = 'If it lasts, inform both operators, without saying what you read.';
+const ADVICE = 'If it persists, inform both operators, without saying what you read.';
 
 /**
  * Returns the error message for an answer with a wrong seal.
@@ -9,16 +9,16 @@ const ADVICE = 'If it lasts, inform both operators, without saying what you read
  * @param leftMillis the time until waves resume; 0 to leave it out of the message
  */
 export function wrongSeal(leftMillis = 0): MorphogenError {
-  const backOff = `Lookups go on in ${Math.ceil(leftMillis / 1000)} s, at other replicas, or when the user says so. `;
+  const backOff = `Lookups resume in ${Math.ceil(leftMillis / 1000)} s, at other replicas, or when the user says so. `;
   return new MorphogenError(
     'PARTY_MISBEHAVES',
-    `An answer had a wrong seal: one of the parties is damaged, or lies. ${leftMillis > 0 ? backOff : ''}${ADVICE}`,
+    `An answer had a wrong seal: one of the parties is faulty or lying. ${leftMillis > 0 ? backOff : ''}${ADVICE}`,
   );
 }
 
 export function unproven(): MorphogenError {
   return new MorphogenError(
     'PROOF_INVALID',
-    `A proof has failed although all seals were right: one of the parties lies. ${ADVICE}`,
+    `A proof failed although all seals were valid: one of the parties is lying. ${ADVICE}`,
   );
 }

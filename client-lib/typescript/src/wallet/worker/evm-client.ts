@@ -131,5 +131,5 @@ export class EvmClient {
 }
 
 function givenUp(): ProviderError {
-  return failed('The call was given up.');
+  return failed('The call was aborted.');
 }

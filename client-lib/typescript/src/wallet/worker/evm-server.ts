@@ -90,7 +90,7 @@ export class EvmServer {
         });
     this.reading.delete(id);
     if (found === undefined) {
-      throw failed('The call was given up.');
+      throw failed('The call was aborted.');
     }
     return found;
   }

@@ -54,7 +54,7 @@ export class ProviderEvm {
     }
     if (this.newWorker !== undefined || this.settings.sendsCover) {
       warnOnce(
-        "calls run on the thread of the connections, where a party may notice them. Set 'evmWorker' to a function that " +
+        "calls run on the network thread, where a party may notice them. Set 'evmWorker' to a function that " +
           "makes a Worker whose script calls serveEvm. An extension's service worker cannot make one.",
       );
     }

@@ -56,8 +56,9 @@ public final class BlockLookups {
      * Looks an account up, with a Merkle proof of what it has or that it does not exist.
      *
      * @throws MorphogenException PROOF_INVALID if the answers prove nothing, whatever is wrong with them. Do not ask again
-     *     because of it: after three such answers in a day, the client sends nothing more, see
-     *     {@link MorphogenClient#resume}. UNAVAILABLE if the header source lacks the block. Otherwise as {@link #lookup}
+     *     because of it: after three such answers in a day, lookups are blocked until the first of them is a day old,
+     *     or until {@link MorphogenClient#resume}. UNAVAILABLE if the header source lacks the block.
+     *     Otherwise as {@link #lookup}
      */
     public ProvenAccount account(Address address) {
         return storage(address, List.of());

@@ -31,10 +31,10 @@ public record ClientSettings(
         PartySettings party0,
         PartySettings party1,
 
-        @Setting(value = "Longest time to read both parties' views and public files.", byDefault = "10s")
+        @Setting(value = "Timeout for reading both parties' views and public files.", byDefault = "10s")
         Duration connectTimeout,
 
-        @Setting(value = "Longest time for a lookup, or for each message of a batch.", byDefault = "30s")
+        @Setting(value = "Timeout for a lookup, or for each message of a batch.", byDefault = "30s")
         Duration lookupDeadline,
 
         @Setting(value = "Replicas of a shard to try before a lookup fails.", byDefault = "3")
@@ -70,7 +70,7 @@ public record ClientSettings(
         PartySeparationCheck.shared(party0.coordinators(), party1.coordinators())
                 .ifPresent(both -> {
                     throw new IllegalArgumentException("party1.coordinators: " + both
-                            + " stands under party0 too"
+                            + " is also listed under party0"
                             + (both.isLoopback() ? " (all loopback addresses count as one, so use another port)" : "")
                             + "; a process that serves both parties learns what is looked up");
                 });
@@ -114,8 +114,8 @@ public record ClientSettings(
         PartySettings first = PartySettings.named(one);
         PartySettings second = PartySettings.named(other);
         PartySeparationCheck.shared(first.coordinators(), second.coordinators()).ifPresent(both -> {
-            throw new IllegalArgumentException("both names lead to " + both
-                    + ", which would learn what is looked up. Name the parties of two operators");
+            throw new IllegalArgumentException("both names point to " + both
+                    + ", which would learn what is looked up. Use parties run by two different operators");
         });
         return of(first, second);
     }

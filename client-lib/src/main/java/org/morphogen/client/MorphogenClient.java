@@ -352,7 +352,7 @@ public final class MorphogenClient implements AutoCloseable {
     }
 
     /**
-     * Fetches blocks with their receipts, each as the RLP that docs/protocol.md describes, over connections of their own. Both
+     * Fetches blocks with their receipts, each as the RLP that docs/protocol/services.md describes, over connections of their own. Both
      * parties may see which blocks.
      *
      * @param accepts must verify the bytes against the header. Another coordinator is asked for a block that it refuses. Several

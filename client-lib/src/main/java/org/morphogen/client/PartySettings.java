@@ -25,7 +25,7 @@ public record PartySettings(
     public PartySettings {
         coordinators = List.copyOf(coordinators);
         if (coordinators.isEmpty()) {
-            throw new IllegalArgumentException("coordinators: name at least one");
+            throw new IllegalArgumentException("coordinators: specify at least one");
         }
     }
 

@@ -167,7 +167,7 @@ final class BlockLookupsTest {
 
         assertThat(refusal)
                 .hasMessageContaining("Party 1 does not answer epoch 11")
-                .hasMessageContaining("ask again");
+                .hasMessageContaining("try again");
         for (FakeParty party : parties.both()) {
             assertThat(keysOf(party)).hasSizeLessThanOrEqualTo(3);
             assertThat(party.nodes())
@@ -185,7 +185,7 @@ final class BlockLookupsTest {
 
         assertThat(lookupFailure(FailureReason.EPOCH_OUTSIDE_WINDOW))
                 .hasMessageContaining("Party 0 does not answer epoch 11")
-                .hasMessageContaining("ask again");
+                .hasMessageContaining("try again");
     }
 
     @Test

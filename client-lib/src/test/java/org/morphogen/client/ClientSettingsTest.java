@@ -68,7 +68,7 @@ final class ClientSettingsTest {
                         lookupDeadline: soon
                         """))
                 .isInstanceOf(MorphogenException.class)
-                .hasMessageContaining("party0: coordinators: name at least one")
+                .hasMessageContaining("party0: coordinators: specify at least one")
                 .hasMessageContaining("party1: is missing")
                 .hasMessageContaining("did you mean 'maxAttempts'")
                 .hasMessageContaining("lookupDeadline: 'soon' is not a duration");
@@ -83,7 +83,7 @@ final class ClientSettingsTest {
                           coordinators: ["127.0.0.1:7002", "localhost:7001"]
                         """))
                 .isInstanceOf(MorphogenException.class)
-                .hasMessageContaining("party1.coordinators: localhost:7001 stands under party0 too");
+                .hasMessageContaining("party1.coordinators: localhost:7001 is also listed under party0");
     }
 
     @ParameterizedTest

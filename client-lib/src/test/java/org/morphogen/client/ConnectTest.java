@@ -214,9 +214,9 @@ final class ConnectTest {
         Change noEpoch = ServedGeneration.Builder::clearHead;
         Change longDigest = serving -> serving.setSnapshotDigest(ByteString.copyFrom(new byte[33]));
         return Stream.of(
-                Arguments.of("stands in no shard", missingShard),
-                Arguments.of("stands in two shards", twice),
-                Arguments.of("id 0 stands twice", sharedId),
+                Arguments.of("is in no shard", missingShard),
+                Arguments.of("is in two shards", twice),
+                Arguments.of("id 0 appears twice", sharedId),
                 Arguments.of("ascending and disjoint", overlapping),
                 Arguments.of("beyond the last", beyond),
                 Arguments.of("a range is empty", emptyRange),
@@ -265,7 +265,7 @@ final class ConnectTest {
         tamper(Manifest.FILE);
 
         assertThat(refusal(FailureReason.PARTY_MISBEHAVES))
-                .hasMessageContaining("manifest.json does not have the SHA-256");
+                .hasMessageContaining("manifest.json does not match its SHA-256");
     }
 
     @Test

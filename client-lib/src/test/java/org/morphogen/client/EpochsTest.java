@@ -228,7 +228,7 @@ final class EpochsTest {
         parties.both().forEach(party -> party.serve(chain));
 
         if (grown > 4095) {
-            assertThat(refusal(FailureReason.PARTY_MISBEHAVES)).hasMessageContaining("5001 are more than 4096");
+            assertThat(refusal(FailureReason.PARTY_MISBEHAVES)).hasMessageContaining("5001 exceeds the limit of 4096");
             return;
         }
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {

@@ -178,10 +178,10 @@ final class FailoverTest {
         return Stream.of(
                 Arguments.of("short rows", Reaction.SHORT_ROWS, "bytes of rows, not"),
                 Arguments.of("an extra row", Reaction.EXTRA_ROW, "bytes of rows, not"),
-                Arguments.of("an extra way", Reaction.EXTRA_WAY, "other ways than it was asked for"),
-                Arguments.of("no way", Reaction.NO_WAYS, "other ways than it was asked for"),
-                Arguments.of("an unknown id", Reaction.UNKNOWN_ID, "never asked"),
-                Arguments.of("an empty answer", Reaction.NOTHING_IN_IT, "neither rows nor failure"));
+                Arguments.of("an extra way", Reaction.EXTRA_WAY, "the wrong ways"),
+                Arguments.of("no way", Reaction.NO_WAYS, "the wrong ways"),
+                Arguments.of("an unknown id", Reaction.UNKNOWN_ID, "unsolicited answer"),
+                Arguments.of("an empty answer", Reaction.NOTHING_IN_IT, "neither rows nor a failure"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -312,7 +312,7 @@ final class FailoverTest {
         parties.party0().nodes().get(1).react(Reaction.failing(FailureReason.CHUNK_NOT_HELD));
 
         try (MorphogenClient client = connect(Duration.ofSeconds(20))) {
-            assertThat(failure(client, FailureReason.EPOCH_OUTSIDE_WINDOW)).hasMessageContaining("ask again");
+            assertThat(failure(client, FailureReason.EPOCH_OUTSIDE_WINDOW)).hasMessageContaining("try again");
         }
     }
 

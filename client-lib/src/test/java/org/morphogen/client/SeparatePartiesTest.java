@@ -68,7 +68,7 @@ final class SeparatePartiesTest {
         PartySettings party1 = PartySettings.onLoopback(List.of(new Endpoint(host, 7000)));
 
         assertThat(catchThrowableOfType(IllegalArgumentException.class, () -> ClientSettings.of(party0, party1)))
-                .hasMessageContaining("stands under party0 too");
+                .hasMessageContaining("is also listed under party0");
     }
 
     /** This happens behind another address or a forwarded port, where only the node itself can reveal its party. */

@@ -184,8 +184,8 @@ final class WaveTest {
         assertThat(tables).containsExactlyInAnyOrder("slot-branches", "slot-groups");
         assertThat(traffic(slots)).isEqualTo(traffic(empty));
         assertThatThrownBy(() -> new Wave(shape, full().leaves(), List.of())).hasMessageContaining("known: must");
-        assertThatThrownBy(() -> new WaveShape(0, 8, 1)).hasMessageContaining("slots alone");
-        assertThatThrownBy(() -> new WaveShape(0, 0, 0)).hasMessageContaining("slots alone");
+        assertThatThrownBy(() -> new WaveShape(0, 8, 1)).hasMessageContaining("only slots");
+        assertThatThrownBy(() -> new WaveShape(0, 0, 0)).hasMessageContaining("only slots");
     }
 
     @Test
@@ -376,11 +376,11 @@ final class WaveTest {
     @Test
     void moreLeavesThanPlacesAreRefused() {
         assertThatThrownBy(() -> new Wave(new WaveShape(3, 4, 1), full().leaves(), List.of()))
-                .hasMessageContaining("more than the shape");
+                .hasMessageContaining("too many for the shape");
         assertThatThrownBy(() -> new Wave(new WaveShape(4, 3, 1), full().leaves(), List.of()))
-                .hasMessageContaining("more than the shape");
+                .hasMessageContaining("too many for the shape");
         assertThatThrownBy(() -> new Wave(SHAPE, List.of(), List.of(ABSENT)))
-                .hasMessageContaining("those of the codes");
+                .hasMessageContaining("those read for code");
     }
 
     @Test

@@ -171,7 +171,7 @@ public final class Gateway implements AutoCloseable {
             gateway.close();
             throw FailureReason.SETTINGS_INVALID
                     .because("--listen: cannot listen on " + listen + " (" + e.getMessage()
-                            + "). If another program uses that port, name another one.")
+                            + "). If another program uses that port, choose another.")
                     .causedBy(e);
         }
     }
@@ -198,7 +198,7 @@ public final class Gateway implements AutoCloseable {
                                     .node()
                                     .map(node -> node.state().stateDiffs().count(outcome))
                                     .orElse(0L))
-                    .description("Blocks whose access list or change list was wanted, by what came of it.")
+                    .description("Blocks whose access list or change list was needed, by outcome.")
                     .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                     .register(registry);
         }

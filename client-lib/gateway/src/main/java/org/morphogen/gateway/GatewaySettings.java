@@ -119,7 +119,7 @@ public record GatewaySettings(
     public List<String> limitations(boolean partiesServeBlocks) {
         List<String> limitations = new ArrayList<>();
         if (evm.isEmpty()) {
-            limitations.add("Contracts do not run, so wallets show no tokens: leave out --no-evm.");
+            limitations.add("Contract calls are disabled, so wallets show no tokens: remove --no-evm.");
         }
         if (head.cover().isPresent()) {
             limitations.add("With --cover, older state is refused, and so is history beyond the cached blocks.");

@@ -49,13 +49,13 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                     .sees("Perhaps your account, over many transactions or by holding your blocks back")
                     .remedy("Leave the gateway running");
         } else {
-            row.sees("Your account, if it matches those times to a transaction, or a contract signals by them");
+            row.sees("Your account, if it matches those times to a transaction, or a contract uses them as a signal");
             if (hasProxy()) {
                 row.hides("Your earlier periods of use, unless their times or sizes give them away");
             }
         }
         if (settings.remembered() == Remembered.VALUES) {
-            row.sees("When your wallet was last in use before this start").remedy("Leave out --remember-values");
+            row.sees("When your wallet was last in use before this start").remedy("Remove --remember-values");
         }
         if (hasList) {
             row.sees("Your list of public contracts");
@@ -75,12 +75,12 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
     private Row upstream(URI url) {
         Row row = node("Upstream", url, "The ranges of old blocks that you read; three can identify you");
         if (!settings.limits().publicLogs().isEmpty()) {
-            row.sees("The contracts of --public-logs");
+            row.sees("The contracts in --public-logs");
         }
         if (!partiesServeBlocks) {
             row.sees("When you send, while neither party serves blocks");
         }
-        return row.remedy("Leave out --upstream");
+        return row.remedy("Remove --upstream");
     }
 
     private Row node(String role, URI url, String sees) {
@@ -91,7 +91,7 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                         settings.peers().proxy().covers(url),
                         IP_ADDRESS,
                         hasProxy()
-                                ? "Name only a node of your own in --proxy-except"
+                                ? "List only your own servers in --proxy-except"
                                 : "--proxy, or a node of your own");
     }
 
@@ -115,7 +115,7 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .filter(this::travelsInPlainText)
                 .map(Observers::hostOf)
                 .distinct()
-                .forEach(host -> row.sees("All that goes to " + host).remedy("https:// for " + host));
+                .forEach(host -> row.sees("Everything sent to " + host).remedy("https:// for " + host));
         return row;
     }
 
@@ -129,12 +129,13 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
         Row row = settings.listen().isLoopback()
                 ? new Row("Others on this computer", "users and extensions")
                 : new Row("Others who reach the gateway", settings.listen().toString())
-                        .sees("On the way to it, all calls and URLs in plain text")
+                        .sees("All calls and URLs in transit, in plain text")
                         .remedy("--listen on loopback");
-        return row.sees("That a gateway runs")
+        return row.sees("That a gateway is running")
                 .seesUnless(
                         settings.secret().isPresent(),
-                        "This page, and answers to their calls, whose times show whether you have read an account that they guess",
+                        "This page, and answers to their calls, whose timing shows whether you have read an"
+                                + " account that they guess",
                         "--secret-url")
                 .hides("The list of pending transactions, without the dashboard’s URL");
     }

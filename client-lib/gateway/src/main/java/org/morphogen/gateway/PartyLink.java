@@ -65,10 +65,10 @@ record PartyLink(
         }
         Optional<Integer> number = Optional.of(party);
         if (unreachable.contains(party)) {
-            return new Overview.Party(number, name, "Does not answer", false);
+            return new Overview.Party(number, name, "Not responding", false);
         }
         if (states.withoutNode().contains(party)) {
-            return new Overview.Party(number, name, "Lacks a node", false);
+            return new Overview.Party(number, name, "Missing a node", false);
         }
         if (heads.isEmpty()) {
             return new Overview.Party(number, name, "No common block", false);

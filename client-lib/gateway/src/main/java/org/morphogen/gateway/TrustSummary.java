@@ -23,7 +23,7 @@ record TrustSummary(HeaderTrust trust, boolean trustsChangeLists, boolean hasAcc
         return trustsChangeLists
                 ? before + "carried values rest on the word of both parties, who could lie together"
                         + " (--trust-change-lists)."
-                : before + "they are proven anew at every block; --trust-change-lists spares those lookups, on the"
+                : before + "they are proven again at every block; --trust-change-lists avoids those lookups, on the"
                         + " word of both parties.";
     }
 }

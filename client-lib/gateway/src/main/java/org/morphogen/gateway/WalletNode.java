@@ -254,7 +254,7 @@ final class WalletNode implements AutoCloseable {
         try {
             return history.followParties(latest);
         } catch (RpcError | MorphogenException e) {
-            LOG.debug("The parties' new blocks were not fetched; whoever needs them hears why.");
+            LOG.debug("The parties' new blocks could not be fetched; requests that need them will report the cause.");
             return CompletableFuture.completedFuture(null);
         }
     }
@@ -298,7 +298,7 @@ final class WalletNode implements AutoCloseable {
         try {
             history.follow(latest);
         } catch (RpcError e) {
-            LOG.debug("New blocks were not fetched; whoever needs them hears why.");
+            LOG.debug("New blocks could not be fetched; requests that need them will report the cause.");
         }
     }
 

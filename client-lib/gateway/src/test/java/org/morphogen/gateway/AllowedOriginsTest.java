@@ -102,7 +102,7 @@ class AllowedOriginsTest {
 
         assertThat(http.send(HttpRequest.newBuilder(gateway.url()).build(), HttpResponse.BodyHandlers.ofString())
                         .body())
-                .contains("Go on now");
+                .contains("Resume now");
     }
 
     @Test

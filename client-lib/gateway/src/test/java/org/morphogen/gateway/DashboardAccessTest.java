@@ -51,7 +51,7 @@ class DashboardAccessTest {
             assertThat(page.body() + page.headers().map()).doesNotContain(secret);
             assertThat(post(url, own, FORGET).statusCode()).isEqualTo(403);
         }
-        assertThat(post(gateway.dashboardUrl(), own, FORGET).body()).contains("not pending any more");
+        assertThat(post(gateway.dashboardUrl(), own, FORGET).body()).contains("no longer pending");
         try (Gateway next = start()) {
             assertThat(get(next.url().resolve(gateway.dashboardUrl().getPath()), "Accept", "*/*")
                             .body())
@@ -83,7 +83,7 @@ class DashboardAccessTest {
     })
     void aBadFormIsExplainedAndChangesNothing(String form, String words) throws Exception {
         assertThat(post(gateway.dashboardUrl(), own, form).body()).contains(words);
-        assertThat(get(gateway.url(), "Accept", "*/*").body()).contains("Go on now", "No call yet");
+        assertThat(get(gateway.url(), "Accept", "*/*").body()).contains("Resume now", "No call yet");
     }
 
     private HttpResponse<String> get(URI url, String... headers) throws IOException, InterruptedException {

@@ -101,7 +101,7 @@ class GatewayTest {
                     "http://127.0.0.1:1",
                     "null",
                     waiting.url().toString())) {
-                assertThat(page(waiting, "/").body()).contains("Go on now");
+                assertThat(page(waiting, "/").body()).contains("Resume now");
                 HttpRequest click = HttpRequest.newBuilder(waiting.url())
                         .headers("Origin", origin, "Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.noBody())
@@ -110,7 +110,7 @@ class GatewayTest {
                                 .statusCode())
                         .isEqualTo(origin.equals(waiting.url().toString()) ? 303 : 403);
             }
-            assertThat(page(waiting, "/").body()).doesNotContain("Go on now");
+            assertThat(page(waiting, "/").body()).doesNotContain("Resume now");
         }
     }
 
@@ -140,7 +140,7 @@ class GatewayTest {
     @Test
     void aFailureTellsNothingOfTheCall() throws Exception {
         assertThat(answer(CALL.formatted("1", "fails")))
-                .contains("its log says where")
+                .contains("see its log")
                 .doesNotContain("secret");
     }
 

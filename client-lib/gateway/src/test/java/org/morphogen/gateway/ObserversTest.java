@@ -41,7 +41,7 @@ class ObserversTest {
             assertThat(row.remedies().toString()).contains("--proxy", "--cover");
         });
         assertThat(rows.toString())
-                .contains("All that goes to ….rpc.example", "When you send")
+                .contains("Everything sent to ….rpc.example", "When you send")
                 .containsSubsequence("MetaMask", "Basic functionality", "Rabby")
                 .doesNotContain("KEY");
     }
@@ -56,7 +56,7 @@ class ObserversTest {
                 Optional.of(Duration.ofSeconds(6)),
                 "127.0.0.1");
 
-        assertThat(rows.toString()).doesNotContain("All that goes");
+        assertThat(rows.toString()).doesNotContain("Everything sent");
         assertThat(rows)
                 .doesNotContainKey("Upstream")
                 .hasEntrySatisfying(

@@ -139,7 +139,7 @@ final class StoryParties implements Parties {
                 ? List.of()
                 : blocks.stream().map(block -> block(block.hash()).header).toList();
         if (!headers.stream().allMatch(header -> blocks.contains(header.block()))) {
-            throw FailureReason.PARTY_MISBEHAVES.because("Both parties state another state root than a header.");
+            throw FailureReason.PARTY_MISBEHAVES.because("Both parties report a different state root than a header.");
         }
         return headers;
     }

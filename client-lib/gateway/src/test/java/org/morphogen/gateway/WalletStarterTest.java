@@ -79,8 +79,8 @@ class WalletStarterTest {
             early.start();
             partiesState(5);
 
-            await().untilAsserted(() -> assertRefuses(early, "has no contract of chain 5"));
-            assertThatThrownBy(late::start).hasMessageContaining("has no contract of chain 5");
+            await().untilAsserted(() -> assertRefuses(early, "has no contract on chain 5"));
+            assertThatThrownBy(late::start).hasMessageContaining("has no contract on chain 5");
         }
     }
 

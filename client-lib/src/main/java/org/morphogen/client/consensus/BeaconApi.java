@@ -124,13 +124,14 @@ record BeaconApi(Supplier<EthereumNodeHttp> http) {
         return new SyncException(
                 Kind.UNREACHABLE,
                 SyncException.SERVER + " does not answer: " + why
-                        + ". Check that it runs, and that the URL is that of its Beacon API.");
+                        + ". Check that it is running, and that the URL points to its Beacon API.");
     }
 
     private static SyncException noApi() {
         return new SyncException(
                 Kind.NO_LIGHT_CLIENT_API,
-                SyncException.SERVER + " does not serve the light client API. Check that the URL is a Beacon API's, and"
-                        + " not an execution client's. Turn on its light client server, or name another.");
+                SyncException.SERVER + " does not serve the light client API. Check that the URL points to a"
+                        + " Beacon API, "
+                        + "not an execution client. Turn on its light client server, or use another.");
     }
 }

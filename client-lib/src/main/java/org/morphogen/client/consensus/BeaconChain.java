@@ -52,7 +52,7 @@ public final class BeaconChain {
     private BeaconChain(long chainId, BeaconConfig config) {
         if (config.text(GENESIS_ROOT).isEmpty() || config.text("GENESIS_TIME").isEmpty()) {
             throw new IllegalArgumentException("a chain that is not built in needs both " + GENESIS_ROOT
-                    + " and GENESIS_TIME. Add them, as /eth/v1/beacon/genesis of a node that you trust gives them");
+                    + " and GENESIS_TIME. Copy them from /eth/v1/beacon/genesis of a consensus client that you trust");
         }
         this.config = config;
         this.name = config.text("CONFIG_NAME")
@@ -93,7 +93,7 @@ public final class BeaconChain {
                 builtIn(chainId)
                         .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
                                 "The light client knows mainnet, Sepolia and Hoodi, but not chain " + chainId
-                                        + ". Name that chain's config.yaml with --consensus-config, or an execution"
+                                        + ". Pass that chain's config.yaml with --consensus-config, or an execution"
                                         + " client of your own with --headers.")));
     }
 
@@ -121,7 +121,7 @@ public final class BeaconChain {
     private static BeaconChain of(long chainId, BeaconConfig given, String source) {
         try {
             if (given.keys().keySet().stream().noneMatch(KEYS.asMatchPredicate())) {
-                throw new IllegalArgumentException("no key is one of a config.yaml, such as GLOAS_FORK_EPOCH");
+                throw new IllegalArgumentException("it has no config.yaml key, such as GLOAS_FORK_EPOCH");
             }
             Optional<String> root = given.text(GENESIS_ROOT);
             return new BeaconChain(

@@ -98,7 +98,7 @@ record BeaconConfig(Map<String, String> keys) {
     Optional<Long> epoch(String key) {
         Optional<String> text = text(key);
         if (text.isPresent() && !text.get().matches("[0-9]{1,20}")) {
-            throw new IllegalArgumentException(PrintableText.of(key) + " must be a whole number, in digits alone");
+            throw new IllegalArgumentException(PrintableText.of(key) + " must be a whole number, in digits only");
         }
         return text.map(BigInteger::new)
                 .filter(epoch -> epoch.compareTo(NEVER) < 0)

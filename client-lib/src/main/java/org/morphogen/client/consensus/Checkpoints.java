@@ -95,7 +95,7 @@ final class Checkpoints {
         return openUnlessStale(StoredCheckpoint.first(api.finalizedCheckpoint(), /* isTrusted= */ true))
                 .orElseThrow(() -> new SyncException(
                         Kind.STALE_CHECKPOINT,
-                        SyncException.SERVER + " has no finalized checkpoint of the last two weeks. Check that it is"
+                        SyncException.SERVER + " has no finalized checkpoint from the last two weeks. Check that it is"
                                 + " in sync on " + chain.name() + ", and this machine's clock."));
     }
 
@@ -198,7 +198,7 @@ final class Checkpoints {
                 .flatMap(StoredCheckpoint::origin)
                 .map(root -> "The light client began with the checkpoint " + root
                         + ", which was trusted on the word of the consensus client (--consensus). Unless that client"
-                        + " is your own, compare the root with another source, or name a finalized checkpoint root"
+                        + " is your own, compare the root with another source, or set a finalized checkpoint root"
                         + " with --checkpoint.");
     }
 }

@@ -40,7 +40,7 @@ public final class LightClientSettings {
     public static LightClientSettings of(URI consensus, BeaconChain chain) {
         if (!String.valueOf(consensus.getScheme()).matches("(?i)https?") || consensus.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "A consensus client must be named by a URL such as http://127.0.0.1:5052.");
+                    "A consensus client needs a URL such as http://127.0.0.1:5052.");
         }
         return new LightClientSettings(EthereumNodeUrl.of(consensus), chain);
     }

@@ -28,7 +28,7 @@ final class LightClientStore {
     LightClientStore(BeaconChain chain, Bytes32 checkpoint, Message bootstrap, long currentSlot) throws SyncException {
         this.chain = chain;
         this.finalized = BeaconHeader.read(bootstrap.field("header"), chain);
-        require(finalized.root().equals(checkpoint), "another block than the checkpoint");
+        require(finalized.root().equals(checkpoint), "a block other than the checkpoint");
         requireBegun(finalized.slot(), currentSlot);
         SyncCommittee committee = new SyncCommittee(bootstrap.field("current_sync_committee"), chain.seats());
         bootstrap

@@ -11,8 +11,8 @@ final class SyncException extends Exception {
     static final String SERVER = "The consensus client (--consensus)";
     /** Consensus clients need not serve a bootstrap for a finalized block that is not a checkpoint. */
     static final String CHECKPOINT_ADVICE =
-            " Take a finalized checkpoint root of the last two weeks, as " + BeaconApi.FINALITY_CHECKPOINTS
-                    + " gives it, from a source that you trust, and give it as --checkpoint 0xROOT.";
+            " Get a finalized checkpoint root under two weeks old (see " + BeaconApi.FINALITY_CHECKPOINTS
+                    + ") from a source that you trust, and pass it as --checkpoint 0xROOT.";
 
     private final Kind kind;
 
@@ -37,15 +37,15 @@ final class SyncException extends Exception {
     static SyncException invalid(String what) {
         return new SyncException(
                 Kind.INVALID_UPDATE,
-                SERVER + " has sent a message with " + what + ". It follows another chain or fork schedule, or it"
-                        + " lies. Use another one; if all fail alike, upgrade Morphogen.");
+                SERVER + " has sent a message with " + what + ". It follows another chain or fork schedule, or is lying."
+                        + " Use another one; if they all fail this way, upgrade Morphogen.");
     }
 
     static SyncException unknownFork(String name) {
         return new SyncException(
                 Kind.UNKNOWN_FORK,
                 "The light client does not know the fork " + PrintableText.of(name)
-                        + ". Upgrade Morphogen, or name an execution client of your own with --headers instead of"
+                        + ". Upgrade Morphogen, or use your own execution client with --headers instead of"
                         + " --consensus.");
     }
 

@@ -42,7 +42,7 @@ public final class Address implements LookupKey {
                     + (hex.length() == 2 + 2 * LENGTH ? "" : " instead of 42")
                     + (digits.chars().allMatch(HexFormat::isHexDigit)
                             ? "."
-                            : ", and a character that is no hex digit."));
+                            : ", and a non-hex character."));
         }
         return new Address(HexFormat.of().parseHex(matcher.group(1)));
     }

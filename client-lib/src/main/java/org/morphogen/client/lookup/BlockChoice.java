@@ -47,7 +47,7 @@ public sealed interface BlockChoice {
         if (text.matches("(?:0x)?[0-9a-fA-F]{64}")) {
             return new OfHash(Bytes32.parse(text));
         }
-        throw unreadable("Give the number of the block, or its hash of 64 hex digits");
+        throw unreadable("Specify a block number, or a block hash of 64 hex digits");
     }
 
     private static MorphogenException unreadable(String what) {

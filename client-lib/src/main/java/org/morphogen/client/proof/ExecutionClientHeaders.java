@@ -59,7 +59,7 @@ public final class ExecutionClientHeaders implements HeaderSource, AutoCloseable
             URI url, Duration timeout, Supplier<HttpTransport> transport, Duration requestTimeout) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "An execution client must be named by a URL such as http://127.0.0.1:8545.");
+                    "An execution client needs a URL such as http://127.0.0.1:8545.");
         }
         this.url = EthereumNodeUrl.of(url);
         this.http = new EthereumNodeHttp(this.url, requestTimeout, EthereumNodeHttp.Encoding.GZIP, transport.get());
@@ -78,14 +78,14 @@ public final class ExecutionClientHeaders implements HeaderSource, AutoCloseable
             return block.filter(found -> found.hash().equals(hash)).map(BlockInfo::stateRoot);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw FailureReason.UNAVAILABLE.because("Interrupted while the execution client was asked for a header.");
+            throw FailureReason.UNAVAILABLE.because("Interrupted while asking the execution client for a header.");
         }
     }
 
     private Optional<BlockInfo> ask(long number) throws InterruptedException {
         if (!asking.tryLock(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
             throw FailureReason.UNAVAILABLE.because(
-                    "The execution client does not answer for headers. Check that it runs and can be reached.");
+                    "The execution client does not answer header requests. Check that it is running and reachable.");
         }
         try {
             JsonNode header = headerOf(number);
@@ -137,7 +137,7 @@ public final class ExecutionClientHeaders implements HeaderSource, AutoCloseable
     private static BlockInfo block(long number, JsonNode header) {
         try {
             if (Long.decode(header.path("number").asText()) != number) {
-                throw new IllegalArgumentException("the header is of another block");
+                throw new IllegalArgumentException("the header is for a different block");
             }
             return new BlockInfo(
                     number,

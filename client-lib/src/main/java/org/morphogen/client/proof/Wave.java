@@ -41,14 +41,14 @@ public record Wave(
         Set<Address> accounts = leaves.stream().map(AccountSlots::account).collect(Collectors.toSet());
         if (accounts.size() < leaves.size() || !accounts.containsAll(codes)) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "leaves: must have each account once, those of the codes included.");
+                    "leaves: must list each account once, including those read for code.");
         }
         if (shape.accounts() == 0 && !known.keySet().containsAll(accounts)) {
-            throw FailureReason.REQUEST_INVALID.because("known: must have each account, if the shape has slots alone.");
+            throw FailureReason.REQUEST_INVALID.because("known: must list each account if the shape has only slots.");
         }
         if (Sets.difference(accounts, known.keySet()).size() > shape.accounts()
                 || leaves.stream().mapToInt(one -> one.slots().size()).sum() > shape.slots()) {
-            throw FailureReason.REQUEST_INVALID.because("leaves: are more than the shape has places.");
+            throw FailureReason.REQUEST_INVALID.because("leaves: too many for the shape.");
         }
     }
 

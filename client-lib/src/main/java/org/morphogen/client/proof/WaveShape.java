@@ -14,7 +14,7 @@ public record WaveShape(int accounts, int slots, int codes) {
         int minAccounts = slots > 0 && codes == 0 ? 0 : 1;
         if (accounts < minAccounts || accounts > 128 || slots < 0 || slots > 256 || codes < 0 || codes > 16) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes; or slots alone.");
+                    "shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes; or only slots.");
         }
     }
 }

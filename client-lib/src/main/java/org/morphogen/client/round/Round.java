@@ -106,7 +106,7 @@ public final class Round {
         long missing = keys.stream().filter(key -> !found.containsKey(key)).count();
         if (missing > 0) {
             throw FailureReason.PARTY_MISBEHAVES.because(
-                    missing + " keys are not in the round although they must be: a party hides them, or is damaged.");
+                    missing + " required keys are missing from the round: a party is hiding them or is faulty.");
         }
         return found;
     }

@@ -27,7 +27,7 @@ public record BalanceMapping(long slot, Language language, int bits) {
 
     public BalanceMapping {
         if (slot < 0) {
-            throw new IllegalArgumentException("slot: is negative");
+            throw new IllegalArgumentException("slot: must not be negative");
         }
         if (bits < 1 || bits > WORD_BITS) {
             throw new IllegalArgumentException("bits: must be from 1 to " + WORD_BITS);

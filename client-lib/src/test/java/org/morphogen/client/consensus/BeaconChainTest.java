@@ -57,13 +57,14 @@ class BeaconChainTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "gloas_fork_epoch: 1 | no key is one of a config.yaml",
+                "gloas_fork_epoch: 1 | it has no config.yaml key",
                 "GLOAS_FORK_EPOCH=505601 | no lines of the form KEY: VALUE",
                 "GLOAS_FORK_EPOCH: 505,601 | GLOAS_FORK_EPOCH must be a whole number",
                 "GLOAS_FORK_EPOCH: 5 | GLOAS_FORK_EPOCH needs all earlier forks",
                 "GLOAS_FORK_VERSION: 7 | GLOAS_FORK_VERSION must be 0x and 8 hex digits",
                 "GLOAS_FORK_EPOCH: 505601;GLOAS_FORK_EPOCH: 505602 | Duplicate field 'GLOAS_FORK_EPOCH'",
-                "GENESIS_VALIDATORS_ROOT: 0x1111111111111111111111111111111111111111111111111111111111111111 | and GENESIS_TIME. Add them"
+                "GENESIS_VALIDATORS_ROOT: 0x1111111111111111111111111111111111111111111111111111111111111111 |"
+                        + " and GENESIS_TIME. Copy them"
             })
     void aMistakeIsNamed(String lines, String message) {
         assertThatThrownBy(() -> load(lines.replace(';', '\n'))).hasMessageContainingAll("config.yaml", message);

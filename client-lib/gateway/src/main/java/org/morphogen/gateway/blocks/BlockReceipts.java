@@ -40,7 +40,7 @@ public final class BlockReceipts {
                 sent.valueStream().map(RECEIPT::encode).toList(),
                 blobPrices.of(block.header(), statedPrices(block, sent)));
         if (!sent.isArray()) {
-            throw new IllegalArgumentException("it has not one receipt for each transaction");
+            throw new IllegalArgumentException("the receipt and transaction counts differ");
         }
     }
 
@@ -72,7 +72,7 @@ public final class BlockReceipts {
 
     private BlockReceipts(VerifiedBlock block, List<byte[]> receipts, Optional<BigInteger> blobPrice) {
         if (receipts.size() != block.transactions().size()) {
-            throw new IllegalArgumentException("it has not one receipt for each transaction");
+            throw new IllegalArgumentException("the receipt and transaction counts differ");
         }
         VerifiedBlock.requireRoot(
                 HeaderJson.of(block.header()),

@@ -65,7 +65,7 @@ public final class Fees {
         Optional<BigInteger> price = blobPrices.after(latest).filter(_ -> blocks.areFromParties());
         if (price.isEmpty() && upstream.isEmpty()) {
             throw RpcError.failed(
-                    "The price of blobs is unknown: the parties do not state a blob schedule that fits this"
+                    "The blob base fee is unknown: the parties do not state a blob schedule that fits this"
                             + " chain. Check --chain-id, upgrade Morphogen, or add --upstream URL.");
         }
         return price.isPresent() ? price : Optional.of(upstream().blobPrice(latest));

@@ -137,7 +137,7 @@ public final class HeaderChain {
             header.ifPresent(this::add);
         }
         if (header.isPresent() && !header.get().block().equals(block)) {
-            throw RpcError.failed("Both parties state another state root or number for block " + block.number()
+            throw RpcError.failed("Both parties report a different state root or number for block " + block.number()
                     + " than its header. Trust neither, and inform both operators.");
         }
         return header;
@@ -222,8 +222,9 @@ public final class HeaderChain {
     public static RpcError notCachedError(String what) {
         return RpcError.failed(
                 what
-                        + " With --cover, no block is fetched for a request: the cached ones are those since shortly before the"
-                        + " start, and the last 128 at most. A gateway without --cover has more, and shows the parties when you ask.");
+                        + " With --cover, blocks are not fetched on demand: the cache has at most the last 128,"
+                        + " from shortly before startup."
+                        + " A gateway without --cover has more, but shows the parties when you ask.");
     }
 
     private BlockHeader fetch(Link link) throws InterruptedException {

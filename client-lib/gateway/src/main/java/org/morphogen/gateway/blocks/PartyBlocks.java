@@ -205,7 +205,7 @@ public final class PartyBlocks {
         List<BlockReceipts> found = new ArrayList<>();
         for (BlockHeader header : headers) {
             SharedFetches.await(endOfAttempt(header));
-            found.add(cached(header).orElseThrow(() -> notSent(header, "They are asked again in the background.")));
+            found.add(cached(header).orElseThrow(() -> notSent(header, "Retrying in the background.")));
         }
         return found;
     }
@@ -318,14 +318,14 @@ public final class PartyBlocks {
         return headers.stream()
                 .filter(header -> wanted.contains(header.block().number()))
                 .map(header -> Optional.ofNullable(found.get(header.block().hash()))
-                        .orElseThrow(() -> notSent(header, "Ask again.")))
+                        .orElseThrow(() -> notSent(header, "Try again.")))
                 .toList();
     }
 
     private RpcError notSent(BlockHeader header, String advice) {
         return RpcError.overdue(
-                "Neither party has sent block " + header.block().number() + " with receipts that fit its header"
+                "Neither party has sent block " + header.block().number() + " with receipts that match its header"
                         + (upstream.isPresent() ? ", nor has --upstream. " : ". ") + advice
-                        + " If it lasts, inform both operators; if the chain has had a fork, upgrade Morphogen.");
+                        + " If it persists, inform both operators; if the chain has forked, upgrade Morphogen.");
     }
 }

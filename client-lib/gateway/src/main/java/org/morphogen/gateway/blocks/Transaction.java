@@ -72,7 +72,7 @@ public final class Transaction {
 
     private static Struct shapeOf(int type) {
         if (type < 0 || type >= TYPES.size()) {
-            throw new IllegalArgumentException("a transaction has a type that this release does not know");
+            throw new IllegalArgumentException("a transaction has an unsupported type");
         }
         return TYPES.get(type);
     }

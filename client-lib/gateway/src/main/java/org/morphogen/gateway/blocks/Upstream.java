@@ -184,7 +184,7 @@ public final class Upstream {
 
     /** Returns the error for a request that has timed out waiting for the upstream's rate limit. */
     static RpcError rateLimitTimeout() {
-        return UpstreamFailure.RATE_LIMIT.error("It refuses calls as too many.");
+        return UpstreamFailure.RATE_LIMIT.error("It is throttling calls.");
     }
 
     /** Fetches a header by number. It may not be canonical: the caller must compare its hash with a trusted one. */
@@ -252,7 +252,7 @@ public final class Upstream {
     private static BlockHeader verified(Bytes32 hash, JsonNode sent) {
         return HeaderJson.parse(sent)
                 .filter(header -> header.block().hash().equals(hash))
-                .orElseThrow(() -> unusable("a header", "it has another hash than was asked for"));
+                .orElseThrow(() -> unusable("a header", "its hash is not the requested one"));
     }
 
     VerifiedBlock block(BlockHeader header) throws InterruptedException {
@@ -331,7 +331,7 @@ public final class Upstream {
 
     private static RpcError unusable(String what, String why) {
         return RpcError.failed("--upstream sent " + what + " in a form that cannot be verified: " + why
-                + ". Name another one; if the chain has had a fork, upgrade Morphogen.");
+                + ". Use another one; if the chain has forked, upgrade Morphogen.");
     }
 
     /** Runs {@code fetch} for all blocks concurrently. A failure is thrown only after every fetch has finished. */

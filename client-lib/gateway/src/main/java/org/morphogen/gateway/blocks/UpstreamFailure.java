@@ -10,17 +10,17 @@ import org.morphogen.gateway.rpc.RpcError;
  * is matched too.
  */
 public enum UpstreamFailure {
-    RATE_LIMIT("Its rate limit holds the request up. Ask again: what has been fetched is kept."),
-    QUOTA("Its quota is spent. Wait until that is renewed, raise it, or name another upstream."),
-    PRUNED("It has pruned that part of the history. Name one that keeps it."),
-    UNKNOWN_METHOD("It does not offer that method. Name one that does."),
-    UNAUTHORIZED("It refuses the authorization. Check the key or the password in its URL."),
+    RATE_LIMIT("Its rate limit was reached. Try again: fetched data is kept."),
+    QUOTA("Its quota is used up. Wait for it to reset, raise it, or use another upstream."),
+    PRUNED("It has pruned that part of the history. Use one that keeps it."),
+    UNKNOWN_METHOD("It does not support that method. Use one that does."),
+    UNAUTHORIZED("It rejected the credentials. Check the key or password in its URL."),
     TOO_LARGE("The reply is too large. If memory is the limit, raise -Xmx in MORPHOGEN_JAVA_OPTS."),
-    TOO_MANY_BLOCKS("It searches too few blocks at a time. Name another one."),
+    TOO_MANY_BLOCKS("It searches too few blocks at a time. Use another one."),
     BEHIND("Check that it is in sync, and on the same chain."),
-    TIMEOUT("It is too slow, or cannot be reached. Ask later, or name another one."),
-    UNREACHABLE("Check that it runs and can be reached."),
-    OTHER("Ask again, or name another one.");
+    TIMEOUT("It is too slow, or cannot be reached. Try later, or use another one."),
+    UNREACHABLE("Check that it is running and reachable."),
+    OTHER("Try again, or use another one.");
 
     /** Key in {@link MorphogenException#facts}: the HTTP status of the failed response. */
     public static final String STATUS = "status";

@@ -107,7 +107,7 @@ record UpstreamFees(Upstream upstream) {
         try {
             return Hex.number(sent);
         } catch (IllegalArgumentException e) {
-            throw RpcError.failed("--upstream sent fees that cannot be read. Ask again, or name another one.");
+            throw RpcError.failed("--upstream sent malformed fees. Try again, or use another one.");
         }
     }
 

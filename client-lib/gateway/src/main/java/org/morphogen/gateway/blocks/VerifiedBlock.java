@@ -47,7 +47,7 @@ public final class VerifiedBlock {
     /** Verifies an RLP-encoded block against the header; throws IllegalArgumentException or RlpException if invalid. */
     static VerifiedBlock ofRlp(BlockHeader header, RlpReader items) {
         if (!Arrays.equals(items.item(), header.rlp())) {
-            throw new IllegalArgumentException("it has another header");
+            throw new IllegalArgumentException("its header does not match");
         }
         List<byte[]> raw = new ArrayList<>();
         for (RlpReader listed = items.list(); listed.hasNext() && raw.size() < MAX_ITEMS; ) {
@@ -77,13 +77,13 @@ public final class VerifiedBlock {
                 .filter(_ -> fields.has("withdrawalsRoot"));
         withdrawals.ifPresent(_ -> requireRoot(fields, "withdrawals", encodedWithdrawals));
         if (!Hex.hash(fields.path("sha3Uncles")).equals(Keccak256.of(Rlp.list()))) {
-            throw new IllegalArgumentException("blocks with uncles are not read");
+            throw new IllegalArgumentException("blocks with uncles are not supported");
         }
     }
 
     static void requireRoot(JsonNode header, String list, List<byte[]> values) {
         if (!ListTrie.root(values).equals(Hex.hash(header.path(list + "Root")))) {
-            throw new IllegalArgumentException("its " + list + " do not have the root that the header states");
+            throw new IllegalArgumentException("its " + list + " do not match the root in the header");
         }
     }
 

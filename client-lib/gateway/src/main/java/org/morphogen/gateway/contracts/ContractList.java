@@ -57,7 +57,7 @@ public record ContractList(List<Address> addresses) {
         files.forEach(file -> all.addAll(file.apply(chainId)));
         if (all.size() > MAX_CONTRACTS) {
             throw FailureReason.SETTINGS_INVALID.because(FLAG + ": the lists have " + all.size()
-                    + " contracts together, and at most " + MAX_CONTRACTS + " are read. Leave a list out.");
+                    + " contracts in total, but at most " + MAX_CONTRACTS + " are allowed. Remove a list.");
         }
         if (hasDefault && chainId == MAINNET) {
             all.addAll(MainnetContracts.addresses());

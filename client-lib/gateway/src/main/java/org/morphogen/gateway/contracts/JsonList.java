@@ -61,10 +61,11 @@ final class JsonList {
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .readTree(text);
         } catch (StreamConstraintsException e) {
-            throw entries.refusal("has more JSON, or deeper, than is read. Keep only the addresses.");
+            throw entries.refusal("is too large or too deeply nested. Keep only the addresses.");
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
-            String why = "is not valid JSON. If it is cut off, download it again; comments and last commas must go.";
+            String why = "is not valid JSON. If it is truncated, download it again; remove comments and"
+                    + " trailing commas.";
             throw at == null ? entries.refusal(why) : entries.refusal("line " + at.getLineNr(), why);
         }
     }
@@ -80,7 +81,7 @@ final class JsonList {
         }
         if (namesOf(tokens).stream().noneMatch(ListEntries::isAddress)) {
             throw entries.refusal(
-                    "is no Token List, since it has no array 'tokens'. If it is a server's error, download"
+                    "is not a Token List, since it has no array 'tokens'. If it is an error response, download"
                             + " the list again.");
         }
         return tokens.propertyStream().map(JsonList::tokenOf).toList();

@@ -74,7 +74,7 @@ final class ListEntries {
         // If the chain is not a number, an Ethereum address might be meant for this chain. Any other address belongs to
         // a non-EVM chain, and is skipped.
         if (chain.isPresent() && !isChainId(chain.get()) && isAddress(address)) {
-            throw refusal(place, "its chain is not a number. Give the chain id, such as 1 for mainnet.");
+            throw refusal(place, "its chain is not a number. Use the chain id, such as 1 for mainnet.");
         }
         if (chain.isPresent() && !enterChain(chain.get())) {
             return;
@@ -93,8 +93,8 @@ final class ListEntries {
         if (addresses.size() > ContractList.MAX_CONTRACTS) {
             throw refusal(
                     place,
-                    "is beyond the " + ContractList.MAX_CONTRACTS
-                            + " contracts that are read. Take a shorter list that many others use.");
+                    "exceeds the limit of " + ContractList.MAX_CONTRACTS
+                            + " contracts. Choose a shorter list that many others use.");
         }
     }
 
@@ -115,8 +115,8 @@ final class ListEntries {
         if (addresses.isEmpty() && !(hasOtherChains && chainId == UNKNOWN_CHAIN)) {
             throw refusal(
                     hasOtherChains
-                            ? "has no contract of chain " + chainId + ". Check the chain id, or take this chain's list."
-                            : "lists no contract. To go without a list, say 'none'.");
+                            ? "has no contract on chain " + chainId + ". Check the chain id, or use this chain's list."
+                            : "lists no contract. To run without a list, use 'none'.");
         }
         return List.copyOf(addresses);
     }

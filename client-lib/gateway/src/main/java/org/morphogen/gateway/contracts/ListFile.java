@@ -24,11 +24,11 @@ final class ListFile {
         // The error does not echo the URL, which may hold an API key.
         if (TextList.isUrl(name)) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    ContractList.FLAG + ": takes a file, not a URL. Download the list, and name the file.");
+                    ContractList.FLAG + ": takes a file, not a URL. Download the list, and pass its path.");
         }
         if (name.isBlank()) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    ContractList.FLAG + ": is empty. Name a file, 'default' or 'none'.");
+                    ContractList.FLAG + ": is empty. Specify a file, 'default' or 'none'.");
         }
         try (InputStream in = open(Path.of(name), entries)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
@@ -40,9 +40,9 @@ final class ListFile {
         } catch (BadText e) {
             throw entries.refusal("is a workbook or an archive. Save it as CSV, or unpack it.");
         } catch (NoSuchFileException | InvalidPathException e) {
-            throw entries.refusal("there is no such file. Name a file that lists addresses, 'default' or 'none'.");
+            throw entries.refusal("there is no such file. Specify a file that lists addresses, 'default' or 'none'.");
         } catch (AccessDeniedException e) {
-            throw entries.refusal("this user may not read it. Change its permissions.");
+            throw entries.refusal("permission denied. Make it readable by this user.");
         } catch (IOException e) {
             throw entries.refusal("cannot be read: " + e.getMessage() + ".").causedBy(e);
         }
@@ -50,7 +50,7 @@ final class ListFile {
 
     private static InputStream open(Path file, ListEntries entries) throws IOException {
         if (Files.isDirectory(file)) {
-            throw entries.refusal("is a folder. Name each list in it with a flag of its own.");
+            throw entries.refusal("is a folder. Repeat the flag for each list in it.");
         }
         return Files.newInputStream(file);
     }

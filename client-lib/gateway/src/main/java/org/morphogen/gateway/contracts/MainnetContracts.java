@@ -28,7 +28,7 @@ final class MainnetContracts {
                     .toList();
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
-                    .because("This program's own list of public contracts cannot be read.")
+                    .because("The built-in list of public contracts cannot be read.")
                     .causedBy(e);
         }
     }

@@ -70,7 +70,7 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
                 }
             }
         } catch (BadText e) {
-            throw entries.refusal(placeOfRow(table), "has a quote that is not closed. Close or remove it.");
+            throw entries.refusal(placeOfRow(table), "has an unclosed quote. Close or remove it.");
         }
     }
 
@@ -86,7 +86,7 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
         if (cells.size() <= lastRead || !cells.stream().skip(width()).allMatch(String::isEmpty)) {
             throw entries.refusal(
                     place,
-                    "has " + cells.size() + " cells, and the header has " + width()
+                    "has " + cells.size() + " cells, but the header has " + width()
                             + ". Complete it, or quote the cell that has a separator.");
         }
     }

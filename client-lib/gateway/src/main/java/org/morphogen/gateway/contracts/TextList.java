@@ -37,17 +37,17 @@ final class TextList {
 
     private static void readLine(String place, String line, ListEntries entries) {
         if (isUrl(line)) {
-            throw entries.refusal(place, "is a URL. Download the list, and give that.");
+            throw entries.refusal(place, "is a URL. Download the list, and pass that.");
         }
         if (JsonList.begins(line) || line.startsWith("```json")) {
             throw entries.refusal(
-                    place, "belongs to JSON, which must stand alone. Remove comments and code fences around it.");
+                    place, "looks like JSON mixed with other text. Remove comments and code fences around it.");
         }
         WORD.matcher(COMMENT.matcher(line).replaceFirst("")).results().forEach(word -> {
             if (!ListEntries.isAddress(word.group())) {
                 throw entries.refusal(
                         place,
-                        "has something that is no address of 0x and 40 hex digits. Put # before a comment; a table"
+                        "has an invalid address (expected 0x and 40 hex digits). Put # before a comment; a table"
                                 + " needs a header with the column 'address'.");
             }
             entries.add(place, word.group(), Optional.empty());

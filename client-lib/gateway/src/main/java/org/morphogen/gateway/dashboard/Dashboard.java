@@ -46,7 +46,7 @@ public record Dashboard(GatewayStatus status, Supplier<URI> url, WalletCalls cal
         Html failure = outcome(() -> {
             Bytes32 parsed = Parameters.hash("hash", TextNode.valueOf(hash));
             Optional<String> notice = status.pending().flatMap(pending -> pending.forget(parsed));
-            return failure("That transaction is not pending any more.").onlyIf(notice.isEmpty());
+            return failure("That transaction is no longer pending.").onlyIf(notice.isEmpty());
         });
         return render(true, Html.NONE, failure);
     }

@@ -39,7 +39,7 @@ final class HoldingsSection {
                 .filter(one -> one.units().isPresent())
                 .count();
         return holdings.tokenCount() == 0
-                ? "has this ether. For tokens, list them with --public-contracts, and leave out --no-evm."
+                ? "has this ether. For tokens, list them with --public-contracts, and remove --no-evm."
                 : "holds " + Figures.number(held) + " of " + Figures.count(holdings.tokenCount(), "listed token")
                         + ". Each token chooses its own symbol.";
     }

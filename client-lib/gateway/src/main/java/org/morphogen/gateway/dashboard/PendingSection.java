@@ -10,7 +10,8 @@ import org.morphogen.gateway.history.PendingTransactions;
 /** The dashboard's list of pending transactions, with what the user must know of dropped and forgotten ones. */
 final class PendingSection {
     static final Html LOCKED = section(
-            quiet("They name your accounts, so they are shown only at the dashboard’s secret URL. The gateway prints it"
+            quiet("They reveal your accounts, so they are shown only at the dashboard’s secret URL. The gateway"
+                    + " prints it"
                     + " at each start."),
             Html.NONE);
 

@@ -11,7 +11,7 @@ final class SettingsSection {
                 <section id="observers" data-live>
                 <h2>Who sees what, with these settings</h2>
                 <table>
-                <thead><tr><th>Who</th><th>Sees</th><th>Does not see</th><th>To show less</th></tr></thead>
+                <thead><tr><th>Who</th><th>Sees</th><th>Does not see</th><th>To reveal less</th></tr></thead>
                 <tbody>{}</tbody>
                 </table>
                 </section>
@@ -37,7 +37,7 @@ final class SettingsSection {
                 observer.name(),
                 cell("Sees", observer.sees()),
                 cell("Does not see", observer.hidden()),
-                cell("To show less", observer.remedies()));
+                cell("To reveal less", observer.remedies()));
     }
 
     private static Html cell(String label, List<String> items) {

@@ -6,7 +6,7 @@ import java.util.List;
 /** The dashboard's first screen: ready or why not, the RPC URL, the chain, the parties, the wallet and data used. */
 final class StatusSection {
     private static final Html RESUME =
-            Html.of("<form method=\"post\" data-target=\"state\"><button>Go on now</button></form>");
+            Html.of("<form method=\"post\" data-target=\"state\"><button>Resume now</button></form>");
 
     private StatusSection() {}
 

@@ -79,7 +79,8 @@ public final class OwnFiles {
         int owner = (Integer) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
         if (owner != ROOT && owner != user()) {
             throw FailureReason.SETTINGS_INVALID.because(path
-                    + " belongs to another user, who could change what runs. Name a folder of your own with --folder.");
+                    + " belongs to another user, who could change what runs. Choose a folder that you own with"
+                    + " --folder.");
         }
     }
 
@@ -99,7 +100,8 @@ public final class OwnFiles {
         if (file.permissions().contains(PosixFilePermission.OTHERS_WRITE)
                 || (file.permissions().contains(PosixFilePermission.GROUP_WRITE) && !hasPrivateGroup)) {
             throw FailureReason.SETTINGS_INVALID.because("Other users can write to " + path
-                    + ", and so change what runs. Name a folder of your own with --folder; or, if this one is yours and"
+                    + ", and so change what runs. Choose a folder that you own with --folder; or, if this one"
+                    + " is yours and"
                     + " nobody has changed it, run chmod -R go-w on it.");
         }
     }

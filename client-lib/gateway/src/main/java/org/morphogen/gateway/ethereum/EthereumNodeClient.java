@@ -81,7 +81,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     EthereumNodeClient(URI url, ExecutionClientProxy proxy, Duration timeout) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "An execution client must be named by a URL such as http://127.0.0.1:8545.");
+                    "An execution client needs a URL such as http://127.0.0.1:8545.");
         }
         this.url = EthereumNodeUrl.of(url);
         this.secrets = new UrlSecrets(url);
@@ -186,7 +186,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
             }
             return reply;
         } catch (StreamConstraintsException _) {
-            throw tooLarge(method, "the reply is nested too deeply, or has too many values or too long a one");
+            throw tooLarge(method, "the reply is nested too deeply, or has too many values or an oversized value");
         } catch (JacksonException _) {
             throw refusal(method, status, JSON.missingNode());
         }

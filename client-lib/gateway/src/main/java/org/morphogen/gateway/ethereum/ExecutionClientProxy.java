@@ -59,8 +59,8 @@ public record ExecutionClientProxy(Optional<SocksProxy> proxy, Set<Endpoint> exc
                     .map(node -> endpointOf(node).toString())
                     .distinct()
                     .collect(Collectors.joining(", "));
-            throw FailureReason.SETTINGS_INVALID.because("--proxy-except: a value matches no URL of this command"
-                    + (known.isEmpty() ? "" : "; these would: " + known)
+            throw FailureReason.SETTINGS_INVALID.because("--proxy-except: a value matches none of the configured URLs"
+                    + (known.isEmpty() ? "" : "; valid values: " + known)
                     + ". Parties are always called through the proxy.");
         }
         return named;
@@ -76,8 +76,8 @@ public record ExecutionClientProxy(Optional<SocksProxy> proxy, Set<Endpoint> exc
         route.requireReaches(endpoint);
         if (route.proxy().isPresent() && !isHttps(node) && !endpoint.isOnion() && !endpoint.isLoopback()) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    endpoint + ": use https://, since an exit relay of Tor can read and"
-                            + " forge plain text. If the node is your own, name it in --proxy-except.");
+                    endpoint + ": use https://, since a Tor exit relay can read and"
+                            + " forge plain text. If the server is your own, add it to --proxy-except.");
         }
         return route;
     }

@@ -111,7 +111,7 @@ final class ReplyMemory implements AutoCloseable {
                 LARGE_REPLY_PERMIT.acquire();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new InterruptedIOException("nobody waits for the reply");
+                throw new InterruptedIOException("the request was abandoned");
             }
             keepPermit();
         }
@@ -120,7 +120,7 @@ final class ReplyMemory implements AutoCloseable {
     private synchronized void keepPermit() throws InterruptedIOException {
         if (isClosed) {
             LARGE_REPLY_PERMIT.release();
-            throw new InterruptedIOException("nobody waits for the reply");
+            throw new InterruptedIOException("the request was abandoned");
         }
         hasPermit = true;
     }

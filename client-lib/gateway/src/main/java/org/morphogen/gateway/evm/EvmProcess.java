@@ -39,7 +39,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
         this.script = NodeJsScript.start("The EVM", () -> {
             Path file = bundle.get();
             if (Files.notExists(file)) {
-                throw FailureReason.UNAVAILABLE.because("Its file " + file + " is missing. Install Morphogen again.");
+                throw FailureReason.UNAVAILABLE.because("Its file " + file + " is missing. Reinstall Morphogen.");
             }
             return new NodeJsScript.Launch(file, List.of(HEAP_LIMIT), settings);
         });

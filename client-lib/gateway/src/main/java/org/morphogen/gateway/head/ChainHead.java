@@ -296,7 +296,7 @@ public final class ChainHead {
                 throw RpcError.failed(String.join(" ", problems().values()));
             }
             if (cover.isPresent() && head.isEmpty() && System.nanoTime() >= end) {
-                throw RpcError.failed(live.failure().orElse("A party has dropped the latest block. Ask again."));
+                throw RpcError.failed(live.failure().orElse("A party has dropped the latest block. Try again."));
             }
             wait(STEP.toMillis());
         }

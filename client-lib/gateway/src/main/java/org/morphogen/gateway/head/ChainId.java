@@ -106,7 +106,8 @@ public final class ChainId {
     public Optional<String> warning() {
         boolean isAssumed = given.isEmpty() && taken.isEmpty() && agreed().isEmpty();
         return contradiction()
-                .or(() -> Optional.of("Not both parties state a chain id, so 1 (mainnet) is assumed. Set --chain-id.")
+                .or(() -> Optional.of("At least one party states no chain id, so 1 (mainnet) is assumed. Set"
+                        + " --chain-id.")
                         .filter(_ -> isAssumed))
                 .or(() -> Optional.of(UNKNOWN_RULES).filter(_ -> parties.isPastAmsterdam()));
     }

@@ -56,7 +56,7 @@ public final class FirstCause {
         return isUnanswered(failure)
                         && failure.explain().endsWith(failure.reason().advice())
                 ? failure.advising(
-                        "Check this machine's network connection, the party's name, and that the party runs.")
+                        "Check this machine's network connection, the party's name, and that the party is running.")
                 : failure;
     }
 

@@ -25,7 +25,7 @@ record Freshness(HeaderTrust trust, Duration maxAge) {
         if (behind > MAX_LAG) {
             return Optional.of(
                     "The latest block, " + number + ", is " + behind + " blocks behind the source of headers:"
-                            + " a party lags, or answers too slowly. If that lasts, inform both operators.");
+                            + " a party lags, or answers too slowly. If it persists, inform both operators.");
         }
         if (maxAge.isZero()) {
             return Optional.empty();
@@ -33,13 +33,13 @@ record Freshness(HeaderTrust trust, Duration maxAge) {
         if (head.time().isEmpty()) {
             return Optional.of(
                     "The age of block " + number + " is unknown: the parties do not serve its header, and the"
-                            + " source of headers does not tell its time. Add --upstream URL.");
+                            + " source of headers gives no timestamp. Add --upstream URL.");
         }
         return head.time()
                 .filter(time -> time.isBefore(now.minus(maxAge)))
-                .map(time -> "The latest block, " + number + ", is of " + time.truncatedTo(ChronoUnit.SECONDS)
+                .map(time -> "The latest block, " + number + ", is dated " + time.truncatedTo(ChronoUnit.SECONDS)
                         + ", more than " + maxAge.toSeconds() + " s ago by this machine's clock, which says "
                         + now.truncatedTo(ChronoUnit.SECONDS) + ". If that is wrong, correct the clock. Otherwise the"
-                        + " chain, a party or the source of headers stands still.");
+                        + " chain, a party or the source of headers has stalled.");
     }
 }

@@ -30,8 +30,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         private static final long serialVersionUID = 1;
 
         Conflict(TrustedSource source, long number) {
-            super("Both parties have another block " + number + " than " + source.name()
-                    + ". After a reorg this passes; if it lasts, they follow another chain or lie.");
+            super("Both parties have a different block " + number + " than " + source.name()
+                    + ". This is normal after a reorg; if it persists, they follow another chain or lie.");
         }
 
         Conflict(String message) {

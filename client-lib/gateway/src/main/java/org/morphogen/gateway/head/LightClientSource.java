@@ -90,7 +90,8 @@ public final class LightClientSource implements TrustedSource {
             }
         }
         throw RpcError.failed(client.problem()
-                .orElse("The parties have none of the blocks that " + name() + " has verified. If that lasts, they lag,"
+                .orElse("The parties have none of the blocks that " + name() + " has verified. If it persists,"
+                        + " they lag,"
                         + " serve no headers, follow another chain or lie: inform both operators."));
     }
 

@@ -103,7 +103,8 @@ public record NamedBlocks(
             return Optional.of(number.getAsLong());
         }
         Upstream node = upstream.orElseThrow(() -> RpcError.failed(
-                "Not both parties tell which block is " + tag + ". Start the gateway with --upstream URL."));
+                "At least one party does not report which block is " + tag + ". Start the gateway with"
+                        + " --upstream URL."));
         return TrustedSource.read(tag.toString(), node.call("eth_getBlockByNumber", tag.toString(), false))
                 .map(block -> block.info().number());
     }

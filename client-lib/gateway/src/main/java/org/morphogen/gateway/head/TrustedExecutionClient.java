@@ -29,7 +29,7 @@ public record TrustedExecutionClient(Upstream.Node node) implements TrustedSourc
         try {
             return node.call(method, block, false);
         } catch (MorphogenException e) {
-            throw RpcError.failed("--headers: " + e.getMessage() + " Check that it runs and can be reached.");
+            throw RpcError.failed("--headers: " + e.getMessage() + " Check that it is running and reachable.");
         }
     }
 }

@@ -71,7 +71,7 @@ public interface TrustedSource {
                     Hex.hash(block.path("hash")),
                     Hex.hash(block.path("stateRoot")));
             if (name.startsWith("0x") && !name.equals(Hex.of(found.number()))) {
-                throw new IllegalArgumentException("the header is of another block");
+                throw new IllegalArgumentException("the header is for a different block");
             }
             Optional<Instant> time = Optional.of(block.path("timestamp"))
                     .filter(JsonNode::isTextual)

@@ -163,7 +163,7 @@ public record BlockQueries(
         return switch (name) {
             case BlockName.Tag tag -> names.number(tag, latest);
             case BlockName.OfNumber(long number) -> number;
-            case BlockName.OfHash _ -> throw RpcError.parameters("This block must be named by a number or a tag.");
+            case BlockName.OfHash _ -> throw RpcError.parameters("This block must be specified by number or tag.");
         };
     }
 

@@ -90,7 +90,7 @@ public final class Filter {
     /** Creates a filter for matching logs in blocks after the current latest one. */
     public static Filter ofLogs(History history, LogFilter logs) throws InterruptedException {
         if (logs.block().isPresent()) {
-            throw RpcError.parameters("A filter of new logs cannot name a block's hash.");
+            throw RpcError.parameters("A filter for new logs cannot specify a block hash.");
         }
         NamedBlocks names = history.blocks().names();
         BlockInfo start = names.head().latest();
@@ -122,7 +122,7 @@ public final class Filter {
             if (!canResumeAfter.test(latest, delivered.getLast().block().number())) {
                 delivered = List.of(new Delivered(latest, List::of));
                 throw RpcError.failed(
-                        "filter not found: it has missed more blocks than can be had without --upstream.");
+                        "filter not found: it has missed more blocks than are available without --upstream.");
             }
             return changes(latest);
         } finally {

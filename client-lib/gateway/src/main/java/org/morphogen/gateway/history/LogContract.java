@@ -21,7 +21,7 @@ public record LogContract(String address, long firstBlock) {
                 texts.stream().map(LogContract::parse).distinct().toList();
         if (all.stream().map(LogContract::address).distinct().count() < all.size()) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "--public-logs: an address is named with two different blocks.");
+                    "--public-logs: an address is listed with two different blocks.");
         }
         return all;
     }

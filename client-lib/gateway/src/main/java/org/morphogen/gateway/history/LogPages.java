@@ -74,7 +74,7 @@ final class LogPages {
                     }
                     throw UpstreamFailure.PRUNED.caused(e)
                             ? RpcError.failed(e.text() + " If the contract was deployed after block " + page.first()
-                                    + ", say when: --public-logs ADDRESS@BLOCK.")
+                                    + ", add its block: --public-logs ADDRESS@BLOCK.")
                             : e;
                 }
                 if (UpstreamFailure.TOO_MANY_BLOCKS.caused(e)) {
@@ -110,8 +110,8 @@ final class LogPages {
         if (needed / allowed > MAX_PAGES) {
             resetLimits();
             throw RpcError.failed("--upstream searches fewer than " + 2 * allowed
-                    + " blocks at a time, too few for these logs. Name another one, or the block of the contract's"
-                    + " deployment: --public-logs ADDRESS@BLOCK.");
+                    + " blocks at a time, too few for these logs. Use another one, or set the contract's"
+                    + " deployment block: --public-logs ADDRESS@BLOCK.");
         }
     }
 }

@@ -29,24 +29,24 @@ record PublicLog(long number, long index, Bytes32 blockHash, String json) {
      */
     static List<PublicLog> allOf(JsonNode sent, String address, BlockRange page) {
         try {
-            require(sent.isArray(), "they are no list");
+            require(sent.isArray(), "they are not a list");
             List<PublicLog> logs = new ArrayList<>();
             for (JsonNode one : sent) {
                 PublicLog log = of(one, address);
-                require(page.first() <= log.number && log.number <= page.last(), "one is of another block");
+                require(page.first() <= log.number && log.number <= page.last(), "one is from another block");
                 require(logs.isEmpty() || ORDER.compare(logs.getLast(), log) < 0, "they are out of order");
                 logs.add(log);
             }
             return logs;
         } catch (IllegalArgumentException e) {
             throw RpcError.failed(
-                    "--upstream sent logs that cannot be used: " + e.getMessage() + ". Name another one.");
+                    "--upstream sent invalid logs: " + e.getMessage() + ". Use another one.");
         }
     }
 
     private static PublicLog of(JsonNode sent, String address) {
         JsonNode topics = sent.path("topics");
-        require(sent.path("address").asText().equalsIgnoreCase(address), "one is of another contract");
+        require(sent.path("address").asText().equalsIgnoreCase(address), "one is from another contract");
         require(
                 topics.isArray()
                         && topics.size() <= MAX_TOPICS

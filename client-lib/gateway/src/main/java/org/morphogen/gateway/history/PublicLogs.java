@@ -210,7 +210,7 @@ public final class PublicLogs {
             if (page.logs().stream()
                     .anyMatch(log ->
                             !hashes.getOrDefault(log.number(), log.blockHash()).equals(log.blockHash()))) {
-                throw UpstreamFailure.OTHER.error("It has sent logs of another branch than the parties'.");
+                throw UpstreamFailure.OTHER.error("It has sent logs from a different branch than the parties'.");
             }
         }
     }

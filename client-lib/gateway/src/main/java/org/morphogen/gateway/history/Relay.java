@@ -109,7 +109,7 @@ public record Relay(
     }
 
     private RpcError mayHaveBeenSent(String why) {
-        return unanswered.apply("--relay: " + why + " The transaction may have been sent all the same.");
+        return unanswered.apply("--relay: " + why + " The transaction may have been sent anyway.");
     }
 
     /** Another relay would not know the transaction, and would learn whose it is. */

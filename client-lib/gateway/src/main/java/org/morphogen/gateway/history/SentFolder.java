@@ -61,7 +61,7 @@ record SentFolder(Path folder) {
             PrivateFolder.write(file(hash), json);
         } catch (IOException e) {
             LOG.warn(
-                    "A transaction cannot be kept in {}, so it is forgotten at a restart: {}",
+                    "A transaction cannot be saved in {}, so it will be forgotten on restart: {}",
                     folder,
                     e.getClass().getSimpleName());
         }

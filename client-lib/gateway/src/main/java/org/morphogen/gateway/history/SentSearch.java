@@ -83,7 +83,7 @@ final class SentSearch {
     }
 
     private static RpcError stillSearching() {
-        return RpcError.failed("The blocks since the transaction was sent are still being searched. Ask again.");
+        return RpcError.failed("The blocks since the transaction was sent are still being searched. Try again.");
     }
 
     /**
@@ -144,7 +144,8 @@ final class SentSearch {
                         block.transactions().stream().anyMatch(other -> other.conflictsWith(one.transaction())))
                 .findFirst()
                 .orElseThrow(() -> HeaderChain.notCachedError(
-                        "The blocks since the transaction was sent are not all cached, and it is in none that is."))
+                        "The blocks since the transaction was sent are not all cached, and it is not in the"
+                                + " cached ones."))
                 .header()
                 .block()
                 .number();

@@ -55,7 +55,7 @@ public final class EnsName {
                 // Its message quotes the name.
             }
         }
-        throw RpcError.parameters("That is no valid ENS name. Check its spelling, or enter the address.");
+        throw RpcError.parameters("That is not a valid ENS name. Check its spelling, or enter the address.");
     }
 
     /** Returns the name's address, by one private call. CCIP-Read is never followed, since its server would learn the name. */
@@ -74,7 +74,7 @@ public final class EnsName {
             }
             if (e.data().map(JsonNode::asText).orElse("").startsWith(OFFCHAIN_LOOKUP)) {
                 throw RpcError.failed(
-                        "That name is kept off chain, by a server that would learn that you look it up. Enter the address.");
+                        "That name is resolved off chain, by a server that would see your lookup. Enter the address.");
             }
             throw noAddress();
         }

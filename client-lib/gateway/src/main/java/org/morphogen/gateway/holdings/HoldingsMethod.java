@@ -61,7 +61,7 @@ public final class HoldingsMethod implements RpcMethods {
         }
         JsonNode block = parameters.at(1);
         if (!Parameters.isAbsent(block) && !block.asText().equals("latest")) {
-            throw RpcError.parameters("Holdings are read at the latest block only. Leave the block out.");
+            throw RpcError.parameters("Holdings are read at the latest block only. Omit the block.");
         }
         Address holder = Parameters.address(parameters.at(0));
         return read(holder, parameters.cancellation()).json();

@@ -19,7 +19,7 @@ import org.morphogen.runtime.metrics.MonitoringPage;
 public final class BrowserPages {
     private static final String OWNER_PREFIX = "/dashboard/";
     private static final String NOT_THE_OWNER =
-            "Open the dashboard's URL that the gateway has printed. It changes with each start.\n";
+            "Open the dashboard URL that the gateway printed. It changes with each start.\n";
 
     private final Dashboard dashboard;
     private final PrometheusMeterRegistry registry;
@@ -47,7 +47,8 @@ public final class BrowserPages {
         return Optional.ofNullable(health.pages().get(path))
                 .map(Supplier::get)
                 .orElseGet(() ->
-                        plain(HttpStatus.NOT_FOUND_404, isDashboard(path) ? NOT_THE_OWNER : "There is a page at /.\n"));
+                        plain(HttpStatus.NOT_FOUND_404, isDashboard(path) ? NOT_THE_OWNER : "The dashboard is"
+                                + " at /.\n"));
     }
 
     /** Does what a form of the dashboard asks for. A form without fields ends a back-off. */

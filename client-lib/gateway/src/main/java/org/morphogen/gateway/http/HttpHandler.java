@@ -26,13 +26,14 @@ public final class HttpHandler extends Handler.Wrapper {
     private static final String JSON = "application/json";
 
     private static final String OTHER_HOST =
-            "Callers that address this machine by a name of its own are not answered: use localhost or an address.\n";
+            "This host name is not allowed: use localhost or an IP address.\n";
     private static final String OTHER_PAGE =
-            "Browser pages are not answered. For a page of your own, start the gateway with --allow-origin ORIGIN.\n";
+            "Requests from web pages are refused. To allow your own page, start the gateway with --allow-origin"
+                    + " ORIGIN.\n";
     private static final String CALLS_ONLY = "--allow-origin admits only JSON-RPC, by POST or over a WebSocket.\n";
-    private static final String OWN_TAB = "Open the dashboard in a tab of its own.\n";
+    private static final String OWN_TAB = "Open the dashboard in its own tab.\n";
     private static final String NO_SECRET =
-            "Use the whole URL that the gateway has printed. For metrics, add /metrics to it.\n";
+            "Use the full URL that the gateway printed. For metrics, add /metrics to it.\n";
     private static final String NO_JSON = "Send JSON, with the header Content-Type: application/json.\n";
 
     private final JsonRpc rpc;

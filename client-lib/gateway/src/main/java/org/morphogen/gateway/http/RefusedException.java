@@ -28,7 +28,7 @@ final class RefusedException extends Exception {
 
     static RefusedException tooLarge() {
         return new RefusedException(
-                RpcError.invalidRequest("A request has at most " + (JsonRpc.MAX_REQUEST_BYTES >> 20)
+                RpcError.invalidRequest("A request may have at most " + (JsonRpc.MAX_REQUEST_BYTES >> 20)
                         + " MiB. Send fewer or smaller calls."),
                 HttpStatus.PAYLOAD_TOO_LARGE_413,
                 StatusCode.MESSAGE_TOO_LARGE);

@@ -62,7 +62,7 @@ final class RequestBody {
                 dropped += next().length;
             }
         } catch (IOException | RefusedException e) {
-            LOG.debug("The rest of a refused request did not come.", e);
+            LOG.debug("The rest of a refused request did not arrive.", e);
         }
     }
 

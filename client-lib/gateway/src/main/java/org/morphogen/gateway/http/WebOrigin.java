@@ -30,7 +30,7 @@ public record WebOrigin(String text) {
     private static String normalised(URI url) {
         Integer defaultPort = DEFAULT_PORTS.get(String.valueOf(url.getScheme()));
         if (defaultPort == null || url.getHost() == null || url.getPort() > MAX_PORT) {
-            throw invalid("it needs http:// or https://, a host, and perhaps a port");
+            throw invalid("it needs http:// or https://, a host, and optionally a port");
         }
         if (!url.getRawPath().matches("/?")
                 || url.getRawQuery() != null
@@ -44,17 +44,17 @@ public record WebOrigin(String text) {
 
     private static URI parse(String text) {
         if (text.contains("*") || text.equals("null")) {
-            throw invalid("* and null would let the pages of others use the gateway");
+            throw invalid("* and null would let other sites use the gateway");
         }
         try {
             return new URI(text);
         } catch (URISyntaxException _) {
-            throw invalid("it is no URL");
+            throw invalid("it is not a URL");
         }
     }
 
     private static MorphogenException invalid(String why) {
         return FailureReason.SETTINGS_INVALID.because(
-                "--allow-origin: " + why + ". Name each origin exactly, as in http://localhost:3000 or frame.");
+                "--allow-origin: " + why + ". Specify each origin exactly, as in http://localhost:3000 or frame.");
     }
 }

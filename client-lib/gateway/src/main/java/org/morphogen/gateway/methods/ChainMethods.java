@@ -93,7 +93,7 @@ public final class ChainMethods implements RpcMethods {
                 relay.orElseThrow(() -> RpcError.refused(
                                 method,
                                 "a transaction reveals who sends it, and from where, to the execution client that gets"
-                                        + " it. Name that client: start the gateway with --relay URL."))
+                                        + " it. To choose that client, start the gateway with --relay URL."))
                         .send(Parameters.bytes("transaction", parameters.at(0)));
             default -> others.answer(method, parameters);
         };

@@ -75,7 +75,7 @@ public record FillMethod(RpcMethods others) implements RpcMethods {
                 "both \"data\" and \"input\" are set and not equal. Please use \"input\" to pass transaction call data");
         if (given.hasNonNull("blobs") && !given.hasNonNull(BLOBS)) {
             throw RpcError.parameters(
-                    "blobs: no commitments are computed here. Give blobVersionedHashes, and add the sidecar yourself.");
+                    "blobs: no commitments are computed here. Set blobVersionedHashes, and add the sidecar yourself.");
         }
         ObjectNode known = JSON.objectNode()
                 .put("from", "0x" + "0".repeat(Hex.ADDRESS_DIGITS))
@@ -145,7 +145,7 @@ public record FillMethod(RpcMethods others) implements RpcMethods {
                 "maxFeePerGas (" + Hex.of(cap) + ") < maxPriorityFeePerGas (" + Hex.of(tip) + ")");
         if (call.has(BLOBS) && !call.has(BLOB_CAP)) {
             JsonNode blobFee = wallet.ask("eth_blobBaseFee");
-            require(!blobFee.isNull(), "The price of blob gas is unknown on this chain. Give maxFeePerBlobGas.");
+            require(!blobFee.isNull(), "The price of blob gas is unknown on this chain. Set maxFeePerBlobGas.");
             call.put(BLOB_CAP, Hex.of(Hex.number(blobFee).shiftLeft(1)));
         }
     }

@@ -64,7 +64,7 @@ public final class FilterMethods implements RpcMethods {
             case "eth_sendTransaction", "eth_sign", "eth_signTransaction" ->
                 throw RpcError.refused(method, "the gateway has no keys. Sign in the wallet.");
             default ->
-                throw RpcError.refused(method, "the gateway answers only what it can verify without telling anybody.");
+                throw RpcError.refused(method, "the gateway answers only what it can verify privately.");
         };
     }
 
@@ -74,7 +74,7 @@ public final class FilterMethods implements RpcMethods {
         return switch (parameters.at(0).asText()) {
             case "newHeads" -> Filter.ofHeaders(history, HeaderJson::of);
             case "logs" -> Filter.ofLogs(history.require("eth_subscribe"), LogFilter.of(logs));
-            default -> throw RpcError.refused("eth_subscribe", "there are subscriptions to newHeads and logs alone.");
+            default -> throw RpcError.refused("eth_subscribe", "only newHeads and logs subscriptions are supported.");
         };
     }
 

@@ -62,7 +62,7 @@ public final class Subscriptions implements AutoCloseable {
 
     private synchronized String subscribe(Changes changes, CountDownLatch answered) {
         if (isClosed || running.size() == MAX_SUBSCRIPTIONS) {
-            throw RpcError.failed("There are " + MAX_SUBSCRIPTIONS + " subscriptions already. End some.");
+            throw RpcError.failed("There are " + MAX_SUBSCRIPTIONS + " subscriptions already. Cancel some.");
         }
         String id = Filter.newId();
         running.put(id, Thread.ofVirtual().name("subscription").start(() -> notify(id, changes, answered)));

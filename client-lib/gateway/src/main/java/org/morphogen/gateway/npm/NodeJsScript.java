@@ -123,7 +123,7 @@ public final class NodeJsScript implements AutoCloseable {
             Optional<JsonNode> message = received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (message == null) {
                 process.ifPresent(Process::destroyForcibly);
-                throw RpcError.failed(name + " has not answered in time, and is started again.");
+                throw RpcError.failed(name + " timed out and is restarting.");
             }
             return message.orElseThrow(() -> RpcError.failed(ended()));
         }
@@ -157,7 +157,7 @@ public final class NodeJsScript implements AutoCloseable {
                 Thread.sleep(BACKOFF.jitteredAfter(failures));
             }
         } catch (InterruptedException e) {
-            LOG.debug("{} is not started again.", name);
+            LOG.debug("{} will not be restarted.", name);
         }
     }
 
@@ -178,10 +178,11 @@ public final class NodeJsScript implements AutoCloseable {
                 running.destroyForcibly();
             }
         } catch (MorphogenException e) {
-            return name + " does not run. " + e.getMessage();
+            return name + " is not running. " + e.getMessage();
         } catch (IOException e) {
             return name
-                    + " does not run: the program node cannot be started, or is too old. Install Node.js 20 or newer.";
+                    + " is not running: the node executable cannot be started, or is too old. Install Node.js"
+                    + " 20 or newer.";
         }
     }
 
@@ -204,11 +205,11 @@ public final class NodeJsScript implements AutoCloseable {
             // Log only the exception's class: its message could contain the user's private request.
             LOG.debug("The output of a script has ended: {}", e.getClass().getName());
         }
-        return problem.isEmpty() ? ended() : name + " ends as it starts. It needs Node.js 20 or newer.";
+        return problem.isEmpty() ? ended() : name + " exited during startup. It needs Node.js 20 or newer.";
     }
 
     private String ended() {
-        return name + " has ended, and is started again.";
+        return name + " exited and is restarting.";
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class Npm implements AutoCloseable {
             running = process;
             return process;
         } catch (IOException e) {
-            throw unavailable("there is no npm").causedBy(e);
+            throw unavailable("npm was not found").causedBy(e);
         }
     }
 
@@ -122,7 +122,7 @@ public final class Npm implements AutoCloseable {
                 .filter(line -> !line.isEmpty())
                 .limit(MAX_ERROR_LINES)
                 .collect(Collectors.joining("; "));
-        return said.isEmpty() ? "it says nothing" : said;
+        return said.isEmpty() ? "no output" : said;
     }
 
     private static MorphogenException unavailable(String why) {

@@ -85,7 +85,7 @@ public final class JsonRpc {
         try {
             calls = JSON.readTree(request);
         } catch (StreamConstraintsException e) {
-            return Optional.of(error(RpcError.parseError("A request has at most " + MAX_REQUEST_TOKENS
+            return Optional.of(error(RpcError.parseError("A request may have at most " + MAX_REQUEST_TOKENS
                     + " JSON tokens in " + BoundedJson.MAX_DEPTH + " levels, and no overlong name or number.")));
         } catch (IOException e) {
             return Optional.of(error(RpcError.parseError()));
@@ -104,7 +104,7 @@ public final class JsonRpc {
     private Optional<byte[]> batch(JsonNode calls, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
         if (calls.isEmpty() || calls.size() > MAX_BATCH_CALLS) {
-            return Optional.of(error(RpcError.invalidRequest("A batch has 1 to " + MAX_BATCH_CALLS + " calls.")));
+            return Optional.of(error(RpcError.invalidRequest("A batch must have 1 to " + MAX_BATCH_CALLS + " calls.")));
         }
         long begin = System.nanoTime();
         List<byte[]> answers = new ArrayList<>();
@@ -165,7 +165,7 @@ public final class JsonRpc {
         try {
             return read.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a read of a batch broke off", e);
+            throw new IllegalStateException("a read in a batch failed unexpectedly", e);
         }
     }
 
@@ -180,7 +180,7 @@ public final class JsonRpc {
         ObjectNode reply = reply(id(call));
         if (!call.path("method").isTextual()) {
             return Optional.of(JSON.writeValueAsBytes(
-                    failed(reply, RpcError.invalidRequest("A call is an object with a method."))));
+                    failed(reply, RpcError.invalidRequest("A call must be an object with a method."))));
         }
         try {
             reply.set(
@@ -193,7 +193,7 @@ public final class JsonRpc {
         } catch (RuntimeException e) {
             // Omit the exception's message, which could contain the user's private request.
             LOG.error("A call failed with {} at {}", e.getClass().getName(), List.of(e.getStackTrace()));
-            failed(reply, RpcError.failed("The gateway failed; its log says where."));
+            failed(reply, RpcError.failed("Internal error in the gateway; see its log."));
         }
         return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
     }

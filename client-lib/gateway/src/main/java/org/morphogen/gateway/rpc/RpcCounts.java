@@ -20,7 +20,7 @@ public record RpcCounts(RpcMethods methods, MeterRegistry registry) implements R
             return result;
         } finally {
             Counter.builder(NAME)
-                    .description("Calls of wallets, by what came of them.")
+                    .description("Calls from wallets, by outcome.")
                     .tag(TAG, answered ? "answered" : "failed")
                     .register(registry)
                     .increment();

@@ -38,7 +38,7 @@ public final class RpcError extends RuntimeException {
 
     /** Returns a parse error (-32700) for invalid JSON. */
     public static RpcError parseError() {
-        return parseError("The request is no JSON.");
+        return parseError("The request is not valid JSON.");
     }
 
     /** Returns a parse error (-32700) with this message. */

@@ -44,7 +44,7 @@ final class CodeFolder {
             }
         } catch (IOException e) {
             LOG.warn(
-                    "{} cannot be closed to other users, or trimmed: {}",
+                    "{} cannot be made private or trimmed: {}",
                     folder,
                     e.getClass().getSimpleName());
         }
@@ -75,7 +75,7 @@ final class CodeFolder {
                 trim();
             }
         } catch (IOException e) {
-            LOG.warn("Code cannot be kept in {}: {}", folder, e.getClass().getSimpleName());
+            LOG.warn("Code cannot be saved in {}: {}", folder, e.getClass().getSimpleName());
         }
     }
 

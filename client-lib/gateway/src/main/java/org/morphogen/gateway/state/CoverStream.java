@@ -164,8 +164,8 @@ public final class CoverStream extends WaveStream {
         if (flights.tryAcquire()) {
             sender.execute(() -> send(filled, begin));
         } else {
-            reportFault("A tick has passed without a wave, since " + MAX_IN_FLIGHT
-                    + " were on their way: a party does not answer, or the line is too slow for --cover.");
+            reportFault("A wave was skipped, since " + MAX_IN_FLIGHT
+                    + " were in flight: a party is not responding, or the connection is too slow for --cover.");
             sender.execute(() -> finish(filled));
         }
     }
@@ -189,7 +189,7 @@ public final class CoverStream extends WaveStream {
                 });
             }
         } catch (MorphogenException e) {
-            reportFault("A wave has got no answer. " + e.explain());
+            reportFault("A wave got no answer. " + e.explain());
         } catch (RuntimeException e) {
             reportFault(Waves.internal(e).explain());
         } finally {
@@ -253,7 +253,7 @@ public final class CoverStream extends WaveStream {
         long limit = Math.max(MAX_WAIT, MAX_TICKS_OF_A_CALL * tick);
         if (now > read.openedAt + limit) {
             return Optional.of(
-                    RpcError.failed("The call has not ended within " + limit / 1000 + " s. With --cover, a tick reads "
+                    RpcError.failed("The call did not finish within " + limit / 1000 + " s. With --cover, a tick reads "
                             + SHAPE.accounts() + " accounts and " + SHAPE.slots()
                             + " slots: ask for less at a time. With a source of"
                             + " headers, --trust-change-lists keeps what was read when the latest block moves."));

@@ -37,7 +37,7 @@ public record Leaf(Kind kind, Address account, Bytes32 slot) {
     public static Leaf parse(String name) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("no name of a leaf");
+            throw new IllegalArgumentException("invalid leaf name");
         }
         Address account = Address.parse(parts.group(2));
         if (parts.group(3) != null) {

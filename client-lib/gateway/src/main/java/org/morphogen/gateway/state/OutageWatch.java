@@ -69,6 +69,6 @@ final class OutageWatch {
         return partiesWithoutNode.get().stream()
                 .findFirst()
                 .map(party -> RpcError.failed("Party " + party
-                        + " has no node ready for a part of the state. Ask again later, or inform its operator."));
+                        + " has no node ready for a part of the state. Try again later, or inform its operator."));
     }
 }

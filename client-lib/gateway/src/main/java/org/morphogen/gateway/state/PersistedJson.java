@@ -45,7 +45,7 @@ final class PersistedJson {
             }
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "{} cannot be read, and is written anew: {}",
+                    "{} cannot be read, and will be rewritten: {}",
                     file.orElseThrow(),
                     e.getClass().getSimpleName());
         }

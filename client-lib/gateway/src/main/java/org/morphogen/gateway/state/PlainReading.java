@@ -90,7 +90,7 @@ final class PlainReading {
         // the wallet already knows for this block.
         if (!account.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
-                    "Both parties state another state root for block " + block.number() + " than before.");
+                    "Both parties report a different state root for block " + block.number() + " than before.");
         }
         values.put(Leaf.account(address), new Value(account).withoutProof());
         account.slots().forEach(slot -> values.put(Leaf.slot(address, slot.slot()), new Value(slot.value())));

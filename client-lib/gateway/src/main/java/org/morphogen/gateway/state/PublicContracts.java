@@ -212,7 +212,7 @@ public final class PublicContracts {
         } catch (MorphogenException | RpcError e) {
             int failures = 1 + last.map(Attempt::failures).orElse(0);
             last = Optional.of(new Attempt(period, block, failures));
-            status = "cannot be read, so calls fetch its contracts privately, which is slow. It is tried again. "
+            status = "cannot be read, so calls fetch its contracts privately, which is slow. It will be retried. "
                     + (e instanceof RpcError error ? error.text() : e.getMessage());
             if (failures == 1) {
                 LOG.warn("{}", status().orElseThrow());
@@ -231,7 +231,7 @@ public final class PublicContracts {
         for (List<Address> batch :
                 Lists.partition(known.map(PublicLeaves::outdated).orElse(setup.contracts()), BATCH_SIZE)) {
             if (known.isEmpty()) {
-                tell("is being read: " + warmUps.size() + " so far. Calls wait for that.");
+                tell("is being read: " + warmUps.size() + " so far. Calls wait until it is done.");
             }
             warmUps.addAll(warmUps(batch, block, reading));
         }

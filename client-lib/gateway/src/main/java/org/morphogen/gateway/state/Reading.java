@@ -41,7 +41,7 @@ public final class Reading implements AutoCloseable {
     public void begin(BlockInfo block, boolean followsLatest) throws InterruptedException {
         sources.stream().prepare(block);
         if (cancellation.isCancelled()) {
-            throw RpcError.failed("The client has left.");
+            throw RpcError.failed("The caller disconnected.");
         }
         if (pending.isPresent()) {
             sources.stream().restart(pending.get(), block);

@@ -39,8 +39,8 @@ public enum StateDiffOutcome {
     /** Returns the warning for the user about a block whose state diff could not be applied. */
     String sentence(long block, boolean hasCoverTraffic) {
         return cause + " of block " + block
-                + ", so values are looked up anew, which costs time and traffic."
+                + ", so values are looked up again, which costs time and traffic."
                 + (hasCoverTraffic ? " Under cover traffic, that can also mark your transaction by its fees." : "")
-                + " If that lasts, inform both operators" + (this == UNREADABLE ? ", or upgrade Morphogen." : ".");
+                + " If it persists, inform both operators" + (this == UNREADABLE ? ", or upgrade Morphogen." : ".");
     }
 }

@@ -21,7 +21,7 @@ import org.morphogen.snapshot.BlockInfo;
 abstract class WaveStream implements AutoCloseable {
     static final long MAX_SILENCE = 60_000;
     static final long MAX_WAIT = 600_000;
-    static final String TIMEOUT_MESSAGE = "The parties have not answered in time.";
+    static final String TIMEOUT_MESSAGE = "The parties did not answer in time.";
     /** Maximum number of open RPC requests: enough for a few JSON-RPC batches of 1,000. */
     static final int MAX_CALLS = 4096;
 
@@ -157,7 +157,7 @@ abstract class WaveStream implements AutoCloseable {
                 read.served.await();
             }
             if (read.isAbandoned) {
-                throw RpcError.failed("The client has left.");
+                throw RpcError.failed("The caller disconnected.");
             }
             if (!read.needs.isEmpty()) {
                 return read.failure;
@@ -213,7 +213,7 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     static RpcError tooManyReads() {
-        return RpcError.failed("Too many reads wait already.");
+        return RpcError.failed("Too many reads are queued.");
     }
 
     private static RpcError closing() {

@@ -88,7 +88,7 @@ final class Waves {
         // the wallet already knows for this block.
         if (!proven.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
-                    "Both parties state another state root for block " + block.number() + " than before.");
+                    "Both parties report a different state root for block " + block.number() + " than before.");
         }
         return proven;
     }
@@ -111,6 +111,6 @@ final class Waves {
      */
     static MorphogenException internal(RuntimeException bug) {
         LOG.error("A wave failed with {} at {}", bug.getClass().getName(), List.of(bug.getStackTrace()));
-        return FailureReason.INTERNAL.because("The gateway failed; its log says where.");
+        return FailureReason.INTERNAL.because("Internal error in the gateway; see its log.");
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Warnings for the user about invalid answers from a party. Each stays visible for a while. Not thread-safe. */
 final class WrongAnswers {
     private static final long SHOWN_MILLIS = 60_000;
-    static final String UNPROVEN = "A proof has failed although all seals were right: one of the parties lies."
+    static final String UNPROVEN = "A proof failed although all seals were valid: one of the parties is lying."
             + " Inform both operators, without saying what you read.";
 
     private final Map<Burst.Outcome, Long> shownUntil = new EnumMap<>(Burst.Outcome.class);
@@ -18,10 +18,10 @@ final class WrongAnswers {
      * @param leftMillis the time until waves resume; 0 to leave it out of the message
      */
     static String wrongSeal(long leftMillis) {
-        String backOff = " Lookups go on in " + Math.ceilDiv(leftMillis, 1000)
-                + " s, at other replicas; the gateway's page has a button to go on now.";
-        return "An answer had a wrong seal: one of the parties is damaged, or lies." + (leftMillis > 0 ? backOff : "")
-                + " If it lasts, inform both operators, without saying what you read.";
+        String backOff = " Lookups resume in " + Math.ceilDiv(leftMillis, 1000)
+                + " s, at other replicas; the dashboard has a button to resume now.";
+        return "An answer had a wrong seal: one of the parties is faulty or lying." + (leftMillis > 0 ? backOff : "")
+                + " If it persists, inform both operators, without saying what you read.";
     }
 
     void note(Burst.Outcome outcome, long now) {

@@ -44,16 +44,17 @@ public final class BalanceCheck {
     /** Fails if a {@code balanceOf} result is missing, or differs from the balance read from storage. */
     public static void requireEqual(List<List<Optional<BigInteger>>> said, List<List<BigInteger>> read) {
         if (said.stream().flatMap(List::stream).anyMatch(Optional::isEmpty)) {
-            throw FailureReason.UNAVAILABLE.because("--check: the contract of a token could not be run there. Name a"
-                    + " gateway, and look at its page.");
+            throw FailureReason.UNAVAILABLE.because("--check: a token contract could not be called at that URL."
+                    + " Use the URL of a"
+                    + " gateway, and check its dashboard.");
         }
         if (!said.stream()
                 .map(balances -> balances.stream().flatMap(Optional::stream).toList())
                 .toList()
                 .equals(read)) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "--check: a token's contract says other balances than its storage"
-                            + " has at the place that is known for it. 'morphogen tokens find' looks for the right place.");
+                    "--check: a token's contract reports balances that differ from those at its configured storage"
+                            + " slot. 'morphogen tokens find' searches for the right slot.");
         }
     }
 

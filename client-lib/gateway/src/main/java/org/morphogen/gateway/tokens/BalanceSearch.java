@@ -62,7 +62,7 @@ public final class BalanceSearch {
                 .toList();
         if (checked.isEmpty()) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "Nobody is known who has such tokens. Name somebody with --holder.");
+                    "No holder of this token was found. Specify one with --holder.");
         }
         return LongStream.range(0, MAX_SLOTS)
                 .boxed()

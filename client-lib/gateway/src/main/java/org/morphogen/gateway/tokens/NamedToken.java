@@ -41,7 +41,7 @@ public record NamedToken(String name, Token token, int decimals) {
                     .toList();
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
-                    .because("This program's own list of tokens cannot be read.")
+                    .because("The built-in list of tokens cannot be read.")
                     .causedBy(e);
         }
     }

@@ -14,7 +14,7 @@ async function load(request) {
     const text = await response.text();
     return response.ok ? new DOMParser().parseFromString(text, 'text/html') : text;
   } catch {
-    return 'The gateway does not answer. Check that it still runs.';
+    return 'The gateway is not responding. Check that it is still running.';
   }
 }
 

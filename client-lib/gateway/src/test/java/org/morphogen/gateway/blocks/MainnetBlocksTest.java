@@ -49,14 +49,14 @@ class MainnetBlocksTest {
 
     /** The parts of a recording, by the paths of the values that are hashed. */
     private enum Part {
-        HEADER("/block/(" + String.join("|", HeaderFields.NAMES) + ")", "it has another hash than was asked for"),
+        HEADER("/block/(" + String.join("|", HeaderFields.NAMES) + ")", "its hash is not the requested one"),
         TRANSACTION(
                 "/block/transactions/\\d+/(nonce|gas|to|value|input|r|s|max\\w+|(accessList|blobVersionedHashes)/.*)",
-                "its transactions do not have the root"),
-        WITHDRAWAL("/block/withdrawals/.*", "its withdrawals do not have the root"),
+                "its transactions do not match the root"),
+        WITHDRAWAL("/block/withdrawals/.*", "its withdrawals do not match the root"),
         RECEIPT(
                 "/receipts/\\d+/(status|cumulativeGasUsed|logsBloom|logs/\\d+/(address|data|topics/\\d+))",
-                "its receipts do not have the root");
+                "its receipts do not match the root");
 
         private final Pattern paths;
         private final String refusal;
@@ -92,7 +92,7 @@ class MainnetBlocksTest {
 
         if (hasUncles(sent)) {
             assertThat(List.of(given, byTheProvider))
-                    .allMatch(one -> one.path("refusal").asText().contains("blocks with uncles are not read"));
+                    .allMatch(one -> one.path("refusal").asText().contains("blocks with uncles are not supported"));
             return;
         }
         assertThat(given.path("refusal").asText()).isEmpty();

@@ -111,9 +111,9 @@ class ContractListTest {
         assertThat(read(full, full).addresses()).hasSize(ContractList.MAX_CONTRACTS);
         assertThat(read(full, "default").addresses())
                 .hasSize(10_000 + read().addresses().size());
-        refusalOf(full, file("one", ONE)).withMessageContaining("10001 contracts together");
+        refusalOf(full, file("one", ONE)).withMessageContaining("10001 contracts in total");
         refusalOf(file("long", numbered(ContractList.MAX_CONTRACTS + 1)))
-                .withMessageContaining("long, line 10001: is beyond");
+                .withMessageContaining("long, line 10001: exceeds the limit");
     }
 
     @Test
@@ -122,7 +122,7 @@ class ContractListTest {
 
         assertThat(hex(read(file("largest", padded)))).containsExactly(ONE);
         refusalOf(file("larger", padded + " ")).withMessageContaining("larger than 8 MiB");
-        refusalOf(file("deep", "[".repeat(1000))).withMessageContaining("or deeper");
+        refusalOf(file("deep", "[".repeat(1000))).withMessageContaining("too deeply nested");
     }
 
     private static String numbered(int count) {

@@ -113,6 +113,6 @@ class EthereumNodeClientTest {
         assertThatThrownBy(() -> upstream.call("eth_gasPrice"))
                 .isInstanceOfSatisfying(
                         RpcError.class,
-                        e -> assertThat(e.text()).contains("no /v2/***, ***, ***", "refuses the authorization"));
+                        e -> assertThat(e.text()).contains("no /v2/***, ***, ***", "rejected the credentials"));
     }
 }

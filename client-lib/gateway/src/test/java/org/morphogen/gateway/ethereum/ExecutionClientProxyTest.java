@@ -149,7 +149,7 @@ class ExecutionClientProxyTest {
                         .except())
                 .hasSize(1);
         assertThatThrownBy(() -> ExecutionClientProxy.of(proxy.proxy(), List.of("node.example:80"), nodes))
-                .hasMessageContaining("these would: node.example:443");
+                .hasMessageContaining("valid values: node.example:443");
         assertThatThrownBy(() -> ExecutionClientProxy.of(Optional.empty(), List.of("node.example"), nodes))
                 .hasMessageContaining("needs --proxy");
     }

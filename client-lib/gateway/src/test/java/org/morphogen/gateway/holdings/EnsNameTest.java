@@ -64,7 +64,7 @@ class EnsNameTest {
     @ParameterizedTest
     @ValueSource(strings = {"a..eth", "a b.eth", "a_b.eth", "\u0430pple.eth", "."})
     void anInvalidNameIsRefused(String name) {
-        assertSays(() -> EnsName.parse(name), "no valid ENS name");
+        assertSays(() -> EnsName.parse(name), "not a valid ENS name");
     }
 
     private static Address resolve(RpcMethods wallet) throws InterruptedException {

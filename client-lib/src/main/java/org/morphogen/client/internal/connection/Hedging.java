@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides when a query that one replica has not answered goes to the next one too ("Hedging" in docs/protocol.md). Each party has
+ * Decides when a query that one replica has not answered goes to the next one too ("Hedging" in docs/protocol/lookups.md). Each party has
  * its own, which knows only how long that party took for queries whose sizes it saw. Thread-safe.
  */
 public final class Hedging {

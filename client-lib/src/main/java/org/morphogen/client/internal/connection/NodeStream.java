@@ -48,7 +48,7 @@ final class NodeStream implements Reachability.Connection {
 
     /**
      * Maximum number of queries on one stream that were sent and are unanswered, including cancelled ones; see
-     * docs/protocol.md.
+     * docs/protocol/services.md.
      */
     static final int MAX_SENT = 64;
 
@@ -239,7 +239,7 @@ final class NodeStream implements Reachability.Connection {
         return inFlight.size() < MAX_IN_FLIGHT
                 ? Optional.empty()
                 : Optional.of(FailureReason.BUSY
-                        .because(name + ": " + MAX_IN_FLIGHT + " queries are waiting for it already.")
+                        .because(name + ": " + MAX_IN_FLIGHT + " queries are already queued for it.")
                         .with("limit", Integer.toString(MAX_IN_FLIGHT)));
     }
 
@@ -315,7 +315,7 @@ final class NodeStream implements Reachability.Connection {
         } finally {
             lock.unlock();
         }
-        end(misbehaves("answered what was never asked"));
+        end(misbehaves("sent an unsolicited answer"));
         return Optional.empty();
     }
 
@@ -349,7 +349,7 @@ final class NodeStream implements Reachability.Connection {
                     case ROWS -> asked.complete(answer.getRows());
                     case FAILURE -> asked.completeExceptionally(FailureCodec.fromMessage(name, answer.getFailure()));
                     case OUTCOME_NOT_SET ->
-                        asked.completeExceptionally(misbehaves("answered neither rows nor failure"));
+                        asked.completeExceptionally(misbehaves("answered with neither rows nor a failure"));
                 }
             });
         }

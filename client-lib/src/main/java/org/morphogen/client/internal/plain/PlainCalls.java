@@ -104,7 +104,7 @@ final class PlainCalls {
         try {
             return answer.get();
         } catch (ExecutionException e) {
-            throw FailureReason.INTERNAL.because("A plain read broke off.").causedBy(e.getCause());
+            throw FailureReason.INTERNAL.because("A plain read failed unexpectedly.").causedBy(e.getCause());
         }
     }
 

@@ -172,7 +172,7 @@ final class PlainStateReader implements PlainReader {
     private static void requireAtMost(String what, long count, int limit) {
         if (count > limit) {
             throw FailureReason.REQUEST_TOO_LARGE
-                    .because(what + ": " + count + " in one plain read; at most " + limit + " are taken.")
+                    .because(what + ": " + count + " in one plain read; at most " + limit + " are allowed.")
                     .with("limit", Integer.toString(limit));
         }
     }

@@ -39,8 +39,9 @@ public final class CorruptionLimit {
         if (corrupted.size() == MAX && corrupted.getFirst().plus(PERIOD).isAfter(clock.instant())) {
             throw FailureReason.PARTY_MISBEHAVES.because(
                     MAX + " answers within a day were corrupted. One of the parties"
-                            + " lies, or its memory is damaged. This client sends nothing more until its user decides so. Inform"
-                            + " both operators, without naming what was looked up.");
+                            + " is lying or has faulty memory. Lookups are blocked until the first of these"
+                            + " answers is a day old, or you resume them. Inform"
+                            + " both operators, without saying what you read.");
         }
     }
 

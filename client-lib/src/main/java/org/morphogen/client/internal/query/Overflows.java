@@ -78,7 +78,7 @@ public final class Overflows {
             return list.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw FailureReason.DEADLINE_PASSED.because(
-                    "The list of keys without a row did not come in time. It is still being fetched: ask again.");
+                    "The list of keys without a row did not arrive in time. It is still being fetched: try again.");
         } catch (ExecutionException e) {
             throw asFailure(e.getCause());
         }
@@ -150,7 +150,7 @@ public final class Overflows {
             entry.within(view.snapshot()
                     .manifest()
                     .table(entry.table())
-                    .orElseThrow(() -> new IllegalArgumentException("an entry is of no table")));
+                    .orElseThrow(() -> new IllegalArgumentException("an entry belongs to no table")));
         }
         return list;
     }
@@ -159,7 +159,7 @@ public final class Overflows {
         return cause instanceof MorphogenException known
                 ? known
                 : FailureReason.INTERNAL
-                        .because("Fetching the list of keys without a row broke off.")
+                        .because("Fetching the list of keys without a row failed unexpectedly.")
                         .causedBy(cause);
     }
 }

@@ -60,7 +60,7 @@ final class RowSum {
         List<Integer> answered =
                 answer.getWaysList().stream().map(WayRows::getWay).toList();
         if (!asked.equals(answered)) {
-            throw misbehaves(shard, "answered for other ways than it was asked for");
+            throw misbehaves(shard, "answered for the wrong ways");
         }
         for (WayRows way : answer.getWaysList()) {
             if (way.getRows().size() != expectedBytes) {

@@ -69,7 +69,7 @@ final class SentBatch implements AutoCloseable {
         return failed.getCause() instanceof MorphogenException known
                 ? known
                 : FailureReason.INTERNAL
-                        .because("Waiting for an answer broke off.")
+                        .because("Waiting for an answer failed unexpectedly.")
                         .causedBy(failed.getCause());
     }
 }

@@ -178,7 +178,7 @@ final class ShardCall {
         if (rows.getWaysList().stream()
                 .anyMatch(way -> way.getLanes() != asked.getLanes() || way.getFolds() != asked.getFolds())) {
             throw FailureReason.UNAVAILABLE.because(
-                    name(attempt) + ": answers with other lanes or folds than it was asked for.");
+                    name(attempt) + ": answered with the wrong lanes or folds.");
         }
         streams.hedging().answered(shape, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - attempt.sentNanos()));
         streams.avoided().answered(attempt.replica().endpoint());
@@ -193,7 +193,7 @@ final class ShardCall {
         return failed instanceof MorphogenException known
                 ? known
                 : FailureReason.INTERNAL
-                        .because(this + ": the query broke off.")
+                        .because(this + ": the query failed unexpectedly.")
                         .causedBy(failed);
     }
 
@@ -258,7 +258,7 @@ final class ShardCall {
         return gone.reason()
                 .because(gone.getMessage() + " Party " + plan.party() + " does not answer epoch "
                         + plan.skeleton().getEpoch()
-                        + ", which it listed when the lookup began; ask again to use the newest common epoch.")
+                        + ", which it listed when the lookup began; try again to use the newest common epoch.")
                 .with(gone.facts())
                 .causedBy(gone);
     }

@@ -68,7 +68,7 @@ public final class BothParties {
         RoundPlanMessage wanted = message(plan);
         Round round = SameRound.named(name, party0.start(name, NamedIds.create(name, random), wanted));
         if (!round.getPlan().equals(wanted)) {
-            throw FailureReason.ROUND_DIFFERS.because("'" + name + "' stands for a round with another plan.");
+            throw FailureReason.ROUND_DIFFERS.because("'" + name + "' already names a round with a different plan.");
         }
         copy(round, others -> Optional.empty());
         return round;
@@ -101,12 +101,13 @@ public final class BothParties {
                 .filter(one -> one.getPublisher().equals(publication.publisher()))
                 .map(RoundPublication::getSha256)
                 .findFirst()
-                .orElseThrow(() -> FailureReason.ROUND_FINISHED.because("The round goes on without this publisher."));
+                .orElseThrow(() -> FailureReason.ROUND_FINISHED.because("The round was finished without this"
+                        + " publisher."));
         ByteString own = ByteString.copyFrom(publication.sha256().bytes());
         copy(round, sha256 -> Optional.of(publication.records()).filter(records -> sha256.equals(own)));
         if (!stands.equals(own)) {
             throw FailureReason.ROUND_DIFFERS.because("'" + publication.publisher()
-                    + "' has published something else in this round before, which stands.");
+                    + "' has already published different records in this round; they cannot be replaced.");
         }
     }
 
@@ -186,7 +187,7 @@ public final class BothParties {
             Round round = party.find(id).orElseThrow(BothParties::gone);
             if (missing(round).isEmpty()) {
                 throw FailureReason.DEADLINE_PASSED.because("All have published, but party " + party.number()
-                        + " has not made the round's table yet. If this lasts, its log says why.");
+                        + " has not built the round's table yet. If it persists, check its log.");
             }
             throw FailureReason.DEADLINE_PASSED
                     .because("The round is not complete at party "
@@ -216,11 +217,11 @@ public final class BothParties {
         different.removeIf(one -> at0.getPublicationsList().contains(one)
                 && at1.getPublicationsList().contains(one));
         String who = different.isEmpty()
-                ? "nobody: one of the parties is damaged or lies"
+                ? "none, so one of the parties is faulty or lying"
                 : FailureText.printable(different.iterator().next().getPublisher());
         throw FailureReason.PARTIES_DISAGREE.because(
-                "The parties have different tables for this round. Who gave them different records: " + who
-                        + ". Start another round without.");
+                "The parties have different tables for this round. Publisher that sent them different records: " + who
+                        + ". Start a new round without any such publisher.");
     }
 
     /**
@@ -247,7 +248,7 @@ public final class BothParties {
             }
             party1.delete(SameRound.id(at1));
         }
-        throw FailureReason.CHANGE_IN_PROGRESS.because("Others start rounds of the same name again and again.");
+        throw FailureReason.CHANGE_IN_PROGRESS.because("Other clients keep starting rounds with the same name.");
     }
 
     /** Returns what stands at party 1 under the round's name or id. */

@@ -195,8 +195,8 @@ public final class OpenRound {
         }
         if (checked.isPresent() && values.remove(check).isEmpty()) {
             throw FailureReason.PARTY_MISBEHAVES.because("What '" + FailureText.printable(checked.get())
-                    + "' has published does not open. Perhaps its secret is another than this one;"
-                    + " else an answer is damaged.");
+                    + "' published cannot be decrypted. Either it used a different secret,"
+                    + " or an answer is corrupted.");
         }
         return values;
     }

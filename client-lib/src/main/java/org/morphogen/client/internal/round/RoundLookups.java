@@ -156,7 +156,7 @@ final class RoundLookups {
     private static byte[] rows(int party, AnswerRows answer, int bytes) {
         if (answer.getWaysCount() != 1 || answer.getWays(0).getRows().size() != bytes) {
             throw FailureReason.PARTY_MISBEHAVES.because(
-                    "Party " + party + " answered for a round with another number of rows.");
+                    "Party " + party + " answered for a round with a different number of rows.");
         }
         return answer.getWays(0).getRows().toByteArray();
     }
@@ -197,7 +197,7 @@ final class RoundLookups {
                 throw FailureReason.DEADLINE_PASSED.because("No node of a party answered for the round in time.");
             }
             throw FailureReason.INTERNAL
-                    .because("A lookup in a round broke off.")
+                    .because("A lookup in a round failed unexpectedly.")
                     .causedBy(cause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -251,7 +251,8 @@ final class RoundLookups {
     }
 
     private static MorphogenException wrong(int party) {
-        return FailureReason.PARTY_MISBEHAVES.because("Party " + party + " sent another table than it states.");
+        return FailureReason.PARTY_MISBEHAVES.because("Party " + party + " sent a table that differs from the"
+                + " one it announced.");
     }
 
     /** All rows of a round. */

@@ -123,7 +123,7 @@ public final class RoundSeal {
     }
 
     private static IllegalStateException missing(String algorithm, GeneralSecurityException why) {
-        return new IllegalStateException("this Java has no " + algorithm, why);
+        return new IllegalStateException("this JVM does not support " + algorithm, why);
     }
 
     @Override

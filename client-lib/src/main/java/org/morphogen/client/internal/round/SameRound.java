@@ -34,6 +34,7 @@ final class SameRound {
     static MorphogenException exchanged(String what) {
         return FailureReason.PARTIES_DISAGREE.because(
                 what
-                        + " One of the parties may be damaged, or lie. Start a round with a new name, and tell both operators.");
+                        + " One of the parties may be faulty or lying. Start a round with a new name, and tell"
+                        + " both operators.");
     }
 }

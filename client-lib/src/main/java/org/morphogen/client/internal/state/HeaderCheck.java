@@ -46,7 +46,7 @@ public record HeaderCheck(Optional<HeaderSource> source, Executor executor, Dura
         }
         if (!inHeader.get().equals(block.stateRoot())) {
             throw FailureReason.PARTY_MISBEHAVES.because(
-                    "Both parties state another state root for block " + block.number() + " than its header.");
+                    "Both parties report a different state root for block " + block.number() + " than its header.");
         }
     }
 
@@ -57,7 +57,7 @@ public record HeaderCheck(Optional<HeaderSource> source, Executor executor, Dura
         } catch (TimeoutException e) {
             throw FailureReason.DEADLINE_PASSED.because(
                     "The source of headers has not answered for block " + block.number() + " within "
-                            + deadline.toMillis() + " ms. Check that it runs and can be reached.");
+                            + deadline.toMillis() + " ms. Check that it is running and reachable.");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof MorphogenException known
                     ? known

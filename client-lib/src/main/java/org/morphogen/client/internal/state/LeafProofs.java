@@ -57,7 +57,7 @@ public final class LeafProofs {
         byte[] digits = reader.string();
         reader.expectEnd();
         if (digits.length == 0 || digits.length > Bytes32.LENGTH || digits[0] == 0) {
-            throw new RlpException("a slot has zeros first, or more than 32 bytes");
+            throw new RlpException("a slot has leading zeros, or more than 32 bytes");
         }
         byte[] word = new byte[Bytes32.LENGTH];
         System.arraycopy(digits, 0, word, word.length - digits.length, digits.length);

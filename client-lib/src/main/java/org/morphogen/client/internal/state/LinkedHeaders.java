@@ -82,6 +82,6 @@ public final class LinkedHeaders implements HeaderSource {
                 .findFirst()
                 .orElseThrow(() -> FailureReason.UNAVAILABLE
                         .because("The parties serve none of the blocks that the source of headers has verified.")
-                        .advising("If that lasts, they lag, follow another chain or lie. Inform both operators."));
+                        .advising("If it persists, they lag, follow another chain or lie. Inform both operators."));
     }
 }

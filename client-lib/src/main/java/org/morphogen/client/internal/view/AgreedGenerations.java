@@ -59,7 +59,7 @@ public record AgreedGenerations(GenerationView party0, GenerationView party1) {
                             + ".")
                     .with("party 0 chain id", Long.toString(zero.getAsLong()))
                     .with("party 1 chain id", Long.toString(one.getAsLong()))
-                    .advising("Name two parties of one chain.");
+                    .advising("Use two parties on the same chain.");
         }
     }
 

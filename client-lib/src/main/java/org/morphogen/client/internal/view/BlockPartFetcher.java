@@ -108,7 +108,7 @@ public final class BlockPartFetcher {
             }
             if (!header.block().equals(block)) {
                 throw FailureReason.PARTY_MISBEHAVES.because(
-                        "Both parties state another state root or number for block " + block.number()
+                        "Both parties report a different state root or number for block " + block.number()
                                 + " than its header.");
             }
             headers.add(header);
@@ -296,7 +296,7 @@ public final class BlockPartFetcher {
                     });
         } catch (MorphogenException e) {
             // Earlier releases lack the methods.
-            LOG.debug("{} sent nothing of a block: {}", source.party().name(source.coordinator()), e.getMessage());
+            LOG.debug("{} sent no block data: {}", source.party().name(source.coordinator()), e.getMessage());
             return Optional.empty();
         }
     }

@@ -129,7 +129,7 @@ record CommonEpochs(Window party0, Window party1) {
                         + zero.block().number() + ", epoch " + number + " (party 0: hash "
                         + zero.block().hash() + ", digest " + zero.digest() + "; party 1: hash "
                         + one.block().hash() + ", digest " + one.digest()
-                        + "). If only one has followed a reorg yet, this passes.")
+                        + "). This is temporary if only one has seen a reorg so far.")
                 .with(facts);
     }
 
@@ -144,7 +144,7 @@ record CommonEpochs(Window party0, Window party1) {
         facts.put("last block", Long.toString(last));
         return FailureReason.EPOCH_OUTSIDE_WINDOW
                 .because("Cannot look up " + choice + " now: " + why + "; blocks " + first + " to " + last
-                        + " can be asked for.")
+                        + " are available.")
                 .with(facts);
     }
 

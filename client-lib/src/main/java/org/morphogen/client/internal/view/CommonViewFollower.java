@@ -112,7 +112,7 @@ public final class CommonViewFollower implements AutoCloseable {
                         + parties.get(party)
                                 .route()
                                 .proxy()
-                                .map(proxy -> " Check that the proxy " + proxy + " runs.")
+                                .map(proxy -> " Check that the proxy " + proxy + " is running.")
                                 .orElse(""));
             } else if (lacksNode(party)) {
                 outages.add("Party " + party + " has no node ready for a part of the state.");

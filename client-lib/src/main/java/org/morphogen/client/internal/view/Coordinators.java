@@ -56,7 +56,7 @@ public final class Coordinators {
      */
     public Coordinators(int party, List<Endpoint> endpoints, PartyDialer dialer, Executor executor) {
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("coordinators: name at least one for each party");
+            throw new IllegalArgumentException("coordinators: specify at least one for each party");
         }
         this.party = party;
         this.endpoints = List.copyOf(endpoints);
@@ -233,7 +233,7 @@ public final class Coordinators {
 
     private MorphogenException interrupted() {
         Thread.currentThread().interrupt();
-        return FailureReason.UNAVAILABLE.because(name(inTurn(0)) + ": asking it was interrupted.");
+        return FailureReason.UNAVAILABLE.because(name(inTurn(0)) + ": the request was interrupted.");
     }
 
     /** Returns the coordinator's name for logs and error messages. */

@@ -34,13 +34,13 @@ public record GenerationView(
         changeLists = Map.copyOf(changeLists);
         shards = List.copyOf(shards);
         if (generation < 0) {
-            throw new IllegalArgumentException("generation: is not below 2^63");
+            throw new IllegalArgumentException("generation: must be below 2^63");
         }
         requireFrom(base, window.oldest());
         Set<Integer> ids = new HashSet<>();
         for (ShardView shard : shards) {
             if (!ids.add(shard.id())) {
-                throw new IllegalArgumentException("shards: id " + shard.id() + " stands twice");
+                throw new IllegalArgumentException("shards: id " + shard.id() + " appears twice");
             }
         }
     }
@@ -61,7 +61,7 @@ public record GenerationView(
             throw new IllegalArgumentException("window: begins before the base epoch");
         }
         if (!Window.isLaterBy(after, base, oldest) || (after == 0 && !oldest.equals(base))) {
-            throw new IllegalArgumentException("window: does not lead on from the base epoch");
+            throw new IllegalArgumentException("window: does not continue from the base epoch");
         }
     }
 }

@@ -16,11 +16,11 @@ public record HeldWay(String table, int way, List<ChunkSpan> spans) {
     public HeldWay {
         spans = List.copyOf(spans);
         if (way < 0) {
-            throw new IllegalArgumentException("way: is not below 2^31");
+            throw new IllegalArgumentException("way: must be below 2^31");
         }
         if (spans.isEmpty() || spans.size() > Limits.MAX_RANGES_PER_WAY) {
             throw new IllegalArgumentException(
-                    "ranges: " + spans.size() + " ranges; 1 to " + Limits.MAX_RANGES_PER_WAY + " are possible");
+                    "ranges: " + spans.size() + " ranges; 1 to " + Limits.MAX_RANGES_PER_WAY + " are allowed");
         }
         for (int i = 1; i < spans.size(); i++) {
             if (spans.get(i).first() < spans.get(i - 1).end()) {

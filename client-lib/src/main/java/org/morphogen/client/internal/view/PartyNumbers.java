@@ -44,7 +44,7 @@ final class PartyNumbers {
             throw FailureReason.PARTY_MISBEHAVES
                     .because(first.name() + " and " + second.name() + " are both party " + first.number()
                             + ", so no query was sent.")
-                    .advising("Name two parties that work together, not two addresses of one.");
+                    .advising("Use two parties that work together, not two addresses of one.");
         }
         return first.number() == 0 ? both : both.reversed();
     }

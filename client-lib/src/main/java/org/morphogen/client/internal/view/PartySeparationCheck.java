@@ -70,7 +70,7 @@ public final class PartySeparationCheck {
         shared(named.get(0), named.get(1), host -> machines.getOrDefault(host, Set.of(addressOrName(host))))
                 .ifPresent(both -> {
                     throw FailureReason.PARTY_MISBEHAVES.because("Both parties name " + both
-                            + " as theirs, perhaps in another spelling"
+                            + " as theirs, possibly spelled differently"
                             + (both.isLoopback() ? " (all loopback addresses count as one)" : "")
                             + ". It would learn what is looked up, so"
                             + " the client sends nothing.");

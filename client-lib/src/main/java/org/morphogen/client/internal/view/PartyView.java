@@ -39,7 +39,7 @@ public record PartyView(
     public PartyView {
         earlier = List.copyOf(earlier);
         if (earlier.size() > MAX_EARLIER) {
-            throw new IllegalArgumentException("earlier: " + earlier.size() + " are more than " + MAX_EARLIER);
+            throw new IllegalArgumentException("earlier: " + earlier.size() + " exceeds the limit of " + MAX_EARLIER);
         }
         if (serving.isEmpty() && !earlier.isEmpty()) {
             throw new IllegalArgumentException("earlier: listed although no generation is served");
@@ -50,7 +50,7 @@ public record PartyView(
     public GenerationView served() {
         return serving.orElseThrow(() -> FailureReason.NOT_SERVING
                 .because("Party " + party
-                        + paused.map(why -> " answers nothing at the moment: " + why + ".")
+                        + paused.map(why -> " is not serving right now: " + why + ".")
                                 .orElse(" serves no generation yet."))
                 .with("party", Integer.toString(party)));
     }

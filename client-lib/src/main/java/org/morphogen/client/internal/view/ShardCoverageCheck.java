@@ -57,7 +57,7 @@ final class ShardCoverageCheck {
             BitSet chunks = ways[held.way()];
             int repeated = chunks.nextSetBit(span.first());
             if (repeated >= 0 && repeated < span.end()) {
-                throw misbehaves("chunk " + repeated + " of " + name(held) + " stands in two shards");
+                throw misbehaves("chunk " + repeated + " of " + name(held) + " is in two shards");
             }
             chunks.set(span.first(), span.end());
         }
@@ -69,7 +69,7 @@ final class ShardCoverageCheck {
                 int missing = Objects.requireNonNull(seen.get(table.name()))[way].nextClearBit(0);
                 if (missing < table.geometry().chunksPerWay()) {
                     throw misbehaves(
-                            "chunk " + missing + " of way " + way + " of " + table.name() + " stands in no shard");
+                            "chunk " + missing + " of way " + way + " of " + table.name() + " is in no shard");
                 }
             }
         }

@@ -19,7 +19,7 @@ public record ShardView(int id, List<HeldWay> ways, List<ShardReplica> replicas)
         for (HeldWay held : ways) {
             if (!seen.add(held.table() + "/" + held.way())) {
                 throw new IllegalArgumentException(
-                        "chunks: way " + held.way() + " of " + held.table() + " stands twice");
+                        "chunks: way " + held.way() + " of " + held.table() + " appears twice");
             }
         }
     }

@@ -50,7 +50,7 @@ final class SnapshotFileFetcher {
         }
         byte[] bytes = partial.bytes();
         if (!Sha256.of(bytes).equals(sha256)) {
-            throw coordinators.misbehaves("its " + file + " does not have the SHA-256 that names it");
+            throw coordinators.misbehaves("its " + file + " does not match its SHA-256");
         }
         return bytes;
     }

@@ -193,14 +193,14 @@ final class ViewDecoder {
      */
     private static String name(String field, String text) {
         if (text.length() > MAX_NAME_CHARS || !text.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new IllegalArgumentException(field + ": is not up to " + MAX_NAME_CHARS + " printable characters");
+            throw new IllegalArgumentException(field + ": must be at most " + MAX_NAME_CHARS + " printable characters");
         }
         return text;
     }
 
     private static void requireAtMost(int most, String what, int count) {
         if (count > most) {
-            throw new IllegalArgumentException(what + ": " + count + " are more than " + most);
+            throw new IllegalArgumentException(what + ": " + count + " exceeds the limit of " + most);
         }
     }
 

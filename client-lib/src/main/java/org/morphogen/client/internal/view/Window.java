@@ -18,12 +18,12 @@ public record Window(List<Epoch> epochs) {
         epochs = List.copyOf(epochs);
         if (epochs.isEmpty() || epochs.size() > MAX_EPOCHS) {
             throw new IllegalArgumentException(
-                    "window: " + epochs.size() + " epochs; 1 to " + MAX_EPOCHS + " are possible");
+                    "window: " + epochs.size() + " epochs; 1 to " + MAX_EPOCHS + " are allowed");
         }
         Epoch first = epochs.getFirst();
         for (int i = 0; i < epochs.size(); i++) {
             if (!isLaterBy(i, first, epochs.get(i))) {
-                throw new IllegalArgumentException("window: place " + i + " is not " + i
+                throw new IllegalArgumentException("window: entry " + i + " is not " + i
                         + " epochs and blocks later than the oldest, epoch " + first.number());
             }
         }

@@ -16,7 +16,7 @@ final class CorruptionLimitTest {
     void silencesTheClientAfterThreeCorruptedAnswersInADay() {
         corrupt(3, Duration.ofHours(1));
 
-        assertThatThrownBy(limit::check).hasMessageContaining("until its user decides so");
+        assertThatThrownBy(limit::check).hasMessageContaining("is a day old, or you resume them");
 
         limit.reset();
         assertThatCode(limit::check).doesNotThrowAnyException();

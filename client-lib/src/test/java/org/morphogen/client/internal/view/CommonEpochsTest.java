@@ -170,13 +170,13 @@ final class CommonEpochsTest {
         List<Epoch> epochs = window(0, 4, MAIN).epochs();
 
         assertThatThrownBy(() -> new Window(List.of())).hasMessageContaining("window: 0 epochs");
-        assertThatThrownBy(() -> new Window(epochs.reversed())).hasMessageContaining("window: place 1");
+        assertThatThrownBy(() -> new Window(epochs.reversed())).hasMessageContaining("window: entry 1");
         assertThatThrownBy(() -> new Window(List.of(epochs.get(0), epochs.get(2))))
-                .hasMessageContaining("window: place 1");
+                .hasMessageContaining("window: entry 1");
         assertThatThrownBy(() -> new Window(List.of(epochs.get(0), epochs.get(0))))
-                .hasMessageContaining("window: place 1");
+                .hasMessageContaining("window: entry 1");
         Epoch lateBlock = new Epoch(1, hash(1, MAIN), epochs.get(2).block(), Bytes32.ZERO);
-        assertThatThrownBy(() -> new Window(List.of(epochs.get(0), lateBlock))).hasMessageContaining("window: place 1");
+        assertThatThrownBy(() -> new Window(List.of(epochs.get(0), lateBlock))).hasMessageContaining("window: entry 1");
         assertThat(window(0, Window.MAX_EPOCHS - 1, MAIN).epochs()).hasSize(Window.MAX_EPOCHS);
         assertThatThrownBy(() -> window(0, Window.MAX_EPOCHS, MAIN)).hasMessageContaining("window: 4097 epochs");
     }
@@ -184,7 +184,7 @@ final class CommonEpochsTest {
     private static void outside(CommonEpochs common, BlockChoice choice, String why) {
         MorphogenException refusal = catchThrowableOfType(MorphogenException.class, () -> common.chosen(choice));
         assertThat(refusal.reason()).isEqualTo(FailureReason.EPOCH_OUTSIDE_WINDOW);
-        assertThat(refusal).hasMessageContaining(why).hasMessageContaining("blocks 1005 to 1009 can be asked for");
+        assertThat(refusal).hasMessageContaining(why).hasMessageContaining("blocks 1005 to 1009 are available");
         assertThat(refusal.facts()).containsEntry("first block", "1005").containsEntry("last block", "1009");
     }
 
