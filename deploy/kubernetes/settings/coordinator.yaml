@@ -32,6 +32,6 @@ clients:
 web:
   listen: 0.0.0.0:8443
   advertise: ${POD}.${DOMAIN}:8443
-  # Sites whose pages may ask, such as https://wallet.example; none named: all may.
+  # Allowed origins, such as https://wallet.example. If empty, all origins are allowed.
   origins: []
 httpListen: 0.0.0.0:9100

@@ -15,7 +15,7 @@ export function parseAddress(text: string): Hex {
   if (![digits, digits.toUpperCase(), withChecksum].includes(typed)) {
     throw new MorphogenError(
       'REQUEST_INVALID',
-      'address: the checksum in its mixed case (EIP-55) does not fit; look for a typo.',
+      'address: the checksum (EIP-55) does not match; check for a typo.',
     );
   }
   return `0x${digits}`;

@@ -86,7 +86,7 @@ async function becomesReadyWithoutTraffic() {
   await shows('#copy', 'Copied');
   assert.equal(await page.evaluate(() => navigator.clipboard.readText()), rpcUrl);
   assert.match(await lookUp('0x1234'), /40 hex digits/);
-  assert.match(await lookUp('no name.eth'), /no valid ENS name/);
+  assert.match(await lookUp('no name.eth'), /not a valid ENS name/);
   assert.match(await lookUp(`0x${'aB'.repeat(20)}`), /checksum/);
   assert.equal(await tell('count'), '0');
 }
@@ -124,7 +124,7 @@ async function keepsOthersOut(hash) {
     assert.doesNotMatch(await other.frames()[1].content(), /Pending transactions/);
     await other.getByRole('button').click();
     await other.waitForURL(secretUrl);
-    assert.match(await other.content(), /Send JSON|not answered/);
+    assert.match(await other.content(), /Send JSON|web pages are refused/);
   }
   await other.close();
   const open = await (await fetch(rpcUrl)).text();
@@ -158,13 +158,13 @@ async function saysWhatGoesWrong() {
   await shows('#warnings', 'no <i>credentials</i>');
   await tell('go offline');
   await shows('#state', /^Not ready.Neither party can be reached/);
-  await shows('#cards', /Does not answer.*Does not answer/s);
+  await shows('#cards', /Not responding.*Not responding/s);
   await page.evaluate(() => scrollTo(0, 0));
   await page.emulateMedia({ colorScheme: 'dark' });
   await fitsBothScreens('offline');
   assert.deepEqual(faults, []);
   await tell('stop');
-  await shows('#state', 'The gateway does not answer');
+  await shows('#state', 'The gateway is not responding');
 }
 
 await becomesReadyWithoutTraffic();

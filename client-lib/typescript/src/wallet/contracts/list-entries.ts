@@ -89,7 +89,7 @@ export class ListEntries {
     try {
       return parseAddress(address);
     } catch {
-      throw this.refusal('the checksum in its mixed case (EIP-55) does not fit; look for a typo.', place);
+      throw this.refusal('the checksum (EIP-55) does not match; check for a typo.', place);
     }
   }
 

@@ -128,7 +128,7 @@ export const alone = {
     expect(
       'outcomes',
       outcomes,
-      new Set(['out of gas', 'execution aborted: the calls that run now would need more memory']),
+      new Set(['out of gas', 'execution aborted: the running calls would exceed the']),
     );
     const peak = peakBytes(gateway.pid);
     console.log(`The gateway and its EVM took at most ${Math.round(peak / 1e6)} MB.`);

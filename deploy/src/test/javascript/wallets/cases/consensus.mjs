@@ -206,7 +206,7 @@ export const alone = {
     let repeated = forgeries.at(-1);
     consensus.fault = (path, reply) =>
       path.endsWith('optimistic_update') ? (forgeries.shift() ?? repeated) : otherEpochs(path, reply);
-    await says(wallet, /(refused|has sent) a message/);
+    await says(wallet, /(rejected|has sent) a message/);
     await until('the last forgery', () => forgeries.length === 0);
     // From here on, the server replays an old update.
     repeated = chain.optimisticUpdate(blocks[0]);
@@ -234,7 +234,7 @@ export const alone = {
 
     await c.chain.rewind((await c.chain.head()) - 1);
     const forged = await forgeChain(c, payer, lies);
-    await refuses(wallet, /Both parties have another block/);
+    await refuses(wallet, /Both parties have a different block/);
     await withholds(c, wallet, payer.reads, forged);
 
     // Once it is signed, the same chain is a reorg.

@@ -53,7 +53,7 @@ export const alone = {
     }
     expect('another origin', await from('http://localhost:3001'), [403, null]);
     const refusal = await c.another({ flags: ['--allow-origin=*'] }).catch((error) => error.message);
-    expect(refusal, /--allow-origin: .*Name each origin/.test(refusal), true);
+    expect(refusal, /--allow-origin: .*Specify each origin/.test(refusal), true);
   },
   async 'gateway-answers-a-batch-of-a-thousand'(c) {
     const holders = Array.from({ length: 150 }, (_, i) => accountOf(i).address);

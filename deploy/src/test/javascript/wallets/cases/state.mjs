@@ -134,7 +134,7 @@ export const alone = {
     const endpoint = await c.another({ maxAgeSeconds: Math.floor(Date.now() / 1000) - Number(timestamp) - 3600 });
     const { url } = endpoint;
     for (const call of [['eth_blockNumber'], ['eth_getBalance', alice], ['eth_call', c.probeCall('sender')]]) {
-      expectError(call[0], await ask(url, ...call), /stands still/);
+      expectError(call[0], await ask(url, ...call), /has stalled/);
     }
     expect('eth_syncing', (await rpc(url, 'eth_syncing')).currentBlock, number);
     await c.sameAt(url, 'eth_getBalance', alice, number);
@@ -177,7 +177,7 @@ export const alone = {
       ['eth_getTransactionReceipt', c.oldTransaction],
     ];
     await Promise.all(
-      calls.map(async (call) => expectError(call[0], await ask(url, ...call), /parties have another block/)),
+      calls.map(async (call) => expectError(call[0], await ask(url, ...call), /parties have a different block/)),
     );
   },
 };

@@ -77,7 +77,7 @@ final class SeparatePartiesTest {
         try (FakeNode sameProcess = new FakeNode(0, FakeChain.of(SNAPSHOT))) {
             name(parties.party1(), sameProcess.endpoint().toString());
 
-            assertThat(refusal()).hasMessageContaining("should be of party 1 and states 0");
+            assertThat(refusal()).hasMessageContaining("should belong to party 1 but reports 0");
             assertThat(sameProcess.received()).isEmpty();
         }
     }

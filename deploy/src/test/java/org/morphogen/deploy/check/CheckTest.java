@@ -112,7 +112,7 @@ class CheckTest {
 
         assertThat(check(0, right, 0)).contains("it has the records of party 0");
         assertThat(check(1, right, 0)).containsPattern("warning: .* only the records of party 0");
-        assertThat(check(0, right.replace("right", "wrong"), 2)).contains("another password");
+        assertThat(check(0, right.replace("right", "wrong"), 2)).contains("a different password");
     }
 
     @Test

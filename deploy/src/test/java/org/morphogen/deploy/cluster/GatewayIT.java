@@ -207,7 +207,7 @@ class GatewayIT {
         assertThat(right.out()).contains(tokens);
         Launched wrong = Launched.inJvm("query", settings, check, "--token=" + proxy + ":5", rich);
         assertThat(wrong.code()).isEqualTo(ExitCode.FAILED);
-        assertThat(wrong.err()).contains("--check: a token's contract says other balances");
+        assertThat(wrong.err()).contains("--check: a token's contract reports balances that differ");
     }
 
     /** What {@code query} prints of slots, code and proofs is compared with the node's own answers. */

@@ -75,7 +75,7 @@ class GuardedPartyIT {
                     folder.resolve("without.yaml"), client.toString().replaceAll("(?m)^ *token: .*\n", ""));
             ClientSettings stranger = SettingsFile.load(without, ClientSettings.class);
             assertThatThrownBy(() -> MorphogenClient.connect(stranger).close())
-                    .hasMessageContaining("have a token of it");
+                    .hasMessageContaining("requires a valid token. Ask");
             try (MorphogenClient asking = MorphogenClient.connect(settings)) {
                 certificatesChange(asking, settings);
             }
@@ -144,7 +144,7 @@ class GuardedPartyIT {
     }
 
     private void approveOnceItShowsItsOwn(LocalParty party, String node) throws Exception {
-        String misnamed = "its certificate does not name it: it is that of OU=node,CN=other";
+        String misnamed = "its certificate does not name it: it was issued to OU=node,CN=other";
         // Until it has polled the node, the leader does not know its certificate, and would accept the approval.
         await().untilAsserted(() -> assertThat(admin(party, "v", "nodes").out()).contains(misnamed));
         await().untilAsserted(() ->

@@ -43,8 +43,8 @@ class LostDiskIT {
             cluster.party(0).startNode(1);
             // The leader may need a moment to notice that the node has lost its data.
             await().untilAsserted(() -> assertThat(log(cluster.party(0), 1))
-                    .contains("begins again at epoch")
-                    .contains("taken over from"));
+                    .contains("restarts at epoch")
+                    .contains("copied from"));
             cluster.awaitAllReplicasReady(0);
 
             cluster.killNode(0, 0);

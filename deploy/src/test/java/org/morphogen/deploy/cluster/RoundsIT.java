@@ -133,14 +133,14 @@ class RoundsIT {
                 MorphogenClient stranger = connect(cluster, OTHER_TOKEN)) {
             Rounds read = reader.rounds(SECRET);
             assertThat(read.find("pairs-3").lookup(PlainKey.of("key-0"))).isPresent();
-            fails(FailureReason.NOT_ALLOWED, "for reading", () -> read.start("mine", RoundPlan.of("a")));
+            fails(FailureReason.NOT_ALLOWED, "only allows reading", () -> read.start("mine", RoundPlan.of("a")));
             fails(
                     FailureReason.NOT_ALLOWED,
-                    "for reading",
+                    "only allows reading",
                     () -> read.find("pairs-3").delete());
             fails(
                     FailureReason.NOT_ALLOWED,
-                    "need its token",
+                    "requires a valid token for rounds",
                     () -> stranger.rounds(SECRET).find("pairs-3"));
         }
     }
@@ -211,7 +211,7 @@ class RoundsIT {
         assertThatThrownBy(() -> round.publish("a", pairs(5, 6)))
                 .isInstanceOfSatisfying(
                         MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(FailureReason.ROUND_DIFFERS));
-        assertThatThrownBy(() -> rounds.start("twice", RoundPlan.of("a", "b"))).hasMessageContaining("another plan");
+        assertThatThrownBy(() -> rounds.start("twice", RoundPlan.of("a", "b"))).hasMessageContaining("a different plan");
         round.await(Waits.TIMEOUT);
         assertThat(round.lookupPresent(pairs(0, 5).keySet())).hasSize(5);
         round.delete();
@@ -222,7 +222,7 @@ class RoundsIT {
         rounds.start("secret", RoundPlan.of("a")).publish("a", pairs(0, 5));
         Round guessed = client.rounds().find("secret");
         guessed.await(Waits.TIMEOUT);
-        assertThatThrownBy(() -> guessed.lookup(PlainKey.of("key-0"))).hasMessageContaining("its secret is another");
+        assertThatThrownBy(() -> guessed.lookup(PlainKey.of("key-0"))).hasMessageContaining("it used a different secret");
     }
 
     private void theCommandDoesTheSame(RunningCluster cluster) throws Exception {

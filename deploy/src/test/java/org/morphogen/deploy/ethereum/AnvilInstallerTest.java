@@ -47,9 +47,9 @@ class AnvilInstallerTest {
     void tellsWhatNpmSays() {
         assertUnavailable(
                 npm("echo; echo npm error code ENOTFOUND; echo npm error more; exit 1"), LONG, "code ENOTFOUND");
-        assertUnavailable(npm("exit 1"), LONG, "it says nothing");
+        assertUnavailable(npm("exit 1"), LONG, "no output");
         assertUnavailable(npm("exit 0"), LONG, "for this platform");
-        assertUnavailable(folder.resolve("nothing"), LONG, "there is no npm");
+        assertUnavailable(folder.resolve("nothing"), LONG, "npm was not found");
     }
 
     @Test

@@ -34,7 +34,7 @@ class ArgumentFilesTest {
     @Test
     void aFileThatCannotBeReadIsNamedWithTheCause() throws IOException {
         Path file = folder.resolve("party.args");
-        assertThat(Launched.inJvm("party", "@" + file).err()).contains(file + " cannot be read: it is not there");
+        assertThat(Launched.inJvm("party", "@" + file).err()).contains(file + " cannot be read: no such file");
 
         Files.writeString(file, "--help\n--ethereum-node \"http://user:secret@127.0.0.1\n");
         assertThat(Launched.inJvm("party", "@" + file).err())

@@ -65,7 +65,7 @@ class ClientOptionsTest {
         "gateway a.onion b.onion c.onion, Give two names",
         "gateway a.onion b.onion --config=client.yaml, exactly one method",
         "gateway a.onion --party1=b.onion, exactly one method",
-        "gateway a.onion http://A.onion:80, both names lead to a.onion",
+        "gateway a.onion http://A.onion:80, both names point to a.onion",
         "probe --party0=a.onion, Give two names",
         "probe a.onion b.onion:x, is not a party's name",
         "probe a.onion b.onion, only Tor reaches",

@@ -33,7 +33,7 @@ class GatewayCommandTest {
                             "--public-contracts=" + right,
                             "--public-contracts=" + wrong);
 
-            assertThatThrownBy(command::call).hasMessageContaining(wrong + ": has no contract of chain 10");
+            assertThatThrownBy(command::call).hasMessageContaining(wrong + ": has no contract on chain 10");
         }
     }
 

@@ -85,7 +85,7 @@ final class KeyListTest {
         assertThat(keys.getFirst().address()).isNotNull();
         assertThatThrownBy(keys.get(1)::address).hasMessageMatching("line 2: (?!.*5aAe).*checksum.*");
         assertThatThrownBy(keys.get(2)::address).hasMessageMatching("line 3: (?!.*5aAe).*41 characters.*");
-        assertThatThrownBy(keys.get(3)::address).hasMessageMatching("line 4: (?!.*5aAe).*no hex digit.*");
+        assertThatThrownBy(keys.get(3)::address).hasMessageMatching("line 4: (?!.*5aAe).*non-hex character.*");
         assertThatThrownBy(keys.get(4)::plain).hasMessageStartingWith("line 5: is not UTF-8");
     }
 }

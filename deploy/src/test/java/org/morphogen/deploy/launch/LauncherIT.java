@@ -106,6 +106,6 @@ class LauncherIT {
                 "--block=newest",
                 "0x5abfec25f74cd88437631a7731906932776356f9");
         assertThat(refused.code()).isOne();
-        assertThat(refused.err()).contains("its hash of 64 hex digits").doesNotContain("5abfec25");
+        assertThat(refused.err()).contains("a block hash of 64 hex digits").doesNotContain("5abfec25");
     }
 }

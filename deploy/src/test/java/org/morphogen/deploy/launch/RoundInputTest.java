@@ -49,7 +49,7 @@ final class RoundInputTest {
 
     @Test
     void aMistakeIsNamedByItsLine() {
-        assertThatThrownBy(() -> read("")).hasMessageContaining("must name the columns key, value");
+        assertThatThrownBy(() -> read("")).hasMessageContaining("header with the columns key, value");
         assertThatThrownBy(() -> read("key,value\na,1\na,2")).hasMessageContaining("line 3: duplicates the key");
         assertThatThrownBy(() -> read("key,value\n,1")).hasMessageContaining("line 2: key: must have");
         assertThatThrownBy(() -> read("key,value\na")).hasMessageContaining("line 2: has 1 field,");

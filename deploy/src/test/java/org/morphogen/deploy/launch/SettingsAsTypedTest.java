@@ -136,7 +136,7 @@ class SettingsAsTypedTest {
     @ValueSource(strings = {"gs://bucket/a", "S3://bucket/a", "s3:/bucket"})
     void otherUrlsAreNoPlaceForBackups(String url) {
         assertThatThrownBy(() -> coordinator("coordinatorId: c\nbackups: { to: \"" + url + "\" }"))
-                .hasMessageContaining("the only kind of URL is s3://");
+                .hasMessageContaining("the only supported URL is s3://");
     }
 
     @Test
@@ -156,7 +156,7 @@ class SettingsAsTypedTest {
                 .containsPattern("snapshots +" + folder.resolve("snapshots") + " +file")
                 .contains("wrong: rounds.token: " + folder.resolve("nothing") + " cannot be read")
                 .contains("wrong: snapshots: " + folder.resolve("snapshots") + " is a file")
-                .contains("warning: backups.to: The folder " + folder.resolve("unmounted") + " is not there");
+                .contains("warning: backups.to: The folder " + folder.resolve("unmounted") + " does not exist");
     }
 
     @Test

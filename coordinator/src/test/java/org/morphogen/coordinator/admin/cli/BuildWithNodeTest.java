@@ -106,7 +106,7 @@ class BuildWithNodeTest {
                 Chains.info('a', NUMBER + 1).hash());
 
         assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
-        assertThat(refused.err()).contains("but the input proves the root " + block().stateRoot());
+        assertThat(refused.err()).contains("but the input has the root " + block().stateRoot());
         assertAsExpected(build("--block-number", NUMBER, "--block-hash", block().hash()));
     }
 
@@ -117,7 +117,7 @@ class BuildWithNodeTest {
         wrong[0] ^= 1;
         node.hasCode(hash(code), wrong);
 
-        assertRefused(ExitCode.USAGE, "the code of 1 hashes is missing, among them " + hash(code));
+        assertRefused(ExitCode.USAGE, "no code found for 1 hashes, including " + hash(code));
 
         node.hasCode(hash(code), code.value());
         assertAsExpected(build());

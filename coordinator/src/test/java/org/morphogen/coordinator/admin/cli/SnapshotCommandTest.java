@@ -155,7 +155,7 @@ class SnapshotCommandTest {
         assertThat(SnapshotMain.run("inspect", folder.resolve("none")).exitCode())
                 .isEqualTo(ExitCode.FAILED);
         accounts();
-        assertThat(accounts().err()).contains("is there already");
+        assertThat(accounts().err()).contains("already exists");
     }
 
     private Path out() {

@@ -150,7 +150,7 @@ class VerifySavedSnapshotTest {
     void anOverflowEntryOfNoTableIsRefused() throws IOException {
         forger.overflow.add(new OverflowEntry("prices", 1, 77, new byte[1]));
 
-        assertRefused("an entry is of no table");
+        assertRefused("an entry refers to an unknown table");
     }
 
     @Test
@@ -172,14 +172,14 @@ class VerifySavedSnapshotTest {
     void otherSeedsForClientsAreRefused() throws IOException {
         forger.first.withObject("/tables/0").set("seeds", forger.first.at("/tables/1/seeds"));
 
-        assertRefused("first-manifest.json describes other tables");
+        assertRefused("first-manifest.json describes different tables");
     }
 
     @Test
     void anotherEpochIsRefused() throws IOException {
         forger.manifest.withObject("/saved").put("epoch", 2);
 
-        assertRefused("epoch 2 is not that of block 7");
+        assertRefused("epoch 2 does not match block 7");
     }
 
     @Test
@@ -187,7 +187,7 @@ class VerifySavedSnapshotTest {
         forger.manifest.putArray("tries");
         forger.first.putArray("tries");
 
-        assertRefused("the tries are not those of a chain's state");
+        assertRefused("the tries do not describe a chain's state");
     }
 
     @Test

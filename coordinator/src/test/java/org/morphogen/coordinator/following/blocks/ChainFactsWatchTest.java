@@ -144,7 +144,7 @@ class ChainFactsWatchTest {
         poll(ChainFactsWatch.FAILED_TRIALS);
 
         assertThat(stated(watch, EARLIER).getServesBlocks()).isFalse();
-        assertThat(watch.warnings().getFirst().getDescription()).contains("receipts that do not fit the header");
+        assertThat(watch.warnings().getFirst().getDescription()).contains("receipts that do not match the header");
     }
 
     @Test

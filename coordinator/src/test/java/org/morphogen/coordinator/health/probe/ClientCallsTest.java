@@ -125,7 +125,7 @@ class ClientCallsTest {
                     .isEqualTo(AnswerRows.getDefaultInstance());
             MorphogenException failure = catchThrowableOfType(
                     MorphogenException.class, () -> calls.query(second, QueryRequest.getDefaultInstance()));
-            assertThat(failure).hasMessageContaining("leads to node-a");
+            assertThat(failure).hasMessageContaining("belongs to node-a");
             assertThat(calls.excuse(second, failure)).isEmpty();
 
             ProbeResults results = new ProbeResults(

@@ -58,6 +58,6 @@ class JoinTokenTest {
                                     .contains("Save the join token alone")
                                     .doesNotContain(TOKEN));
         }
-        assertThatThrownBy(() -> JoinToken.check(folder.resolve("none"))).hasMessageContaining("it is not there");
+        assertThatThrownBy(() -> JoinToken.check(folder.resolve("none"))).hasMessageContaining("no such file");
     }
 }

@@ -28,9 +28,9 @@ class CsvReaderTest {
     void reportsLinesWithTooFewAndTooManyFieldsAndGoesOn() throws IOException {
         assertThat(read("account-32", "address,balance\n0xa\n0xb,1\n0xc,1,2\n0xd,4\n"))
                 .containsExactly(
-                        "2! has 1 fields, not 2 as the header",
+                        "2! has 1 fields, but the header has 2",
                         "3: address=0xb balance=1",
-                        "4! has 3 fields, not 2 as the header",
+                        "4! has 3 fields, but the header has 2",
                         "5: address=0xd balance=4");
     }
 
@@ -45,11 +45,11 @@ class CsvReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "address,balance,nonse | 'nonse' would be skipped; call it nonce",
-                "address,balance,balance | balance stands twice",
-                "address,nonce | must name the columns address, balance",
-                "address,slot,value | is no header",
-                "0xabc,5 | is no header",
+                "address,balance,nonse | 'nonse' would be skipped; rename it to nonce",
+                "address,balance,balance | balance appears twice",
+                "address,nonce | header with the columns address, balance",
+                "address,slot,value | expected a header",
+                "0xabc,5 | expected a header",
             })
     void badHeaderIsTheOnlyError(String header, String reason) throws IOException {
         assertThat(read("account-32", header + "\n0xa,1,2\n0xb\n"))
@@ -61,7 +61,7 @@ class CsvReaderTest {
 
     @Test
     void emptyInputLacksAHeader() throws IOException {
-        assertThat(read("account-32", "")).singleElement().asString().startsWith("1! is no header");
+        assertThat(read("account-32", "")).singleElement().asString().startsWith("1! expected a header");
         assertThat(read("account-32", "address,balance\n")).isEmpty();
     }
 

@@ -79,7 +79,7 @@ class AdminCommandTest {
         assertThat(out.lines())
                 .containsExactly(
                         "lookups      not checked at this party: 'probe.parties' leaves it out. It lists block 5."
-                                + " This party follows no chain; set 'ethereumNode'.",
+                                + " This party is not following a chain; set 'ethereumNode'.",
                         "party        0",
                         "state        SERVING",
                         "leader       c1 at " + coordinator.endpoint(),
@@ -365,7 +365,7 @@ class AdminCommandTest {
         });
         assertThat(out.lines().toList().get(1))
                 .matches(
-                        "20\\S+Z +\\p{XDigit}{8} +c1 +somebody on this machine +127.0.0.1 +Drain \\(node_id: \"n1\"\\) +done");
+                        "20\\S+Z +\\p{XDigit}{8} +c1 +a local caller +127.0.0.1 +Drain \\(node_id: \"n1\"\\) +done");
         assertThat(out).containsPattern("Publish \\(snapshot: \"missing\" [^)]+\\) +failed: ");
         assertThat(admin("changes", "--output", "json")).isZero();
         assertThat(names(json(out).get(0).toString()))
