@@ -22,7 +22,7 @@ import org.morphogen.party.process.FreePorts;
 @Tag("soak")
 @Tag("alone")
 class SlowRestartIT {
-    private static final int KEYS = 1_760_000;
+    private static final int KEYS = Integer.getInteger("keys", 1_760_000);
     private static final long BYTES_PER_SECOND = 50_000_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
@@ -42,7 +42,7 @@ class SlowRestartIT {
             party.awaitLine("SERVING");
             build(party.file("snapshots/large"));
             Launched published =
-                    party.admin("publish", "large", "--pause", "--force", "--timeout=" + TIMEOUT.toSeconds());
+                    party.admin("publish", "large", "--pause", "--older", "--timeout=" + TIMEOUT.toSeconds());
             assertThat(published.code()).as(published.err()).isZero();
             party.stop();
             assertThat(FileUtils.sizeOfDirectory(party.file("node").toFile())).isGreaterThan(8_000_000_000L);
