@@ -605,7 +605,7 @@
         <configuration>
           <java>
             <includes>
-              <include>src/*/java/**/*.java</include>
+              <include>src/*/*/org/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>

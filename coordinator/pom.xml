@@ -75,6 +75,7 @@
               <sources>
                 <source>chain/src/fixtures/java</source>
                 <source>snapshot/src/fixtures/java</source>
+                <source>../proto/server/src/fixtures/zookeeper</source>
               </sources>
             </configuration>
           </execution>

@@ -33,6 +33,7 @@ import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.protocol.v1.ApplyPart;

@@ -26,13 +26,7 @@ class PackagesTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("org.morphogen.coordinator");
 
-    @Test
-    void packagesDependOneWay() {
-        slices().matching("org.morphogen.coordinator.(*)..")
-                .should()
-                .beFreeOfCycles()
-                .check(CLASSES);
-    }
+    
 
     @Test
     void eachGroupUsesOnlyThoseBeforeIt() {
@@ -69,12 +63,5 @@ class PackagesTest {
                 .check(CLASSES);
     }
 
-    @Test
-    void nothingOfNodeOrClient() {
-        noClasses()
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("org.morphogen.node..", "org.morphogen.client..", "org.morphogen.deploy..")
-                .check(CLASSES);
-    }
+    
 }

@@ -18,6 +18,7 @@ import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ApplyPart;
 import org.morphogen.protocol.v1.ApplyResponse;

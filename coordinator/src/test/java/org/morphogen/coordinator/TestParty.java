@@ -39,6 +39,7 @@ import org.morphogen.coordinator.following.epoch.ChainStepListener;
 import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.health.probe.ProbeSettings;
 import org.morphogen.coordinator.round.RoundSettings;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.BlockPart;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.node.control.NodeState;
 import org.morphogen.node.cuda.HostGpu;
 import org.morphogen.node.cuda.NeedsHostGpu;
@@ -30,7 +31,6 @@ import org.morphogen.node.fixture.SnapshotServer;
 import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
-import org.morphogen.node.fixture.ZooKeeperTestServer;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.server.zookeeper.ClusterPaths;
@@ -79,10 +79,10 @@ class CudaShardNodeTest {
         SyntheticSnapshot snapshot =
                 SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
         try (HostGpu gpus = HostGpu.with(2, OWN_BYTES + (2 << 20));
-                ZooKeeperTestServer zooKeeper = new ZooKeeperTestServer(folder.resolve("zookeeper"));
-                CuratorFramework observer = ZooKeeperConnection.open(zooKeeper.settings());
+                TestZooKeeper zooKeeper = new TestZooKeeper(folder.resolve("zookeeper"));
+                CuratorFramework observer = ZooKeeperConnection.open(zooKeeper.withShortSession());
                 SnapshotServer source = new SnapshotServer(snapshot.folder())) {
-            NodeSettings settings = settings(EngineChoice.CUDA, MEMORY, zooKeeper.settings());
+            NodeSettings settings = settings(EngineChoice.CUDA, MEMORY, zooKeeper.withShortSession());
             try (ShardNode node = ShardNode.start(settings);
                     NodeClient leader = new NodeClient(node.endpoint())) {
                 String path = new ClusterPaths(0).node("gpu");
@@ -214,7 +214,7 @@ class CudaShardNodeTest {
     }
 
     private NodeSettings settings(EngineChoice engine) {
-        return settings(engine, MEMORY, ZooKeeperTestServer.settings(1));
+        return settings(engine, MEMORY, TestZooKeeper.unreachable());
     }
 
     private NodeSettings settings(EngineChoice engine, ByteSize memory, ZooKeeperSettings ensemble) {

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.node.control.NodeState;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.SnapshotServer;
 import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
-import org.morphogen.node.fixture.ZooKeeperTestServer;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.HoldRequest;
@@ -182,7 +182,7 @@ class OtherClusterTest {
                 Optional.empty(),
                 new ByteSize(0),
                 Optional.empty(),
-                ZooKeeperTestServer.settings(1),
+                TestZooKeeper.unreachable(),
                 TlsSettings.NONE,
                 Optional.empty(),
                 Optional.empty(),

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.node.control.NodeState;
 import org.morphogen.node.fixture.Fault;
 import org.morphogen.node.fixture.NodeClient;
@@ -27,7 +28,6 @@ import org.morphogen.node.fixture.SnapshotServer;
 import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
-import org.morphogen.node.fixture.ZooKeeperTestServer;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.GenerationStatus;
@@ -50,15 +50,15 @@ class ShardNodeTest {
     @TempDir
     private Path folder;
 
-    private ZooKeeperTestServer zooKeeper;
+    private TestZooKeeper zooKeeper;
     private CuratorFramework observer;
     private SyntheticSnapshot snapshot;
     private SnapshotServer source;
 
     @BeforeEach
     void startServers() {
-        zooKeeper = new ZooKeeperTestServer(folder.resolve("zookeeper"));
-        observer = ZooKeeperConnection.open(zooKeeper.settings());
+        zooKeeper = new TestZooKeeper(folder.resolve("zookeeper"));
+        observer = ZooKeeperConnection.open(zooKeeper.withShortSession());
         snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
         source = new SnapshotServer(snapshot.folder());
     }
@@ -113,7 +113,7 @@ class ShardNodeTest {
         source.close();
         zooKeeper.close();
 
-        try (ShardNode node = ShardNode.start(settings("n1", ZooKeeperTestServer.settings(1)))) {
+        try (ShardNode node = ShardNode.start(settings("n1", TestZooKeeper.unreachable()))) {
             awaitState(node, NodeState.READY);
             assertAnswers(node);
         }
@@ -151,11 +151,10 @@ class ShardNodeTest {
     @Test
     @Tag("slow")
     void registersOnceZooKeeperIsThere() {
-        int port = zooKeeper.port();
-        zooKeeper.close();
-        try (ShardNode node = ShardNode.start(settings("n1", ZooKeeperTestServer.settings(port)))) {
+        zooKeeper.stop();
+        try (ShardNode node = ShardNode.start(settings("n1"))) {
             assertThat(node.state()).isEqualTo(NodeState.EMPTY);
-            zooKeeper = new ZooKeeperTestServer(folder.resolve("zookeeper"), port);
+            zooKeeper.start();
 
             awaitRegistered("n1", node.endpoint());
         }
@@ -167,7 +166,8 @@ class ShardNodeTest {
         try (ShardNode first = ShardNode.start(settings("n1"))) {
             awaitRegistered("n1", first.endpoint());
 
-            try (ShardNode second = ShardNode.start(settings("n1", folder.resolve("second"), zooKeeper.settings()))) {
+            try (ShardNode second =
+                    ShardNode.start(settings("n1", folder.resolve("second"), zooKeeper.withShortSession()))) {
                 assertThatThrownBy(second::awaitTermination)
                         .isInstanceOfSatisfying(
                                 MorphogenException.class,
@@ -238,7 +238,7 @@ class ShardNodeTest {
         try (ShardNode before = ShardNode.start(settings("n1"))) {
             endpoint = before.endpoint();
         }
-        try (CuratorFramework ghost = ZooKeeperConnection.open(zooKeeper.settings())) {
+        try (CuratorFramework ghost = ZooKeeperConnection.open(zooKeeper.withShortSession())) {
             ghost.create()
                     .creatingParentsIfNeeded()
                     .withMode(CreateMode.EPHEMERAL)
@@ -246,8 +246,8 @@ class ShardNodeTest {
                             new ClusterPaths(0).node("n1"),
                             new RecordCodec<>(NodeRegistration.class)
                                     .encode(new NodeRegistration("n1", endpoint.toString(), 1)));
-            try (ShardNode after =
-                    ShardNode.start(settings("n1", folder.resolve("data-n1"), zooKeeper.settings(), endpoint.port()))) {
+            try (ShardNode after = ShardNode.start(
+                    settings("n1", folder.resolve("data-n1"), zooKeeper.withShortSession(), endpoint.port()))) {
                 await().until(() -> registration("n1")
                         .filter(r -> r.memoryLimitBytes() == MEMORY.bytes())
                         .isPresent());
@@ -259,15 +259,16 @@ class ShardNodeTest {
     @Test
     void refusesADataDirectoryOrPortInUse() {
         try (ShardNode first = ShardNode.start(settings("n1"))) {
-            assertThatThrownBy(() -> ShardNode.start(settings("n2", folder.resolve("data-n1"), zooKeeper.settings())))
+            assertThatThrownBy(() ->
+                            ShardNode.start(settings("n2", folder.resolve("data-n1"), zooKeeper.withShortSession())))
                     .hasMessageContaining("in use by another node");
             assertThatThrownBy(() -> ShardNode.start(settings(
                             "n2",
                             folder.resolve("data-n2"),
-                            zooKeeper.settings(),
+                            zooKeeper.withShortSession(),
                             first.endpoint().port())))
                     .hasMessageContaining("listen");
-            ShardNode.start(settings("n2", folder.resolve("data-n2"), zooKeeper.settings()))
+            ShardNode.start(settings("n2", folder.resolve("data-n2"), zooKeeper.withShortSession()))
                     .close();
         }
     }
@@ -359,7 +360,7 @@ class ShardNodeTest {
     }
 
     private NodeSettings settings(String nodeId) {
-        return settings(nodeId, zooKeeper.settings());
+        return settings(nodeId, zooKeeper.withShortSession());
     }
 
     private NodeSettings settings(String nodeId, ZooKeeperSettings ensemble) {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestParty;
-import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.coordinator.cluster.mirror.ZooKeeperMirror;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 @Tag("slow")

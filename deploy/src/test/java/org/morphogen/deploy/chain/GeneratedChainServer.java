@@ -2,16 +2,10 @@ package org.morphogen.deploy.chain;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
+import org.morphogen.coordinator.feed.JsonRpcServer;
 import org.morphogen.row.BasicAccount;
 
 /**
@@ -24,35 +18,24 @@ final class GeneratedChainServer implements AutoCloseable {
     /** How many blocks an ordinary execution client traces. */
     static final int TRACEABLE_BLOCKS = 128;
 
-    private static final String EMPTY_WORD = "\"result\":\"0x" + "0".repeat(64) + "\"";
-    private static final String NOT_FOUND = "\"error\":{\"code\":-32001,\"message\":\"Resource not found\"}";
-
-    static {
-        // Otherwise each answer waits 40 ms for an acknowledgement.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-    }
+    private static final String EMPTY_WORD = "\"0x" + "0".repeat(64) + "\"";
 
     private final GeneratedChain chain;
-    private final HttpServer server;
+    private final JsonRpcServer server;
     private final AtomicLong traced = new AtomicLong();
-    private volatile boolean away;
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     GeneratedChainServer(GeneratedChain chain) throws IOException {
         this.chain = chain;
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setExecutor(threads);
-        server.createContext("/", this::handle);
-        server.start();
+        server = new JsonRpcServer(this::answer);
     }
 
     String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return server.url().toString();
     }
 
     /** While it is away, it hangs up on every call. */
     void away(boolean isAway) {
-        away = isAway;
+        server.hangUp(isAway);
     }
 
     /** Returns the newest block that somebody has had traced. */
@@ -62,42 +45,24 @@ final class GeneratedChainServer implements AutoCloseable {
 
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdownNow();
+        server.close();
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            if (away) {
-                return;
-            }
-            JsonNode request = JSON.readTree(exchange.getRequestBody().readAllBytes());
-            String answer = request.isObject()
-                    ? answer(request)
-                    : request.valueStream().map(this::answer).collect(Collectors.joining(",", "[", "]"));
-            byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, bytes.length);
-            exchange.getResponseBody().write(bytes);
-        }
-    }
-
-    private String answer(JsonNode call) {
-        String subject = call.get("params").path(0).asText();
-        String answer = switch (call.get("method").asText()) {
+    private Optional<JsonNode> answer(String method, JsonNode params) throws IOException {
+        String subject = params.path(0).asText();
+        String result = switch (method) {
             case "eth_getBlockByNumber" ->
-                "\"result\":"
-                        + chain.block(subject).map(GeneratedChainServer::head).orElse("null");
+                chain.block(subject).map(GeneratedChainServer::head).orElse("null");
             case "debug_traceBlockByHash" ->
                 chain.block(subject)
                         .filter(this::isTraceable)
-                        .map(found -> "\"result\":"
-                                + (call.toString().contains("callTracer") ? "[{\"type\":\"CALL\"}]" : trace(found)))
-                        .orElse(NOT_FOUND);
+                        .map(found -> params.toString().contains("callTracer") ? "[{\"type\":\"CALL\"}]" : trace(found))
+                        .orElseThrow(() -> new IOException("Resource not found"));
             // No account of the chain has storage.
             case "eth_getStorageAt" -> EMPTY_WORD;
-            default -> "\"error\":{\"code\":-32601,\"message\":\"Method not found\"}";
+            default -> null;
         };
-        return "{\"jsonrpc\":\"2.0\"," + answer + ",\"id\":" + call.get("id") + "}";
+        return result == null ? Optional.empty() : Optional.of(JSON.readTree(result));
     }
 
     private boolean isTraceable(GeneratedChain.Block block) {

@@ -30,6 +30,7 @@ import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Seeds;
+import org.morphogen.fixture.SmallDisk;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 

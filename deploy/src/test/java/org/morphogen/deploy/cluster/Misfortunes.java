@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.SmallDisk;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;

@@ -29,6 +29,7 @@ import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.MainnetGenesis;
+import org.morphogen.fixture.SmallDisk;
 import org.morphogen.fixture.Waits;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;

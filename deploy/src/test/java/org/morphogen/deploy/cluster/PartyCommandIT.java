@@ -34,6 +34,7 @@ import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.launch.Launched;
+import org.morphogen.fixture.SmallDisk;
 import org.morphogen.fixture.Tier;
 import org.morphogen.party.process.ChildProcess;
 import org.morphogen.party.process.FreePorts;

@@ -29,6 +29,7 @@ import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.ethereum.Anvil;
+import org.morphogen.fixture.SmallDisk;
 import org.morphogen.party.process.ChildProcess;
 import org.morphogen.protocol.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import org.morphogen.protocol.v1.GenerationInfo;

@@ -1,19 +1,17 @@
 package org.morphogen.node.generation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.fixture.SmallDisk;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.fixture.FullDisk;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.SmallDisk;
 import org.morphogen.node.fixture.SnapshotServer;
 import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
@@ -56,14 +54,12 @@ class FullDiskTest {
     }
 
     @Test
-    void sameOnARealFileSystem() throws IOException, InterruptedException {
-        Optional<SmallDisk> mounted = SmallDisk.mount(folder.resolve("disk"));
-        assumeTrue(mounted.isPresent() || "true".equals(System.getenv("CI")), "mounting needs root");
-        try (SmallDisk disk = mounted.orElseThrow();
+    void sameOnARealFileSystem() throws IOException {
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"), 1);
                 Holder node = new Holder(0, folder.resolve("disk/node"), MEMORY_BYTES)) {
             fillDisk(node);
 
-            disk.makeRoom();
+            disk.resize(8);
 
             node.awaitComplete(2);
         }

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.coordinator.cluster.leadership.TermRecord;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.RecordCodec;
 
