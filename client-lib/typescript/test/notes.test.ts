@@ -34,7 +34,13 @@ class SlowStorage implements AsyncNotes {
 }
 
 function relay(onSend: () => void): Requests {
-  return { request: async ({ method }) => (method === 'eth_chainId' ? '0x1' : (onSend(), PAYMENT.hash)) };
+  return {
+    request: async ({ method }) => {
+      // The provider's timers make other requests at any moment.
+      if (method === 'eth_sendRawTransaction') onSend();
+      return method === 'eth_chainId' ? '0x1' : PAYMENT.hash;
+    },
+  };
 }
 
 test('a transaction is stored before it goes out, and counts after a stop at the moment of the answer', async () => {
