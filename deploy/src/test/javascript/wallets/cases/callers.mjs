@@ -124,12 +124,8 @@ export const alone = {
     await c.sameAt(gateway.url, 'eth_call', c.tokenCall('balanceOf', accountOf(1).address), 'latest');
     expect('the batch has ended before the balances', isAnswered, false);
 
-    const outcomes = new Set((await answers).map(({ error }) => error.message.replace(/ than .*/, '')));
-    expect(
-      'outcomes',
-      outcomes,
-      new Set(['out of gas', 'execution aborted: the running calls would exceed the']),
-    );
+    const outcomes = new Set((await answers).map(({ error }) => error.message.replace(/ the \d+ MiB .*/, '')));
+    expect('outcomes', outcomes, new Set(['out of gas', 'execution aborted: the running calls would exceed']));
     const peak = peakBytes(gateway.pid);
     console.log(`The gateway and its EVM took at most ${Math.round(peak / 1e6)} MB.`);
     expect(`${peak} bytes are within the limit`, peak < MAX_RESIDENT_BYTES, true);

@@ -107,7 +107,7 @@ export const alone = {
 
   async 'gateway-without-node-js'(c) {
     const gateway = await c.another({ env: { PATH: pathWithoutNodeJs(c.stack) } });
-    await complains(gateway, /The EVM does not run.*Node.js 20/);
+    await complains(gateway, /The EVM is not running.*Node.js 20/);
     expectError('a call', await ask(gateway.url, 'eth_call', c.probeCall('sender')), /Node.js 20/);
     await c.sameAt(gateway.url, 'eth_getCode', TOKENS[0], 'latest');
     const hash = await rpc(gateway.url, 'eth_sendRawTransaction', await payment(c, await c.user()));

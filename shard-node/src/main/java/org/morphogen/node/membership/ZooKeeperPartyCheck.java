@@ -30,8 +30,7 @@ final class ZooKeeperPartyCheck {
             return Optional.empty();
         }
         return Optional.of(FailureReason.SETTINGS_INVALID.because(
-                "party: this node is set to party %d, but its ZooKeeper belongs to party %d; correct party"
-                        + " or zookeeper."
+                "party: this node is set to party %d, but its ZooKeeper belongs to party %d; correct party or zookeeper."
                         .formatted(party, 1 - party)));
     }
 

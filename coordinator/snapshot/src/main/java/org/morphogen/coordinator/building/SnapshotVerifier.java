@@ -90,7 +90,8 @@ public final class SnapshotVerifier {
     private static MorphogenException failed(SnapshotDirectory snapshot, IOException e) {
         return FailureReason.STORAGE_FAILED
                 .because("Cannot verify " + snapshot.folder() + ": " + e.getMessage()
-                        + ". Set --work to a folder with enough free space.")
+                        + ". Check that the snapshot is readable, and that the --work folder is writable and has"
+                        + " enough free space.")
                 .causedBy(e);
     }
 

@@ -60,8 +60,9 @@ final class BatchBuilder {
             try {
                 buildPart(first, end, prefix == wholeTrie);
             } catch (RlpException e) {
-                throw invalid(
-                        first, "or one of the next " + (end - first) + " has a malformed value: " + e.getMessage());
+                int following = end - first - 1;
+                String others = following == 0 ? "" : "or one of the next " + following + " ";
+                throw invalid(first, others + "has a malformed value: " + e.getMessage());
             }
         }
     }
