@@ -67,7 +67,7 @@ final class ViewFile {
             return ClusterView.parseFrom(view);
         }
         ClusterView unchecked = ClusterView.parseFrom(all);
-        if (!unchecked.getUnknownFields().asMap().isEmpty()) {
+        if (all.isEmpty() || !unchecked.getUnknownFields().asMap().isEmpty()) {
             throw new IOException("The file does not match its checksum.");
         }
         return unchecked;
