@@ -101,7 +101,7 @@ class BadWeeksIT {
         grow(2 * WINDOW);
 
         assertThat(failing(0, "NO_COMMON_BLOCK")).contains("Tell the operator of party 1");
-        assertThat(failing(1, "Mend what HEAD_STALLED names")).contains("The newest block of this party is");
+        assertThat(failing(1, "Fix the problem under HEAD_STALLED")).contains("The newest block of this party is");
         bothClientsFail(FailureReason.PARTY_LAGS, "Party 1 lags");
 
         ethereum.away(false);

@@ -170,7 +170,7 @@ class NewerSnapshotIT {
         AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
-                if (event.getFormattedMessage().contains("is kept past its grace. Party 1 serves")) {
+                if (event.getFormattedMessage().contains("is kept past its grace period. Party 1 serves")) {
                     kept.set(true);
                 }
             }

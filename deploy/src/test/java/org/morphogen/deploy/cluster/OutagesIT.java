@@ -84,12 +84,12 @@ class OutagesIT {
             aNodeStartsBehindAClosedPort();
 
             beforeGeth.set(Rule.REJECT);
-            growsOld("geth is away", "Mend what HEAD_STALLED names");
+            growsOld("geth is away", "Fix the problem under HEAD_STALLED");
             beforeGeth.set(Rule.PASS);
             recovers("geth");
 
             Kill.zooKeeper(cluster.party(1));
-            growsOld("ZooKeeper is away", "Mend what ZOOKEEPER_AWAY names");
+            growsOld("ZooKeeper is away", "Fix the problem under ZOOKEEPER_AWAY");
             cluster.party(1).startZooKeeper();
             recovers("ZooKeeper");
         }

@@ -120,7 +120,7 @@ class RoundsIT {
     private static void whatIsTooLargeIsRefused(Rounds rounds) {
         Round round = rounds.start("large", RoundPlan.of("a").valueBytes(4_000));
         fails(FailureReason.CAPACITY_LACKING, "Rounds may take 8.0 MiB", () -> round.publish("a", pairs(0, 2_000)));
-        fails(FailureReason.REQUEST_INVALID, "waits for a alone", () -> round.publish("stranger", Map.of()));
+        fails(FailureReason.REQUEST_INVALID, "waiting for a alone", () -> round.publish("stranger", Map.of()));
         fails(
                 FailureReason.REQUEST_INVALID,
                 "room for 4000",
