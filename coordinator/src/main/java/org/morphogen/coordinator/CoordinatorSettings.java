@@ -87,9 +87,8 @@ public record CoordinatorSettings(
         ProbeSettings probe,
 
         @Setting(
-                value =
-                        "This party is DOWN once the newest block that both parties have is this old, since wallets"
-                                + " refuse that block. Only with ethereumNode; 0 for an idle test chain.",
+                value = "This party is DOWN once the newest block that both parties have is this old, since wallets"
+                        + " refuse that block. Only with ethereumNode; 0 for an idle test chain.",
                 byDefault = "2min")
         Duration maxBlockAge,
 
@@ -106,9 +105,8 @@ public record CoordinatorSettings(
         Duration loadTimeout,
 
         @Setting(
-                value =
-                        "Which nodes are assigned chunks: any that registers, or those that 'morphogen admin approve'"
-                                + " has named and whose certificates have their nodeId.",
+                value = "Which nodes are assigned chunks: any that registers, or those that 'morphogen admin approve'"
+                        + " has named and whose certificates have their nodeId.",
                 byDefault = "any")
         Admission admission,
 
@@ -130,9 +128,8 @@ public record CoordinatorSettings(
 
         @Setting(
                 secret = true,
-                value =
-                        "Address of the execution client that blocks come from; 'morphogen check' tests it. Without it"
-                                + " and blockFile, the party stays at the snapshot's block.")
+                value = "Address of the execution client that blocks come from; 'morphogen check' tests it. Without it"
+                        + " and blockFile, the party stays at the snapshot's block.")
         Optional<String> ethereumNode,
 
         @Setting(
@@ -153,10 +150,9 @@ public record CoordinatorSettings(
         Optional<Path> blockFile,
 
         @Setting(
-                value =
-                        "How long this coordinator keeps what each block changed, beside the snapshots, so that a"
-                                + " party can catch up with more blocks than execution clients trace; 0 for never."
-                                + " Mainnet takes about 0.6 GB a day at 60 million gas.",
+                value = "How long this coordinator keeps what each block changed, beside the snapshots, so that a"
+                        + " party can catch up with more blocks than execution clients trace; 0 for never."
+                        + " Mainnet takes about 0.6 GB a day at 60 million gas.",
                 byDefault = "30d")
         Duration keepBlocks,
 

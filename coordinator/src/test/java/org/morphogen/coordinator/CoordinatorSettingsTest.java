@@ -46,7 +46,7 @@ class CoordinatorSettingsTest {
         assertThatThrownBy(() -> load(LEAST.replace("127.0.0.1:0", "0.0.0.0:7000")))
                 .hasMessageContaining("advertise: needed");
         assertThatThrownBy(() -> load(LEAST + "advertise: 127.0.0.1:0\n")).hasMessageContaining("advertise: port 0");
-        assertThatThrownBy(() -> load(LEAST + "admission: all\n")).hasMessageContaining("none of any, approved");
+        assertThatThrownBy(() -> load(LEAST + "admission: all\n")).hasMessageContaining("not one of any, approved");
         assertThatThrownBy(() -> load(LEAST + "replicas: 0\n")).hasMessageContaining("replicas");
         assertThatThrownBy(() -> load(LEAST + "replica: 3\n"))
                 .isInstanceOf(MorphogenException.class)

@@ -3,7 +3,6 @@ package org.morphogen.coordinator;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -25,8 +24,6 @@ class PackagesTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("org.morphogen.coordinator");
-
-    
 
     @Test
     void eachGroupUsesOnlyThoseBeforeIt() {
@@ -62,6 +59,4 @@ class PackagesTest {
                         .and(resideOutsideOfPackage("org.morphogen.coordinator.admin.cli..")))
                 .check(CLASSES);
     }
-
-    
 }

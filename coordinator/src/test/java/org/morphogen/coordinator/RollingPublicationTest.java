@@ -116,7 +116,8 @@ class RollingPublicationTest {
         TestSnapshots.write(party.snapshots(), "big", 3, 8 * CHUNK_ROWS);
         party.awaitView("c1", view -> isServed(view, 1, 2));
 
-        assertThatThrownBy(() -> party.pastTimeouts(() -> pause("big"))).hasMessageContaining("even if they dropped all");
+        assertThatThrownBy(() -> party.pastTimeouts(() -> pause("big")))
+                .hasMessageContaining("even if they dropped all");
 
         assertThat(isServed(party.view("c1"), 1, 2)).isTrue();
     }

@@ -14,8 +14,9 @@ public enum FailureReason {
     KEY_OF_OTHER_PARTY(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Send each party the keys that were made for it."),
     /** A DPF key whose tree depth is not that of the table. */
     KEY_DEPTH_WRONG(
-            Status.Code.INVALID_ARGUMENT, AskNext.NONE,
-                    "Generate keys for the number of rows per way in the manifest."),
+            Status.Code.INVALID_ARGUMENT,
+            AskNext.NONE,
+            "Generate keys for the number of rows per way in the manifest."),
     /** A request that violates the protocol in another way; the message names the field. */
     REQUEST_INVALID(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Correct the request and try again."),
     /** More keys, ranges or bytes in one request than the server accepts. */
@@ -46,8 +47,9 @@ public enum FailureReason {
             "Read the cluster view again and ask for an epoch that it lists."),
     /** A delta or a rewind that does not fit the node's current epoch. */
     EPOCH_MISMATCH(
-            Status.Code.FAILED_PRECONDITION, AskNext.NONE,
-                    "Continue from the node's head, given in the error's facts."),
+            Status.Code.FAILED_PRECONDITION,
+            AskNext.NONE,
+            "Continue from the node's head, given in the error's facts."),
     /** The server has as much work as it accepts. */
     BUSY(Status.Code.RESOURCE_EXHAUSTED, AskNext.ANOTHER_PROCESS, "Retry later, or try another replica."),
     /** The deadline passed before the answer was ready. */
@@ -90,8 +92,9 @@ public enum FailureReason {
     ROUND_UNKNOWN(Status.Code.NOT_FOUND, AskNext.ANOTHER_REPLICA, "Start the round; it may have ended."),
     /** A round whose name stands for another round, or a publisher who has published something else. */
     ROUND_DIFFERS(
-            Status.Code.ALREADY_EXISTS, AskNext.NONE,
-                    "Use a new name for each round, and publish only once per round."),
+            Status.Code.ALREADY_EXISTS,
+            AskNext.NONE,
+            "Use a new name for each round, and publish only once per round."),
     /** A publication for a round that no longer waits for that publisher. */
     ROUND_FINISHED(Status.Code.FAILED_PRECONDITION, AskNext.NONE, "Publish in the next round."),
     /** A control call from a coordinator that no longer leads. */

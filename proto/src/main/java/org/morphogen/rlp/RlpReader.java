@@ -89,8 +89,7 @@ public final class RlpReader {
     private int skip(boolean isList) {
         RlpHead head = head();
         if (head.isList() != isList) {
-            throw new RlpException(
-                    isList ? "expected a list, found a string" : "expected a string, found a list");
+            throw new RlpException(isList ? "expected a list, found a string" : "expected a string, found a list");
         }
         int content = next + head.bytes();
         next += head.itemBytes();

@@ -55,8 +55,8 @@ public final class HandshakeProblem {
             case CertPathBuilderException ignored -> Optional.of("the CA of its certificate is not " + authorities);
             case CertPathValidatorException ignored
             when message.contains("signature") ->
-                Optional.of("its certificate was signed by a CA that has a trusted CA's name but is not "
-                        + authorities);
+                Optional.of(
+                        "its certificate was signed by a CA that has a trusted CA's name but is not " + authorities);
             case CertificateException ignored
             when message.startsWith("No ") || message.startsWith("Failed to verify") ->
                 Optional.of("its certificate is for another name or address (" + message

@@ -106,8 +106,7 @@ public final class ReloadingFiles<T> {
             broken = now;
             if (again) {
                 reported = LocalDate.now(ZoneOffset.UTC);
-                LOG.error(
-                        "{} has changed and cannot be used; keeping the previous contents. {}", files, reason(e));
+                LOG.error("{} has changed and cannot be used; keeping the previous contents. {}", files, reason(e));
             }
         }
     }

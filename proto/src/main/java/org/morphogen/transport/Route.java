@@ -58,8 +58,7 @@ public final class Route {
     public void requireReaches(Endpoint peer) {
         if (peer.isOnion() && proxy.isEmpty()) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(peer +
-                            " is an onion service, which only Tor reaches: set the proxy, usually to"
+                    .because(peer + " is an onion service, which only Tor reaches: set the proxy, usually to"
                             + " socks5h://127.0.0.1:9050.")
                     .with("endpoint", peer.toString());
         }
@@ -73,8 +72,8 @@ public final class Route {
         }
         if (!proxy.get().endpoint().isLoopback() || !(peer.isOnion() || peer.isLoopback())) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(peer +
-                            " needs TLS: set tls for its party. Plain text is allowed only through a proxy on this"
+                    .because(peer
+                            + " needs TLS: set tls for its party. Plain text is allowed only through a proxy on this"
                             + " machine, and only to an onion service or a loopback address.")
                     .with("endpoint", peer.toString());
         }

@@ -26,10 +26,9 @@ public record TlsSettings(
         @Setting("CA certificates for verifying the servers that this process connects to, PEM.")
         Optional<Path> trusted,
 
-        @Setting(
-                "CA certificates for verifying the party's processes and administrators, who may control"
-                        + " this process as"
-                        + " their role allows, PEM. Never a public CA.")
+        @Setting("CA certificates for verifying the party's processes and administrators, who may control"
+                + " this process as"
+                + " their role allows, PEM. Never a public CA.")
         Optional<Path> members,
 
         @Setting(

@@ -50,9 +50,8 @@ public record NodeSettings(
         Optional<ByteSize> minGpuMemory,
 
         @Setting(
-                value =
-                        "Scan engine; auto picks the fastest that this machine can run, and cpu the fastest"
-                                + " without a GPU.",
+                value = "Scan engine; auto picks the fastest that this machine can run, and cpu the fastest"
+                        + " without a GPU.",
                 byDefault = "auto")
         EngineChoice engine,
 
@@ -65,19 +64,16 @@ public record NodeSettings(
                 byDefault = "auto")
         NumaPlacement numa,
 
-        @Setting(
-                "Failure domain of this node, such as a rack or a site. Replicas are placed in different domains"
-                        + " where possible.")
+        @Setting("Failure domain of this node, such as a rack or a site. Replicas are placed in different domains"
+                + " where possible.")
         Optional<String> zone,
 
-        @Setting(
-                "Maximum bytes per second that this node sends to other nodes that copy chunks; no limit if absent.")
+        @Setting("Maximum bytes per second that this node sends to other nodes that copy chunks; no limit if absent.")
         Optional<ByteSize> transferRate,
 
         @Setting(
-                value =
-                        "Bytes per second that this node checks for corruption, in memory or on disk; 0"
-                                + " disables the check.",
+                value = "Bytes per second that this node checks for corruption, in memory or on disk; 0"
+                        + " disables the check.",
                 byDefault = "8MiB")
         ByteSize checkRate,
 
@@ -106,9 +102,8 @@ public record NodeSettings(
         @Setting(value = "Maximum concurrent queries on one stream; further queries wait.", byDefault = "64")
         int maxQueriesPerStream,
 
-        @Setting(
-                "Maximum scan work (bytes times keys) per second for one caller, averaged over a minute; no"
-                        + " limit if absent.")
+        @Setting("Maximum scan work (bytes times keys) per second for one caller, averaged over a minute; no"
+                + " limit if absent.")
         Optional<ByteSize> callerScanRate,
 
         @Setting(value = "Epochs that clients can query, the head included.", byDefault = "128")

@@ -86,8 +86,8 @@ public final class PollBench {
                     millis.put(poll.name() + ", " + life.signers() + " signers", millisSince(begin));
                     if (client.problem().isPresent()
                             || !client.heads().getFirst().equals(Bytes32.parse(poll.hash()))) {
-                        throw new IllegalStateException(poll.name()
-                                + " did not yield the expected head: " + client.problem());
+                        throw new IllegalStateException(
+                                poll.name() + " did not yield the expected head: " + client.problem());
                     }
                 }
             }

@@ -20,8 +20,8 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 final class NodeConnection implements AutoCloseable {
     private static final int MAX_PLAIN_SECONDS = 10;
     private static final long GRACE_MILLIS = 5_000;
-    private static final QueryAnswer NO_ANSWER = failure(FailureReason.DEADLINE_PASSED.because(
-            "The node is not responding."));
+    private static final QueryAnswer NO_ANSWER =
+            failure(FailureReason.DEADLINE_PASSED.because("The node is not responding."));
 
     private final ManagedChannel channel;
     private final Map<Long, CompletableFuture<QueryAnswer>> open = new HashMap<>();

@@ -123,8 +123,7 @@ public final class HostShareBench {
                     .filter(line -> line.matches("-?\\d+"))
                     .findFirst()
                     .map(Long::parseLong)
-                    .orElseThrow(
-                            () -> FailureReason.UNAVAILABLE.because("The scanning process exited: " + output));
+                    .orElseThrow(() -> FailureReason.UNAVAILABLE.because("The scanning process exited: " + output));
         }
 
         @Override

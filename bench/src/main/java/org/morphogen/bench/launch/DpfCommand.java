@@ -26,8 +26,9 @@ final class DpfCommand implements Callable<Integer> {
     private static final Goal GOAL_MILLIS = Goal.atMost(2.2);
     private static final Goal GOAL_SHARE = Goal.atMost(0.03);
 
-    @Option(names = "--no-share", description =
-            "Skip measuring the expansion's share of a lookup, which needs 4 GiB of memory.")
+    @Option(
+            names = "--no-share",
+            description = "Skip measuring the expansion's share of a lookup, which needs 4 GiB of memory.")
     private boolean noShare;
 
     @Mixin

@@ -71,8 +71,9 @@ final class EnduranceCommand implements Callable<Integer> {
                             + " histograms.")
     private Optional<Path> keep = Optional.empty();
 
-    @Option(names = "--prepare", description =
-            "Only generate the snapshot and blocks in the --keep folder, for later runs.")
+    @Option(
+            names = "--prepare",
+            description = "Only generate the snapshot and blocks in the --keep folder, for later runs.")
     private boolean prepareOnly;
 
     @Option(names = "--plot", paramLabel = "FILE", description = "Also plot each process over the blocks, as SVG.")

@@ -71,9 +71,8 @@ final class SizingCommand implements Callable<Integer> {
             names = "--arithmetic",
             paramLabel = "GB",
             defaultValue = "" + Mainnet.ARITHMETIC,
-            description =
-                    "GB per second that the server scans when saturated, times keys per row; about 350 per core"
-                            + " (${DEFAULT-VALUE}).")
+            description = "GB per second that the server scans when saturated, times keys per row; about 350 per core"
+                    + " (${DEFAULT-VALUE}).")
     private double arithmetic;
 
     @Option(

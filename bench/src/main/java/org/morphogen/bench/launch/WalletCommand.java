@@ -72,9 +72,8 @@ final class WalletCommand implements Callable<Integer> {
             arity = "0..1",
             defaultValue = Line.HOME_TEXT,
             fallbackValue = Line.HOME_TEXT,
-            description =
-                    "The connection between the gateway and both parties, in Mbit/s and milliseconds, or " + NO_LINE
-                    + ". The goals in seconds are for ${DEFAULT-VALUE}, the default.")
+            description = "The connection between the gateway and both parties, in Mbit/s and milliseconds, or "
+                    + NO_LINE + ". The goals in seconds are for ${DEFAULT-VALUE}, the default.")
     private String lineText = Line.HOME_TEXT;
 
     @Option(

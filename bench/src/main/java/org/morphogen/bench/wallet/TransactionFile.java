@@ -146,9 +146,8 @@ public final class TransactionFile {
     private ContractCode code(Place key, Place fields) {
         ContractCode code = ContractCode.of(bytes(fields.at("code").or(TextNode.valueOf("0x")), BYTES));
         if (!codes.computeIfAbsent(address(key), _ -> code).equals(code)) {
-            throw invalid(
-                    fields.pointer()
-                            + " has different code than in an earlier block; give this block a file of its own");
+            throw invalid(fields.pointer()
+                    + " has different code than in an earlier block; give this block a file of its own");
         }
         return code;
     }

@@ -90,9 +90,7 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .seesUnless(
                         settings.peers().proxy().covers(url),
                         IP_ADDRESS,
-                        hasProxy()
-                                ? "List only your own servers in --proxy-except"
-                                : "--proxy, or a node of your own");
+                        hasProxy() ? "List only your own servers in --proxy-except" : "--proxy, or a node of your own");
     }
 
     /** Omits long labels, since some providers put the user's key into the host name. */

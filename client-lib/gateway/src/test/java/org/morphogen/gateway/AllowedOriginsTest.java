@@ -131,9 +131,9 @@ class AllowedOriginsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "*, pages of others",
-        "https://*.example, pages of others",
-        "NULL, pages of others",
+        "*, other sites",
+        "https://*.example, other sites",
+        "NULL, other sites",
         "https://app.example/wallet, no path",
         "https://app.example?a, no path",
         "https://me@app.example, no path",
@@ -143,7 +143,7 @@ class AllowedOriginsTest {
         "file:///page.html, needs http://",
         "http://localhost:70000, needs http://",
         "'', needs http://",
-        "http://a b, no URL"
+        "http://a b, not a URL"
     })
     void whatIsNoOriginIsRefused(String given, String why) {
         assertThatThrownBy(() -> new WebOrigin(given)).hasMessageContainingAll("--allow-origin", why, PAGE);

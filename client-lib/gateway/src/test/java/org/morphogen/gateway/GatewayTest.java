@@ -139,9 +139,7 @@ class GatewayTest {
 
     @Test
     void aFailureTellsNothingOfTheCall() throws Exception {
-        assertThat(answer(CALL.formatted("1", "fails")))
-                .contains("see its log")
-                .doesNotContain("secret");
+        assertThat(answer(CALL.formatted("1", "fails"))).contains("see its log").doesNotContain("secret");
     }
 
     @Test

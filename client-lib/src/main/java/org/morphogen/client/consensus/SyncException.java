@@ -10,9 +10,8 @@ final class SyncException extends Exception {
 
     static final String SERVER = "The consensus client (--consensus)";
     /** Consensus clients need not serve a bootstrap for a finalized block that is not a checkpoint. */
-    static final String CHECKPOINT_ADVICE =
-            " Get a finalized checkpoint root under two weeks old (see " + BeaconApi.FINALITY_CHECKPOINTS
-                    + ") from a source that you trust, and pass it as --checkpoint 0xROOT.";
+    static final String CHECKPOINT_ADVICE = " Get a finalized checkpoint root under two weeks old (see "
+            + BeaconApi.FINALITY_CHECKPOINTS + ") from a source that you trust, and pass it as --checkpoint 0xROOT.";
 
     private final Kind kind;
 
@@ -37,7 +36,8 @@ final class SyncException extends Exception {
     static SyncException invalid(String what) {
         return new SyncException(
                 Kind.INVALID_UPDATE,
-                SERVER + " has sent a message with " + what + ". It follows another chain or fork schedule, or is lying."
+                SERVER + " has sent a message with " + what
+                        + ". It follows another chain or fork schedule, or is lying."
                         + " Use another one; if they all fail this way, upgrade Morphogen.");
     }
 

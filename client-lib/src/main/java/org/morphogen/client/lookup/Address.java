@@ -40,9 +40,7 @@ public final class Address implements LookupKey {
             throw FailureReason.REQUEST_INVALID.because("address: must be 0x and 40 hex digits; this text has "
                     + hex.length() + " characters"
                     + (hex.length() == 2 + 2 * LENGTH ? "" : " instead of 42")
-                    + (digits.chars().allMatch(HexFormat::isHexDigit)
-                            ? "."
-                            : ", and a non-hex character."));
+                    + (digits.chars().allMatch(HexFormat::isHexDigit) ? "." : ", and a non-hex character."));
         }
         return new Address(HexFormat.of().parseHex(matcher.group(1)));
     }

@@ -141,7 +141,7 @@ final class KnownTrie {
 
     /** Returns the failure to throw if a piece is missing that must be there. */
     MorphogenException damaged() {
-        return FailureReason.SNAPSHOT_INVALID.because("A piece of " + trie
-                + " is missing, or does not match its parent piece or the trie root.");
+        return FailureReason.SNAPSHOT_INVALID.because(
+                "A piece of " + trie + " is missing, or does not match its parent piece or the trie root.");
     }
 }

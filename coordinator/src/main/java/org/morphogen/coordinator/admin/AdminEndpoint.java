@@ -213,12 +213,12 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void fetchBackup(FetchBackupRequest request, StreamObserver<FetchBackupProgress> reply) {
         leading();
-        BackupFetch fetch = backups.orElseThrow(
-                () -> FailureReason.REQUEST_INVALID.because(
-                        "backups.to is not set at this coordinator. Download the backup with 'morphogen snapshot"
-                                + " fetch', then publish it."));
+        BackupFetch fetch = backups.orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
+                "backups.to is not set at this coordinator. Download the backup with 'morphogen snapshot"
+                        + " fetch', then publish it."));
         ((ServerCallStreamObserver<FetchBackupProgress>) reply)
-                .setOnCancelHandler(() -> LOG.info("The caller stopped waiting for the backup; the download continues"));
+                .setOnCancelHandler(
+                        () -> LOG.info("The caller stopped waiting for the backup; the download continues"));
         reply.onNext(FetchBackupProgress.newBuilder()
                 .setPercent(100)
                 .setSnapshot(fetch.fetch(request.getBackup(), new FetchedPercent(reply)))

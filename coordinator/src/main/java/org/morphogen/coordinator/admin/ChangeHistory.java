@@ -112,8 +112,7 @@ public final class ChangeHistory implements AutoCloseable {
 
     private static void unwritten(Exception why) {
         LOG.warn(
-                "Cannot store an administrator's change in ZooKeeper, so only this log records it: {}",
-                why.toString());
+                "Cannot store an administrator's change in ZooKeeper, so only this log records it: {}", why.toString());
     }
 
     /** Waits a moment for what is still to be written. */

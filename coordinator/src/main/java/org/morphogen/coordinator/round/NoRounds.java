@@ -20,6 +20,7 @@ public final class NoRounds implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        throw FailureReason.NOT_ALLOWED.because("This party does not accept rounds. Its operator can set rounds.memory.");
+        throw FailureReason.NOT_ALLOWED.because(
+                "This party does not accept rounds. Its operator can set rounds.memory.");
     }
 }

@@ -52,8 +52,8 @@ public final class RoundControl implements AutoCloseable {
     RoundRecord start(String name, RoundId id, RoundPlan plan) {
         RoundPlan.requireName("name", name);
         if (store.named(name).isEmpty() && store.all().size() >= MAX_ROUNDS) {
-            throw FailureReason.BUSY.because(
-                    "This party has " + MAX_ROUNDS + " rounds already, its limit. Delete those that are no longer needed.");
+            throw FailureReason.BUSY.because("This party has " + MAX_ROUNDS
+                    + " rounds already, its limit. Delete those that are no longer needed.");
         }
         long now = context.clock().instant().getEpochSecond();
         RoundRecord round = changing(() -> store.start(RoundRecord.start(id, name, plan, now, chooseHomes())));

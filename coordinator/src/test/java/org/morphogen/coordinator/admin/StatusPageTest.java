@@ -41,6 +41,6 @@ class StatusPageTest {
 
         condition.setBytesComing(3L << 30);
         assertThat(StatusPage.coming(condition.build())).isEqualTo("<p>Nodes have 3.0 GiB left to load.</p>");
-        assertThat(StatusPage.coming(condition.setMinutesLeft(5).build())).contains("nodes, about 5 min left.");
+        assertThat(StatusPage.coming(condition.setMinutesLeft(5).build())).contains("to load, about 5 min left.");
     }
 }

@@ -125,13 +125,12 @@ record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
             wanted.add("a --memory of " + text(memoryFor(two)) + " instead of " + text(memoryBytes));
         }
         if (!wanted.isEmpty()) {
-            warnings.add(
-                    "Memory holds only one generation. At each renewal, which is due when the state has grown"
-                            + " by about a tenth,"
-                            + " wallets get no answers until "
-                            + text(rows)
-                            + " are loaded and have caught up. With " + String.join(", and ", wanted)
-                            + ", renewals need no pause.");
+            warnings.add("Memory holds only one generation. At each renewal, which is due when the state has grown"
+                    + " by about a tenth,"
+                    + " wallets get no answers until "
+                    + text(rows)
+                    + " are loaded and have caught up. With " + String.join(", and ", wanted)
+                    + ", renewals need no pause.");
         }
         if (diskFor(rows, RENEWAL_COPIES) > diskBytes) {
             warnings.add("A renewal needs " + text(diskFor(rows, RENEWAL_COPIES)) + " of disk space, but the party has "

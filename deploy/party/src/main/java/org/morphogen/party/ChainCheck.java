@@ -37,9 +37,8 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
             String stated = report.facts().getOrDefault("chain", chain);
             if (!chain.isEmpty() && !id(stated).equals(id(chain))) {
                 throw FailureReason.SETTINGS_INVALID
-                        .because(
-                                report.client() + " is on chain " + stated + ", but this party is on chain " + chain
-                                        + ".")
+                        .because(report.client() + " is on chain " + stated + ", but this party is on chain " + chain
+                                + ".")
                         .advising("Correct --ethereum-node, or use another --folder for the other chain.");
             }
             chain = stated;
@@ -81,12 +80,11 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
                 throw FailureReason.SETTINGS_INVALID
                         .because("The snapshot is at block " + block + ", but only the last " + fed
                                 + " blocks are available for catching up.")
-                        .advising(
-                                "Use an execution client with more history. Or delete " + snapshot + ", and "
-                                        + (joined
-                                                ? "join again."
-                                                : "export the state again. If the other party is serving, use"
-                                                        + " --join instead of --state."));
+                        .advising("Use an execution client with more history. Or delete " + snapshot + ", and "
+                                + (joined
+                                        ? "join again."
+                                        : "export the state again. If the other party is serving, use"
+                                                + " --join instead of --state."));
             }
         }
     }

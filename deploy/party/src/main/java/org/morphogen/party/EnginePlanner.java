@@ -38,8 +38,7 @@ final class EnginePlanner {
     Plan plan(long rows) {
         if (!last.published() && rows * Capacity.GROWTH > nodeMemory.orElse(Long.MAX_VALUE)) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("--set node.memory: too small for a snapshot of about " + text(rows)
-                            + " and its growth.")
+                    .because("--set node.memory: too small for a snapshot of about " + text(rows) + " and its growth.")
                     .advising("Raise it, or leave it out.");
         }
         if (asked != EngineChoice.AUTO) {

@@ -71,8 +71,10 @@ public final class PartyOptions {
     @Option(names = "--accept-terms", description = "Accept the certificate authority's terms of service.")
     boolean acceptsTerms;
 
-    @Option(names = "--email", paramLabel = "ADDRESS", description = "Contact address to give the certificate"
-            + " authority.")
+    @Option(
+            names = "--email",
+            paramLabel = "ADDRESS",
+            description = "Contact address to give the certificate" + " authority.")
     Optional<String> email = Optional.empty();
 
     @Option(
@@ -114,9 +116,8 @@ public final class PartyOptions {
     @Option(
             names = "--set",
             paramLabel = "SETTING",
-            description =
-                    "An extra server setting, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
-                            + " may be repeated.")
+            description = "An extra server setting, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
+                    + " may be repeated.")
     List<String> settings = new ArrayList<>();
 
     @Option(
@@ -131,8 +132,9 @@ public final class PartyOptions {
             description = "Run only the public port, for servers that you run yourself. FILE is their admin.yaml.")
     Optional<Path> ingressOnly = Optional.empty();
 
-    @Option(names = "--no-rejoin", description = "Never rejoin the other party after data loss, and do not send"
-            + " it a join token.")
+    @Option(
+            names = "--no-rejoin",
+            description = "Never rejoin the other party after data loss, and do not send" + " it a join token.")
     boolean noRejoin;
 
     @Option(
@@ -194,8 +196,10 @@ public final class PartyOptions {
         String party = "The party in " + folder;
         String remedy = "Rerun the command that created it, or use a new --folder to start over.";
         require(existing.joined() || join.isEmpty(), party + " has built its own snapshot, so it cannot join.", remedy);
-        require(!existing.joined() || state.isEmpty(), party + " has joined another, so --state"
-                + " cannot be used.", remedy);
+        require(
+                !existing.joined() || state.isEmpty(),
+                party + " has joined another, so --state" + " cannot be used.",
+                remedy);
         require(!existing.chain().isEmpty() || ethereumNodes.isEmpty(), party + " is a trial without a chain.", remedy);
         require(existing.chain().isEmpty() || !ethereumNodes.isEmpty(), party + " needs its --ethereum-node.", remedy);
     }

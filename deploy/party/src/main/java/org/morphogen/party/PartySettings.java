@@ -53,8 +53,8 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
             var _ = SettingsFile.load(file(directory, COORDINATOR), CoordinatorSettings.class);
             var _ = SettingsFile.load(file(directory, NODE), NodeSettings.class);
         } catch (MorphogenException e) {
-            throw e.advising("That file is generated from the command line: correct --set, or the option of"
-                    + " that name.");
+            throw e.advising(
+                    "That file is generated from the command line: correct --set, or the option of" + " that name.");
         }
     }
 

@@ -46,9 +46,8 @@ record PrivatePorts(int first) {
             if (endpoint.port() == publicPort.port() || !isFree(endpoint)) {
                 throw FailureReason.SETTINGS_INVALID
                         .because("The party's servers need " + endpoint + ", which is already in use.")
-                        .advising(
-                                "Stop the process listening there, or set the first of nine free ports with"
-                                        + " --private-ports.");
+                        .advising("Stop the process listening there, or set the first of nine free ports with"
+                                + " --private-ports.");
             }
         }
     }

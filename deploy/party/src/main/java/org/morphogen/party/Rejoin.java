@@ -63,14 +63,14 @@ final class Rejoin implements Healing.LastResort {
             throw obstacle("A trial has no chain to verify a snapshot against.", "Start it again in a new --folder.");
         }
         if (!folder.canFinishRejoin()) {
-            throw obstacle(folder.snapshots() + " is on a different mount from the"
-                    + " party's folder.", "Move both onto one disk.");
+            throw obstacle(
+                    folder.snapshots() + " is on a different mount from the" + " party's folder.",
+                    "Move both onto one disk.");
         }
         RejoinRules rules = new RejoinRules(folder.manifests());
         rules.requireReplaceable();
-        PartyName other =
-                options.other().orElseThrow(() -> obstacle("The other party is not"
-                        + " configured.", "Start it with --other."));
+        PartyName other = options.other()
+                .orElseThrow(() -> obstacle("The other party is not" + " configured.", "Start it with --other."));
         PartyRecord own = folder.read();
         URI client = chain.inSync(own.chain())
                 .orElseThrow(() ->
@@ -81,8 +81,9 @@ final class Rejoin implements Healing.LastResort {
             throw obstacle(other + " has the same party number as this one.", "Correct --other.");
         }
         if (loss.leavesRows() && offer.block().number() <= head) {
-            throw obstacle("That party is not ahead of this one.", "If it is stuck too, both parties need a new"
-                    + " snapshot.");
+            throw obstacle(
+                    "That party is not ahead of this one.",
+                    "If it is stuck too, both parties need a new" + " snapshot.");
         }
         JoinedSnapshot snapshot = new JoinedSnapshot(other, answer.token(), Optional.of(client), commands, progress);
         snapshot.requireOnChain(offer.block(), client);

@@ -53,10 +53,9 @@ final class SelfHealing implements AutoCloseable {
         if (options.other().isPresent() && !options.noRejoin) {
             TokenExchange exchange = new TokenExchange(options, folder);
             if (Files.exists(folder.paired()) && exchange.tokens().isEmpty()) {
-                progress.warnOnce(
-                        "The party lacks the other's join token, so it could not rejoin after a loss. Tokens"
-                                + " are exchanged once both parties run this release and either one is started"
-                                + " with --token-file and a copy of the other's join-token file.");
+                progress.warnOnce("The party lacks the other's join token, so it could not rejoin after a loss. Tokens"
+                        + " are exchanged once both parties run this release and either one is started"
+                        + " with --token-file and a copy of the other's join-token file.");
             }
             tasks.add(PeriodicTask.start(
                     "tokens", MonotonicClock.SYSTEM, Duration.ZERO, () -> Thread.sleep(exchange.send())));

@@ -45,8 +45,12 @@ public final class CertificatesCommand {
             },
             mixinStandardHelpOptions = true)
     int make(
-            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Folder that"
-                    + " holds the CA.") Path folder,
+            @Option(
+                            names = "--folder",
+                            required = true,
+                            paramLabel = "DIR",
+                            description = "Folder that" + " holds the CA.")
+                    Path folder,
             @Option(
                             names = "--party",
                             defaultValue = "Morphogen party",
@@ -88,8 +92,12 @@ public final class CertificatesCommand {
             },
             mixinStandardHelpOptions = true)
     int renew(
-            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Folder that"
-                    + " holds the CA.") Path folder,
+            @Option(
+                            names = "--folder",
+                            required = true,
+                            paramLabel = "DIR",
+                            description = "Folder that" + " holds the CA.")
+                    Path folder,
             @Parameters(arity = "0..*", paramLabel = "NAME", description = "Whose certificates to replace.")
                     List<String> names) {
         PartyCa authority = PartyCa.existing(folder);

@@ -170,15 +170,13 @@ final class DemoPrinter {
             DemoEndpoint endpoint,
             Optional<DemoWallet> wallet) {
         say("");
-        say(
-                "The clusters keep running until Ctrl-C. Add this RPC URL to a wallet, or open it in a browser"
-                        + " for instructions:");
+        say("The clusters keep running until Ctrl-C. Add this RPC URL to a wallet, or open it in a browser"
+                + " for instructions:");
         say("   %s", endpoint.url());
         wallet.ifPresentOrElse(
                 account -> printWallet(account, report.tokens().getFirst().contract()), () -> {
-                    say(
-                            "This is a test chain that starts from mainnet's genesis block: remove the URL from"
-                                    + " the wallet afterwards.");
+                    say("This is a test chain that starts from mainnet's genesis block: remove the URL from"
+                            + " the wallet afterwards.");
                     say("To send from a wallet, install geth or Go, and run the demo with --keep alone.");
                 });
         say("The secret URL of the gateway's dashboard, with your pending transactions:");
@@ -191,16 +189,15 @@ final class DemoPrinter {
         say("   ./morphogen admin --coordinator %s digests", coordinators.getLast());
         report.chain()
                 .node()
-                .ifPresent(
-                        node -> say(
-                                "The execution client is at %s.%s",
-                                node.url(),
-                                wallet.isPresent()
-                                        ? ""
-                                        : " It accepts transactions from any account; evm_mine mines a block. A"
-                                                + " block that clears a"
-                                                + " storage slot stops the parties, since anvil then reports a"
-                                                + " wrong state root."));
+                .ifPresent(node -> say(
+                        "The execution client is at %s.%s",
+                        node.url(),
+                        wallet.isPresent()
+                                ? ""
+                                : " It accepts transactions from any account; evm_mine mines a block. A"
+                                        + " block that clears a"
+                                        + " storage slot stops the parties, since anvil then reports a"
+                                        + " wrong state root."));
     }
 
     private void printWallet(DemoWallet wallet, String token) {

@@ -129,10 +129,9 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--upstream",
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
-            description =
-                    "Execution client for blocks, receipts and logs older than the parties serve, all verified."
-                            + " The ranges of"
-                            + " blocks that it sees can identify you.")
+            description = "Execution client for blocks, receipts and logs older than the parties serve, all verified."
+                    + " The ranges of"
+                    + " blocks that it sees can identify you.")
     private @Nullable URI upstream;
 
     @Option(
@@ -240,10 +239,9 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-remember",
-            description =
-                    "Do not cache reads or code on disk, and delete what earlier runs cached. Store your"
-                            + " transactions only until they are settled."
-                            + " After a restart, a wallet then opens more slowly.")
+            description = "Do not cache reads or code on disk, and delete what earlier runs cached. Store your"
+                    + " transactions only until they are settled."
+                    + " After a restart, a wallet then opens more slowly.")
     private boolean noRemember;
 
     @Option(

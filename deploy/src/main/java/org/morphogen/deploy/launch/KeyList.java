@@ -60,9 +60,8 @@ enum KeyList {
         try {
             byte[] bytes = input.readNBytes(MAX_INPUT_BYTES + 1);
             if (bytes.length > MAX_INPUT_BYTES) {
-                throw FailureReason.REQUEST_INVALID.because(
-                        "Standard input has more than " + MAX_INPUT_BYTES + " bytes of keys. Split them across"
-                                + " several calls.");
+                throw FailureReason.REQUEST_INVALID.because("Standard input has more than " + MAX_INPUT_BYTES
+                        + " bytes of keys. Split them across" + " several calls.");
             }
             for (String column : columns) {
                 BufferedReader in = TextReader.open(new ByteArrayInputStream(bytes));

@@ -25,9 +25,8 @@ final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--leave-cluster",
             paramLabel = "ID",
-            description =
-                    "Move the node's data for this cluster aside, then exit. At its next start, the node can"
-                            + " then join the cluster whose ZooKeeper is in its settings.")
+            description = "Move the node's data for this cluster aside, then exit. At its next start, the node can"
+                    + " then join the cluster whose ZooKeeper is in its settings.")
     private Optional<String> leave = Optional.empty();
 
     @Override

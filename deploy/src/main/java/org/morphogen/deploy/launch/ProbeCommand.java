@@ -114,13 +114,18 @@ final class ProbeCommand implements Callable<Integer> {
         ProcessMetrics metrics = new ProcessMetrics(Path.of("."));
         Gauges gauges = new Gauges(metrics.registry(), last);
         gauges.add(
-                "success", "1 if the last read would have succeeded for"
-                        + " a wallet.", probe -> Optional.of(probe.success() ? 1 : 0));
-        gauges.add("seconds", "Duration of the last read, including"
-                + " connection setup.", probe -> Optional.of(probe.seconds()));
+                "success",
+                "1 if the last read would have succeeded for" + " a wallet.",
+                probe -> Optional.of(probe.success() ? 1 : 0));
+        gauges.add(
+                "seconds",
+                "Duration of the last read, including" + " connection setup.",
+                probe -> Optional.of(probe.seconds()));
         gauges.add("block", "Block number of the last read.", probe -> Optional.ofNullable(probe.blockNumber()));
-        gauges.add("block.age.seconds", "Age of the last"
-                + " read's block.", probe -> Optional.ofNullable(probe.blockAgeSeconds()));
+        gauges.add(
+                "block.age.seconds",
+                "Age of the last" + " read's block.",
+                probe -> Optional.ofNullable(probe.blockAgeSeconds()));
         try (MonitoringServer _ =
                 MonitoringServer.open(at, at.host(), metrics, new Health(List::of, List::of), Map.of())) {
             while (true) {

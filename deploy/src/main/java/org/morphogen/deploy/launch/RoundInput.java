@@ -106,7 +106,8 @@ final class RoundInput {
         }
         if (room < 0) {
             throw new BadText(
-                    line, "the pairs read so far fill half of the heap; increase it, for example with"
+                    line,
+                    "the pairs read so far fill half of the heap; increase it, for example with"
                             + " MORPHOGEN_JAVA_OPTS=-Xmx8g");
         }
         if (value.length > longestValue) {

@@ -81,8 +81,8 @@ final class StartChecks {
         settings.backups().ifPresent(this::backups);
         settings.blockFile()
                 .filter(file -> !Files.isReadable(file))
-                .ifPresent(file -> warnings.accept("blockFile: " + file + " cannot be read, so it supplies"
-                        + " no blocks."));
+                .ifPresent(file ->
+                        warnings.accept("blockFile: " + file + " cannot be read, so it supplies" + " no blocks."));
     }
 
     private void backups(BackupSettings backups) {

@@ -211,7 +211,8 @@ class RoundsIT {
         assertThatThrownBy(() -> round.publish("a", pairs(5, 6)))
                 .isInstanceOfSatisfying(
                         MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(FailureReason.ROUND_DIFFERS));
-        assertThatThrownBy(() -> rounds.start("twice", RoundPlan.of("a", "b"))).hasMessageContaining("a different plan");
+        assertThatThrownBy(() -> rounds.start("twice", RoundPlan.of("a", "b")))
+                .hasMessageContaining("a different plan");
         round.await(Waits.TIMEOUT);
         assertThat(round.lookupPresent(pairs(0, 5).keySet())).hasSize(5);
         round.delete();
@@ -222,7 +223,8 @@ class RoundsIT {
         rounds.start("secret", RoundPlan.of("a")).publish("a", pairs(0, 5));
         Round guessed = client.rounds().find("secret");
         guessed.await(Waits.TIMEOUT);
-        assertThatThrownBy(() -> guessed.lookup(PlainKey.of("key-0"))).hasMessageContaining("it used a different secret");
+        assertThatThrownBy(() -> guessed.lookup(PlainKey.of("key-0")))
+                .hasMessageContaining("it used a different secret");
     }
 
     private void theCommandDoesTheSame(RunningCluster cluster) throws Exception {

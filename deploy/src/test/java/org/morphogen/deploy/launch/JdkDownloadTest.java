@@ -113,7 +113,7 @@ class JdkDownloadTest {
                 "./morphogen gateway --config=client.yaml"
             })
     void fetchesNothing(String command) throws Exception {
-        assertThat(launch(command)).contains("no Java 25");
+        assertThat(launch(command)).containsPattern("no Java 25 found|is not Java 25");
         assertThat(requests).isEmpty();
     }
 

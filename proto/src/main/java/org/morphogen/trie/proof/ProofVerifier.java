@@ -69,8 +69,8 @@ public final class ProofVerifier {
                 return Optional.empty();
             }
             TrieNode child = next.node().orElseGet(() -> listed(next.hash().orElseThrow()));
-            NodeParser.require(child instanceof Fork || !(node instanceof Extension),
-                    "an extension's child is not a fork");
+            NodeParser.require(
+                    child instanceof Fork || !(node instanceof Extension), "an extension's child is not a fork");
             node = child;
         }
     }

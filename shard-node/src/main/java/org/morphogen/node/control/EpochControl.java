@@ -262,8 +262,8 @@ final class EpochControl {
     }
 
     static MorphogenException notHeld(String field, ChunkId id) {
-        return FailureReason.CHUNK_NOT_HELD.because(field + ": this node does not hold chunk " + id
-                + " (it may still be loading).");
+        return FailureReason.CHUNK_NOT_HELD.because(
+                field + ": this node does not hold chunk " + id + " (it may still be loading).");
     }
 
     private static Bytes32 digest(String field, ByteString bytes) {

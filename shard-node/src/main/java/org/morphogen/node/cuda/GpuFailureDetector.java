@@ -58,8 +58,8 @@ final class GpuFailureDetector {
         }
         long now = nanoTime.getAsLong();
         return beginnings.values().stream().anyMatch(begin -> now - begin > LONGEST_NANOS)
-                ? Optional.of("has been stuck in one scan for over "
-                        + TimeUnit.NANOSECONDS.toSeconds(LONGEST_NANOS) + " s")
+                ? Optional.of(
+                        "has been stuck in one scan for over " + TimeUnit.NANOSECONDS.toSeconds(LONGEST_NANOS) + " s")
                 : Optional.empty();
     }
 }

@@ -120,8 +120,8 @@ final class GpuRows implements ChunkRows {
 
         void send() {
             if (count % GROUP_ROWS != 0) {
-                throw new IllegalArgumentException("rows: " + count
-                        + " consecutive rows, not a multiple of " + GROUP_ROWS);
+                throw new IllegalArgumentException(
+                        "rows: " + count + " consecutive rows, not a multiple of " + GROUP_ROWS);
             }
             if (count > 0) {
                 staging.send((long) count * rowBytes);

@@ -127,8 +127,8 @@ final class ChunkLoader {
     void copy(ChunkId chunk) {
         if (store.isTooEarlyFor(chunk)) {
             // The loader tries again soon.
-            throw FailureReason.EPOCH_OUTSIDE_WINDOW.because("Chunk " + chunk
-                    + " cannot be copied until a few more blocks have arrived.");
+            throw FailureReason.EPOCH_OUTSIDE_WINDOW.because(
+                    "Chunk " + chunk + " cannot be copied until a few more blocks have arrived.");
         }
         // Waits for a permit first, so that no deltas are kept for the chunk while it waits.
         try {

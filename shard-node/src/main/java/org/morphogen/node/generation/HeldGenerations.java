@@ -209,8 +209,8 @@ public final class HeldGenerations implements AutoCloseable {
         if (chunk.isEmpty() || (onlyIfDamaged && hasRightSeals(held.get(), chunk.get()))) {
             return false;
         }
-        LOG.error("Generation {}: chunk {} is corrupt and will be fetched again. Check this machine.",
-                ofGeneration, id);
+        LOG.error(
+                "Generation {}: chunk {} is corrupt and will be fetched again. Check this machine.", ofGeneration, id);
         reload(held.get(), () -> held.get().discard(chunk.get()));
         return true;
     }
@@ -225,8 +225,7 @@ public final class HeldGenerations implements AutoCloseable {
     }
 
     private void restartAt(long generation, RecoveryCommand.EpochRestart beginning) {
-        LOG.warn(
-                "Generation {} restarts at epoch {}, with rows from other replicas", generation, beginning.epoch());
+        LOG.warn("Generation {} restarts at epoch {}, with rows from other replicas", generation, beginning.epoch());
         EpochStore.restartAt(
                 directory.generation(generation),
                 beginning.epoch(),

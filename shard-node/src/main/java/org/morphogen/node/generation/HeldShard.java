@@ -16,8 +16,8 @@ public record HeldShard(List<ChunkId> chunks, List<String> others, int place) {
         chunks = List.copyOf(chunks);
         others = List.copyOf(others);
         if (place < 0 || place > others.size()) {
-            throw new IllegalArgumentException("shards: place " + place
-                    + " is out of range for a replica count of " + (others.size() + 1));
+            throw new IllegalArgumentException(
+                    "shards: place " + place + " is out of range for a replica count of " + (others.size() + 1));
         }
         others.forEach(Endpoint::parse);
     }

@@ -34,10 +34,9 @@ public final class OwnCluster {
         try {
             return FILE.read(directory.clusterFile()).map(kept -> new ClusterId(kept.clusterId()));
         } catch (IllegalArgumentException e) {
-            throw FailureReason.STORAGE_FAILED.because(
-                    directory.clusterFile() + " is damaged: " + e.getMessage()
-                            + ". Copy the id from the same file on another node of this party; if there is no other"
-                            + " node, delete the file.");
+            throw FailureReason.STORAGE_FAILED.because(directory.clusterFile() + " is damaged: " + e.getMessage()
+                    + ". Copy the id from the same file on another node of this party; if there is no other"
+                    + " node, delete the file.");
         }
     }
 

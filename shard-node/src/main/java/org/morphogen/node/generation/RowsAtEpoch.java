@@ -89,7 +89,7 @@ public final class RowsAtEpoch {
     }
 
     private static MorphogenException notHeld(ChunkId id) {
-        return FailureReason.CHUNK_NOT_HELD.because("rows: this node does not hold chunk " + id
-                + " (it may still be loading).");
+        return FailureReason.CHUNK_NOT_HELD.because(
+                "rows: this node does not hold chunk " + id + " (it may still be loading).");
     }
 }

@@ -130,8 +130,7 @@ public final class ChunkCopier {
                     CheckpointWriter.begin(opener, target.file(), target.rowBytes(), target.bytes(), watch)) {
                 call.rows(epoch, target.bytes(), writer, come);
             }
-            LOG.info(
-                    "Generation {}: chunk {} copied from {} at epoch {}", generation, target.chunk(), donor, epoch);
+            LOG.info("Generation {}: chunk {} copied from {} at epoch {}", generation, target.chunk(), donor, epoch);
         } finally {
             channel.shutdownNow();
         }

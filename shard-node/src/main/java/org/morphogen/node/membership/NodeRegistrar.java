@@ -155,8 +155,10 @@ public final class NodeRegistrar implements AutoCloseable {
         if (!conflictSeen) {
             conflictSeen = true;
             conflictSinceNanos = now;
-            LOG.warn("Node id {} is already registered at {}; waiting for that registration to expire",
-                    other.nodeId(), other.endpoint());
+            LOG.warn(
+                    "Node id {} is already registered at {}; waiting for that registration to expire",
+                    other.nodeId(),
+                    other.endpoint());
         }
         boolean alive = now - conflictSinceNanos > sessionTimeout.toNanos() * TIMEOUTS_UNTIL_TAKEN;
         if (alive && !everRegistered && !closed) {

@@ -88,8 +88,7 @@ public final class ChunkDownloader {
             throw StorageFailures.failed(
                     "write the missing " + (target.parts().bytes() - present) + " bytes of", target.part(), e);
         }
-        throw wanted(target)
-                .misbehaves(source.name(), "sent bytes that do not match the manifest's checksum");
+        throw wanted(target).misbehaves(source.name(), "sent bytes that do not match the manifest's checksum");
     }
 
     private void complete(SnapshotPeer source, Target target, UnfinishedFile part) throws IOException {

@@ -85,8 +85,7 @@ final class PartDownloader {
                     if (Sha256.of(sha256s).equals(target.digest())) {
                         return Optional.of(sha256s);
                     }
-                    throw giver.misbehaves(
-                            target.chunk(), "sent part checksums that do not match the manifest");
+                    throw giver.misbehaves(target.chunk(), "sent part checksums that do not match the manifest");
                 }
             } catch (MorphogenException e) {
                 failures.add(e);

@@ -27,8 +27,8 @@ record RequestedFile(String name, long minBytes, long maxBytes) {
         int bytes = piece.getData().size();
         if (total < minBytes || total > maxBytes) {
             String expected = minBytes == maxBytes ? Long.toString(minBytes) : minBytes + " to " + maxBytes;
-            throw misbehaves(source, "reported a length of " + Long.toUnsignedString(total)
-                    + " bytes, not " + expected);
+            throw misbehaves(
+                    source, "reported a length of " + Long.toUnsignedString(total) + " bytes, not " + expected);
         }
         if (piece.getOffset() != offset) {
             throw misbehaves(

@@ -48,7 +48,8 @@ public final class SmallFileDownloader {
         if (!Sha256.of(bytes).equals(sha256)) {
             throw file.misbehaves(
                     source.name(),
-                    "sent a file that does not belong to snapshot " + sources.snapshot().brief());
+                    "sent a file that does not belong to snapshot "
+                            + sources.snapshot().brief());
         }
         return bytes;
     }

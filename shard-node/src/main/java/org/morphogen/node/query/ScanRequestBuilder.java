@@ -114,7 +114,7 @@ final class ScanRequestBuilder {
     }
 
     private static MorphogenException notHeld(ChunkId id) {
-        return FailureReason.CHUNK_NOT_HELD.because("chunks: this node does not hold chunk " + id
-                + " (it may still be loading).");
+        return FailureReason.CHUNK_NOT_HELD.because(
+                "chunks: this node does not hold chunk " + id + " (it may still be loading).");
     }
 }

@@ -56,7 +56,7 @@ class DeltaReceiverTest {
     void twoStartsAreRefused() {
         receiver.onNext(start(4, 1));
         receiver.onNext(start(4, 1));
-        assertRefused("two");
+        assertRefused("only once");
     }
 
     @Test

@@ -63,8 +63,8 @@ class GpuAvailabilityTest {
     @Test
     void lacksADriverThatKnowsOurKernels() {
         gpus.setDriverVersion(12_090);
-        assertThat(reason()).isEqualTo(
-                "the NVIDIA driver supports only CUDA 12.9; install a driver for CUDA 13.0 or newer.");
+        assertThat(reason())
+                .isEqualTo("the NVIDIA driver supports only CUDA 12.9; install a driver for CUDA 13.0 or newer.");
         gpus.setDriverVersion(13_010);
         assertThat(CudaDriver.find()).isInstanceOf(GpuAvailability.Available.class);
     }

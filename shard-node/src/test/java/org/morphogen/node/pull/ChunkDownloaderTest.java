@@ -232,7 +232,8 @@ class ChunkDownloaderTest {
                 SnapshotSources wrongAlone = sources(wrong.endpoint());
                 SnapshotSources both = sources(wrong.endpoint(), server.endpoint())) {
             assertThatThrownBy(() -> SmallFileDownloader.manifest(wrongAlone, Duration.ofSeconds(10)))
-                    .hasMessageContaining("does not belong to snapshot " + snapshot.digest().brief())
+                    .hasMessageContaining(
+                            "does not belong to snapshot " + snapshot.digest().brief())
                     .hasMessageContaining(wrong.endpoint().toString());
             assertThat(SmallFileDownloader.manifest(both, Duration.ofSeconds(10)))
                     .isEqualTo(Files.readAllBytes(snapshot.folder().resolve("manifest.json")));

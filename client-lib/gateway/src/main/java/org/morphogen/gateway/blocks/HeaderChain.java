@@ -220,11 +220,10 @@ public final class HeaderChain {
      * show the parties that the user is active.
      */
     public static RpcError notCachedError(String what) {
-        return RpcError.failed(
-                what
-                        + " With --cover, blocks are not fetched on demand: the cache has at most the last 128,"
-                        + " from shortly before startup."
-                        + " A gateway without --cover has more, but shows the parties when you ask.");
+        return RpcError.failed(what
+                + " With --cover, blocks are not fetched on demand: the cache has at most the last 128,"
+                + " from shortly before startup."
+                + " A gateway without --cover has more, but shows the parties when you ask.");
     }
 
     private BlockHeader fetch(Link link) throws InterruptedException {

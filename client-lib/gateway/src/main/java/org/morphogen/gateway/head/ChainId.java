@@ -107,7 +107,7 @@ public final class ChainId {
         boolean isAssumed = given.isEmpty() && taken.isEmpty() && agreed().isEmpty();
         return contradiction()
                 .or(() -> Optional.of("At least one party states no chain id, so 1 (mainnet) is assumed. Set"
-                        + " --chain-id.")
+                                + " --chain-id.")
                         .filter(_ -> isAssumed))
                 .or(() -> Optional.of(UNKNOWN_RULES).filter(_ -> parties.isPastAmsterdam()));
     }

@@ -102,9 +102,8 @@ public record NamedBlocks(
         if (number.isPresent()) {
             return Optional.of(number.getAsLong());
         }
-        Upstream node = upstream.orElseThrow(() -> RpcError.failed(
-                "At least one party does not report which block is " + tag + ". Start the gateway with"
-                        + " --upstream URL."));
+        Upstream node = upstream.orElseThrow(() -> RpcError.failed("At least one party does not report which block is "
+                + tag + ". Start the gateway with" + " --upstream URL."));
         return TrustedSource.read(tag.toString(), node.call("eth_getBlockByNumber", tag.toString(), false))
                 .map(block -> block.info().number());
     }

@@ -39,8 +39,7 @@ record PublicLog(long number, long index, Bytes32 blockHash, String json) {
             }
             return logs;
         } catch (IllegalArgumentException e) {
-            throw RpcError.failed(
-                    "--upstream sent invalid logs: " + e.getMessage() + ". Use another one.");
+            throw RpcError.failed("--upstream sent invalid logs: " + e.getMessage() + ". Use another one.");
         }
     }
 

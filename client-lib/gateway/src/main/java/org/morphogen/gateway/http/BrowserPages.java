@@ -46,9 +46,8 @@ public final class BrowserPages {
         }
         return Optional.ofNullable(health.pages().get(path))
                 .map(Supplier::get)
-                .orElseGet(() ->
-                        plain(HttpStatus.NOT_FOUND_404, isDashboard(path) ? NOT_THE_OWNER : "The dashboard is"
-                                + " at /.\n"));
+                .orElseGet(() -> plain(
+                        HttpStatus.NOT_FOUND_404, isDashboard(path) ? NOT_THE_OWNER : "The dashboard is" + " at /.\n"));
     }
 
     /** Does what a form of the dashboard asks for. A form without fields ends a back-off. */

@@ -25,8 +25,7 @@ public final class HttpHandler extends Handler.Wrapper {
     private static final Duration PREFLIGHT_AGE = Duration.ofMinutes(10);
     private static final String JSON = "application/json";
 
-    private static final String OTHER_HOST =
-            "This host name is not allowed: use localhost or an IP address.\n";
+    private static final String OTHER_HOST = "This host name is not allowed: use localhost or an IP address.\n";
     private static final String OTHER_PAGE =
             "Requests from web pages are refused. To allow your own page, start the gateway with --allow-origin"
                     + " ORIGIN.\n";

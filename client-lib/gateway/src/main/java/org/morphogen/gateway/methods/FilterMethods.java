@@ -63,8 +63,7 @@ public final class FilterMethods implements RpcMethods {
             case "eth_subscribe", "eth_unsubscribe" -> throw RpcError.refused(method, "it needs a WebSocket.");
             case "eth_sendTransaction", "eth_sign", "eth_signTransaction" ->
                 throw RpcError.refused(method, "the gateway has no keys. Sign in the wallet.");
-            default ->
-                throw RpcError.refused(method, "the gateway answers only what it can verify privately.");
+            default -> throw RpcError.refused(method, "the gateway answers only what it can verify privately.");
         };
     }
 

@@ -146,7 +146,9 @@ class LargeRepliesTest {
                 .filteredOn(line -> line.startsWith("upstream: refused"))
                 .hasSize(AT_ONCE * paths.size());
         assertThat(said).filteredOn(line -> line.startsWith("relay: refused")).hasSize(AT_ONCE * paths.size());
-        assertThat(said).anyMatch(line -> line.contains("do not match the root")).endsWith("goes on: 0x1");
+        assertThat(said)
+                .anyMatch(line -> line.contains("do not match the root"))
+                .endsWith("goes on: 0x1");
     }
 
     @Test

@@ -41,7 +41,7 @@ class EnsNameTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0x556f1830abcd,kept off chain", "0x77209fe8,has no address"})
+    @CsvSource({"0x556f1830abcd,resolved off chain", "0x77209fe8,has no address"})
     void aRevertIsExplainedAndNothingElseIsAsked(String data, String words) {
         AtomicInteger calls = new AtomicInteger();
         RpcMethods wallet = (_, _) -> {

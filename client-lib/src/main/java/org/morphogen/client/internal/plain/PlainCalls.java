@@ -104,7 +104,9 @@ final class PlainCalls {
         try {
             return answer.get();
         } catch (ExecutionException e) {
-            throw FailureReason.INTERNAL.because("A plain read failed unexpectedly.").causedBy(e.getCause());
+            throw FailureReason.INTERNAL
+                    .because("A plain read failed unexpectedly.")
+                    .causedBy(e.getCause());
         }
     }
 

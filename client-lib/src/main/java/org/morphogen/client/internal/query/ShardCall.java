@@ -177,8 +177,7 @@ final class ShardCall {
         WayKeys asked = request.getWays(0);
         if (rows.getWaysList().stream()
                 .anyMatch(way -> way.getLanes() != asked.getLanes() || way.getFolds() != asked.getFolds())) {
-            throw FailureReason.UNAVAILABLE.because(
-                    name(attempt) + ": answered with the wrong lanes or folds.");
+            throw FailureReason.UNAVAILABLE.because(name(attempt) + ": answered with the wrong lanes or folds.");
         }
         streams.hedging().answered(shape, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - attempt.sentNanos()));
         streams.avoided().answered(attempt.replica().endpoint());

@@ -101,8 +101,8 @@ public final class BothParties {
                 .filter(one -> one.getPublisher().equals(publication.publisher()))
                 .map(RoundPublication::getSha256)
                 .findFirst()
-                .orElseThrow(() -> FailureReason.ROUND_FINISHED.because("The round was finished without this"
-                        + " publisher."));
+                .orElseThrow(() ->
+                        FailureReason.ROUND_FINISHED.because("The round was finished without this" + " publisher."));
         ByteString own = ByteString.copyFrom(publication.sha256().bytes());
         copy(round, sha256 -> Optional.of(publication.records()).filter(records -> sha256.equals(own)));
         if (!stands.equals(own)) {

@@ -251,8 +251,8 @@ final class RoundLookups {
     }
 
     private static MorphogenException wrong(int party) {
-        return FailureReason.PARTY_MISBEHAVES.because("Party " + party + " sent a table that differs from the"
-                + " one it announced.");
+        return FailureReason.PARTY_MISBEHAVES.because(
+                "Party " + party + " sent a table that differs from the" + " one it announced.");
     }
 
     /** All rows of a round. */

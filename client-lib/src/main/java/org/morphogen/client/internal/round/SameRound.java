@@ -32,9 +32,8 @@ final class SameRound {
     }
 
     static MorphogenException exchanged(String what) {
-        return FailureReason.PARTIES_DISAGREE.because(
-                what
-                        + " One of the parties may be faulty or lying. Start a round with a new name, and tell"
-                        + " both operators.");
+        return FailureReason.PARTIES_DISAGREE.because(what
+                + " One of the parties may be faulty or lying. Start a round with a new name, and tell"
+                + " both operators.");
     }
 }

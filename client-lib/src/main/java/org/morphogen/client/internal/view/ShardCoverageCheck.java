@@ -68,8 +68,7 @@ final class ShardCoverageCheck {
             for (int way = 0; way < table.ways(); way++) {
                 int missing = Objects.requireNonNull(seen.get(table.name()))[way].nextClearBit(0);
                 if (missing < table.geometry().chunksPerWay()) {
-                    throw misbehaves(
-                            "chunk " + missing + " of way " + way + " of " + table.name() + " is in no shard");
+                    throw misbehaves("chunk " + missing + " of way " + way + " of " + table.name() + " is in no shard");
                 }
             }
         }

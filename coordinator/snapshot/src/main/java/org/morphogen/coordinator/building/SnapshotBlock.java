@@ -58,7 +58,8 @@ public sealed interface SnapshotBlock {
 
     private static void requireSame(BlockInfo block, BlockInfo ofNode) {
         if (!block.equals(ofNode)) {
-            throw FailureReason.SETTINGS_INVALID.because("block: according to the execution client, block " + ofNode.number()
+            throw FailureReason.SETTINGS_INVALID.because("block: according to the execution client, block "
+                    + ofNode.number()
                     + " has the hash " + ofNode.hash() + " and the state root " + ofNode.stateRoot()
                     + ", but the input has the root " + block.stateRoot() + " and --block-hash says " + block.hash()
                     + ". Specify the block that the state belongs to.");

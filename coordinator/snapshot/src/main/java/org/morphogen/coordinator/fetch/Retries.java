@@ -28,8 +28,9 @@ final class Retries {
     void pauseAfter(IOException failure, String what) {
         if (++failures == most) {
             throw FailureReason.UNAVAILABLE
-                    .because("Cannot download " + what + ": " + failure.getClass().getSimpleName() + ", "
-                            + failure.getMessage() + ". Rerun the command later; progress is kept.")
+                    .because("Cannot download " + what + ": "
+                            + failure.getClass().getSimpleName() + ", " + failure.getMessage()
+                            + ". Rerun the command later; progress is kept.")
                     .causedBy(failure);
         }
         try {

@@ -143,9 +143,8 @@ public final class SnapshotFetch {
     private void fetchSmall(String file, Bytes32 stated) throws IOException {
         byte[] fetched = fetch(file, ManifestCodec.MAX_BYTES);
         if (!Sha256.of(fetched).equals(stated)) {
-            throw FailureReason.SNAPSHOT_INVALID.because(
-                    source + file
-                            + " does not match the manifest. Fetch the rest from another source; progress is kept.");
+            throw FailureReason.SNAPSHOT_INVALID.because(source + file
+                    + " does not match the manifest. Fetch the rest from another source; progress is kept.");
         }
         DurableFile.write(folder.resolve(file), fetched);
     }

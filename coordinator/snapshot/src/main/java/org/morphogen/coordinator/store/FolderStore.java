@@ -18,9 +18,8 @@ record FolderStore(Path folder) implements SnapshotStore {
     public Optional<String> absence() {
         return Files.isDirectory(folder)
                 ? Optional.empty()
-                : Optional.of(
-                        "The folder " + folder + " does not exist. Check that its disk is mounted; if it is,"
-                                + " create the folder.");
+                : Optional.of("The folder " + folder + " does not exist. Check that its disk is mounted; if it is,"
+                        + " create the folder.");
     }
 
     @Override

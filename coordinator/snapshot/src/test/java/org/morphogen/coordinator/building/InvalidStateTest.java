@@ -36,8 +36,8 @@ class InvalidStateTest {
     @Test
     void otherFilesAreNeitherExportNorGenesis() {
         for (String text : List.of("", "address,balance\n", "\u00d8gethdbdumq")) {
-            fails(text.getBytes(StandardCharsets.ISO_8859_1)).hasMessageContaining("is neither the output of 'geth"
-                    + " db export");
+            fails(text.getBytes(StandardCharsets.ISO_8859_1))
+                    .hasMessageContaining("is neither the output of 'geth" + " db export");
         }
     }
 

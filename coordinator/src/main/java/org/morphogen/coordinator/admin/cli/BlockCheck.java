@@ -71,8 +71,8 @@ final class BlockCheck {
 
     private static void require(String what, Bytes32 known, Bytes32 stated) {
         if (!known.equals(stated)) {
-            throw FailureReason.SNAPSHOT_INVALID.because("The snapshot is of the wrong block: the "
-                    + what + " of its block is " + stated + ", not " + known + ".");
+            throw FailureReason.SNAPSHOT_INVALID.because("The snapshot is of the wrong block: the " + what
+                    + " of its block is " + stated + ", not " + known + ".");
         }
     }
 }

@@ -76,10 +76,9 @@ public final class RecordCommand implements Callable<Integer> {
             } else if (after == null) {
                 recorder.resume(until, file);
             } else {
-                throw FailureReason.SETTINGS_INVALID.because(
-                        "--after: " + file
-                                + " exists, so recording resumes after its last block. Omit --after, or name a"
-                                + " new file.");
+                throw FailureReason.SETTINGS_INVALID.because("--after: " + file
+                        + " exists, so recording resumes after its last block. Omit --after, or name a"
+                        + " new file.");
             }
             return ExitCode.OK;
         }

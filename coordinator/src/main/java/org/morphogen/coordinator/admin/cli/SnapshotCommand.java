@@ -75,9 +75,8 @@ public final class SnapshotCommand {
             @Option(
                             names = "--chunk-rows",
                             paramLabel = "N",
-                            description =
-                                    "Maximum rows per chunk, a power of two from 128. Default: as many as fit"
-                                            + " in 1 GiB.")
+                            description = "Maximum rows per chunk, a power of two from 128. Default: as many as fit"
+                                    + " in 1 GiB.")
                     Optional<Integer> chunkRows,
             @Option(
                             names = "--threads",

@@ -103,10 +103,9 @@ public final class FencedWriter {
         long bytes = writes.stream().mapToLong(ZnodeWrite::bytesSent).sum();
         if (bytes > MAX_BYTES) {
             throw FailureReason.REQUEST_TOO_LARGE
-                    .because(
-                            ("A change of %d bytes to %s is more than the %d that ZooKeeper accepts; use fewer,"
+                    .because(("A change of %d bytes to %s is more than the %d that ZooKeeper accepts; use fewer,"
                                     + " larger nodes.")
-                                    .formatted(bytes, writes.getFirst().path(), MAX_BYTES))
+                            .formatted(bytes, writes.getFirst().path(), MAX_BYTES))
                     .with("limit", Integer.toString(MAX_BYTES));
         }
     }

@@ -68,7 +68,7 @@ public final class LeaderFinder {
             facts.put("leaderId", leader.coordinatorId());
             facts.put("leaderEndpoint", leader.endpoint());
         });
-        String leaderText = other.map(leader -> leader.coordinatorId() + " at " + leader.endpoint() + " does")
+        String leaderText = other.map(leader -> "the leader is " + leader.coordinatorId() + " at " + leader.endpoint())
                 .orElse("there is no leader at the moment");
         return FailureReason.NOT_LEADER
                 .because("Coordinator " + selfId + " is not the leader; " + leaderText + ".")

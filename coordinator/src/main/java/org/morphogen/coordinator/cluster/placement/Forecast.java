@@ -114,7 +114,7 @@ public record Forecast(List<Step> steps, String problem) {
         return lacking == 0
                 ? ""
                 : ("%d chunks cannot have %d replicas on the remaining nodes: there are too few, or they have no room."
-                        + " Start another node.")
+                                + " Start another node.")
                         .formatted(lacking, next.replicas());
     }
 }

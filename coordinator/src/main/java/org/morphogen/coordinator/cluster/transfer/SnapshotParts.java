@@ -56,8 +56,8 @@ public final class SnapshotParts implements PartStore {
         try {
             byte[] digests = ChunkDigest.ofParts(file, rowBytes);
             if (!Sha256.of(digests).equals(entry.sha256())) {
-                throw FailureReason.SNAPSHOT_INVALID.because(entry.file()
-                        + " on the coordinator's disk does not match the checksum in the manifest.");
+                throw FailureReason.SNAPSHOT_INVALID.because(
+                        entry.file() + " on the coordinator's disk does not match the checksum in the manifest.");
             }
             return PartList.newBuilder()
                     .setSha256S(ByteString.copyFrom(digests))

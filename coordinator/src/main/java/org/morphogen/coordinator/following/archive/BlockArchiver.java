@@ -117,7 +117,9 @@ public final class BlockArchiver implements AutoCloseable {
     private void report(String now) {
         if (!now.equals(problem)) {
             if (now.isEmpty()) {
-                LOG.info("Block archiving has resumed, up to block {}", chain.getLast().number());
+                LOG.info(
+                        "Block archiving has resumed, up to block {}",
+                        chain.getLast().number());
             } else {
                 LOG.warn("Cannot archive new blocks: {}", now);
             }

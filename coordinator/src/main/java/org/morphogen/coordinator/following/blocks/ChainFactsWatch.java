@@ -124,7 +124,9 @@ public final class ChainFactsWatch implements AutoCloseable {
         }
         List<Long> ids = toldChainIds();
         if (!ids.equals(idsBefore) && Set.copyOf(ids).size() > 1) {
-            LOG.warn("The execution clients report different chain ids, {}. All of them must follow the same chain.", ids);
+            LOG.warn(
+                    "The execution clients report different chain ids, {}. All of them must follow the same chain.",
+                    ids);
         }
         asked = true;
     }

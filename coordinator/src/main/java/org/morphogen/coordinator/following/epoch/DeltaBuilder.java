@@ -173,7 +173,8 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
     private static BuiltDelta wrongState(BlockChanges block, Bytes32 root) {
         return new BuiltDelta.Impossible(new Stall(
                 StallReason.WRONG_STATE,
-                "The changes that the execution client reported for block " + block.block().number() + " ("
+                "The changes that the execution client reported for block "
+                        + block.block().number() + " ("
                         + block.block().hash()
                         + ") do not produce its state root " + block.block().stateRoot() + ", but " + root
                         + ". The party serves the previous block and retries. After a hard fork, upgrade Morphogen. If"

@@ -92,7 +92,7 @@ public final class Approvals {
         if (holds) {
             throw FailureReason.REQUEST_INVALID.because(
                     ("node: %1$s still holds data. Run 'morphogen admin drain %1$s', wait until 'morphogen admin"
-                            + " nodes' says DRAINED, and run this again.")
+                                    + " nodes' says DRAINED, and run this again.")
                             .formatted(node));
         }
     }

@@ -348,7 +348,8 @@ final class Publication {
 
     private String stalled() {
         return catchUp.stalled()
-                + " The previous generation is served meanwhile. To serve this one as it is: 'morphogen admin serve " + record.generation() + "'; to cancel it: 'morphogen admin abandon "
+                + " The previous generation is served meanwhile. To serve this one as it is: 'morphogen admin serve "
+                + record.generation() + "'; to cancel it: 'morphogen admin abandon "
                 + record.generation() + "'.";
     }
 

@@ -67,12 +67,9 @@ public final class Publications {
                 return join(staging.get(), options);
             }
             throw FailureReason.CHANGE_IN_PROGRESS
-                    .because(
-                            ("Generation %1$d of snapshot %2$s is being published; wait, or cancel it with 'morphogen"
+                    .because(("Generation %1$d of snapshot %2$s is being published; wait, or cancel it with 'morphogen"
                                     + " admin abandon %1$d'.")
-                                    .formatted(
-                                            staging.get().generation(),
-                                            staging.get().snapshot()))
+                            .formatted(staging.get().generation(), staging.get().snapshot()))
                     .with("generation", Long.toString(staging.get().generation()));
         }
         Optional<GenerationRecord> served = store.served();
@@ -136,8 +133,7 @@ public final class Publications {
         if (strategy == PublishStrategy.PAUSE) {
             store.putGoal(store.goal().pausingFor(next));
         } else if (new ReplicaGoal(store, context.replicas()).canRoll()) {
-            LOG.info(
-                    "There is no room for two generations: the next one replaces this one replica by replica");
+            LOG.info("There is no room for two generations: the next one replaces this one replica by replica");
             store.putGoal(store.goal().rollingTo(next));
         }
     }

@@ -132,9 +132,8 @@ public record PartyRecords(
                             && held.stream()
                                     .allMatch(replica -> replica.getOldest().getEpoch() > head + 1);
                 })
-                .map(shard ->
-                        ("All nodes of shard %d have moved past epoch %d of generation %d, the newest epoch that"
+                .map(shard -> ("All nodes of shard %d have moved past epoch %d of generation %d, the newest epoch that"
                                 + " ZooKeeper has on record.")
-                                .formatted(shard.id(), head, generation));
+                        .formatted(shard.id(), head, generation));
     }
 }

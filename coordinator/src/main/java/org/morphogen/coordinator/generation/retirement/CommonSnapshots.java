@@ -55,7 +55,7 @@ public record CommonSnapshots(int party, List<AnsweredGeneration> own, OtherPart
         if (need.kind() != GenerationNeed.Kind.NONE) {
             throw FailureReason.REQUEST_INVALID.because(
                     ("force: %s Once the other party serves the snapshot that this one serves, generation %d can be"
-                            + " retired; to abandon it anyway, add --force.")
+                                    + " retired; to abandon it anyway, add --force.")
                             .formatted(need.why(), generation));
         }
     }

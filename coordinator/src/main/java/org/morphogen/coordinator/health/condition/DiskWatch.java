@@ -39,8 +39,8 @@ final class DiskWatch {
             trend.note(disk.freeBytes(), now);
             if (trend.daysLeft() < WARNING_DAYS) {
                 long days = Math.max(1, (long) Math.ceil(trend.daysLeft()));
-                warnings.add(
-                        warning(disk, "at the current rate will be full within " + (days == 1 ? "a day" : days + " days")));
+                warnings.add(warning(
+                        disk, "at the current rate will be full within " + (days == 1 ? "a day" : days + " days")));
             } else if (disk.freeBytes() < disk.neededBytes()) {
                 warnings.add(warning(
                         disk,

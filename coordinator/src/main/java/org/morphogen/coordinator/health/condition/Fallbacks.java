@@ -27,10 +27,9 @@ public record Fallbacks(Optional<Copy> backup, Optional<Copy> snapshot, boolean 
                             snapshot.orElseThrow().block());
         }
         return restore()
-                .orElse(
-                        "have the other party run 'morphogen admin save', download that snapshot with 'morphogen"
-                                + " snapshot fetch', and publish it: this coordinator has neither a backup nor a"
-                                + " snapshot that can catch up.");
+                .orElse("have the other party run 'morphogen admin save', download that snapshot with 'morphogen"
+                        + " snapshot fetch', and publish it: this coordinator has neither a backup nor a"
+                        + " snapshot that can catch up.");
     }
 
     Optional<String> restore() {

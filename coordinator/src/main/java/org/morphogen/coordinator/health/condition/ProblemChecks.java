@@ -217,7 +217,8 @@ final class ProblemChecks {
                         Kind.BACKUP_FAILED,
                         party.coordinatorId(),
                         problem,
-                        "Earlier backups are kept. Coordinator " + party.coordinatorId() + " tries again every minute."));
+                        "Earlier backups are kept. Coordinator " + party.coordinatorId()
+                                + " tries again every minute."));
     }
 
     private static Stream<Problem> missingNodes(ObservedParty party) {

@@ -88,18 +88,16 @@ final class ShardCheck {
                     ports().orElseGet(this::wayBack)));
         }
         if (ready < party.replicas()) {
-            return Optional.of(
-                    ProblemChecks.problem(
-                            Kind.REPLICAS_MISSING,
-                            name,
-                            "%d of %d replicas of %s answer%s."
-                                    .formatted(ready, party.replicas(), name, flaws().isEmpty() ? "" : ": " + flaws()),
-                            shard.getReplicasCount() < party.replicas()
-                                    ? "It was placed on fewer nodes than 'replicas' asks for now: publish the snapshot again"
-                                            + " with 'morphogen admin publish NAME --again'."
-                                    : ports().orElse(
-                                                    "Start or repair these nodes; if one is loading or catching up,"
-                                                            + " wait for it.")));
+            return Optional.of(ProblemChecks.problem(
+                    Kind.REPLICAS_MISSING,
+                    name,
+                    "%d of %d replicas of %s answer%s."
+                            .formatted(ready, party.replicas(), name, flaws().isEmpty() ? "" : ": " + flaws()),
+                    shard.getReplicasCount() < party.replicas()
+                            ? "It was placed on fewer nodes than 'replicas' asks for now: publish the snapshot again"
+                                    + " with 'morphogen admin publish NAME --again'."
+                            : ports().orElse("Start or repair these nodes; if one is loading or catching up,"
+                                    + " wait for it.")));
         }
         return Optional.empty();
     }
@@ -174,6 +172,8 @@ final class ShardCheck {
                 .filter(held -> !held.getProblem().isEmpty())
                 .isPresent();
         return Optional.of(
-                hasProblem ? "is not applying blocks ('morphogen admin nodes' says why)" : "is not at the newest block yet");
+                hasProblem
+                        ? "is not applying blocks ('morphogen admin nodes' says why)"
+                        : "is not at the newest block yet");
     }
 }

@@ -34,9 +34,8 @@ public record SupervisedAdvice(Path adminSettings) {
             }
             if (lacksBlocks && problem.getKind() == Kind.HEAD_STALLED) {
                 problem.setDescription(problem.getDescription().replace(", or publish a snapshot of a newer block", ""))
-                        .setAdvice(
-                                "Check that the execution client is running. If the blocks are gone for good, the"
-                                        + " party rejoins the other one automatically.");
+                        .setAdvice("Check that the execution client is running. If the blocks are gone for good, the"
+                                + " party rejoins the other one automatically.");
             }
             problem.setDescription(withSettings(problem.getDescription()))
                     .setAdvice(withSettings(advice(problem.getKind(), rowsLost).orElse(problem.getAdvice())));

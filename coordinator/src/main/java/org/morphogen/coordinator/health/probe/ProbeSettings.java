@@ -17,17 +17,15 @@ import org.morphogen.transport.TrustSettings;
  */
 public record ProbeSettings(
         @Setting(
-                value =
-                        "Which parties' client addresses this coordinator probes with a lookup every 5 s. Set 'other'"
-                                + " if it cannot reach its own party's, as behind a NAT.",
+                value = "Which parties' client addresses this coordinator probes with a lookup every 5 s. Set 'other'"
+                        + " if it cannot reach its own party's, as behind a NAT.",
                 byDefault = "both")
         Parties parties,
 
         TrustSettings tls,
 
-        @Setting(
-                "SOCKS5 proxy through which this party is probed, such as socks5h://127.0.0.1:9050 if it is an onion"
-                        + " service.")
+        @Setting("SOCKS5 proxy through which this party is probed, such as socks5h://127.0.0.1:9050 if it is an onion"
+                + " service.")
         Optional<SocksProxy> proxy) {
     public static final ProbeSettings NONE = new ProbeSettings(Parties.NONE, TrustSettings.NONE, Optional.empty());
 

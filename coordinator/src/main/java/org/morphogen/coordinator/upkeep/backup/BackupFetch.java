@@ -73,8 +73,8 @@ public record BackupFetch(String place, SnapshotStore store, String own, Snapsho
                 .max(Comparator.comparing((Stored backup) -> backup.changed().isBefore(plausible))
                         .thenComparing(Stored::changed))
                 .map(Stored::name)
-                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("There is no complete backup " + own + "... in "
-                        + place + ". Name another party's, or publish a snapshot that you have."));
+                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("There is no complete backup " + own
+                        + "... in " + place + ". Name another party's, or publish a snapshot that you have."));
     }
 
     /** Nobody else knows the backup's digest. Whoever has changed it is found out at the next block, by its state root. */

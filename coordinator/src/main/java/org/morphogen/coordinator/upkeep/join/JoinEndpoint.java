@@ -86,8 +86,8 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
     @Override
     public void fetch(FetchRequest request, StreamObserver<FilePiece> reply) {
         SnapshotDirectory snapshot = snapshots.find(DeltaCodec.snapshotDigest(request.getSnapshotDigest()));
-        FairShares.Share place = OpenCall.takePlace(
-                transfers, Refusal.FILE, "This party is sending too many files. Try again later.");
+        FairShares.Share place =
+                OpenCall.takePlace(transfers, Refusal.FILE, "This party is sending too many files. Try again later.");
         try {
             FilePieces pieces = SnapshotEndpoint.publicPieces(snapshot, request);
             StreamSender.start(reply, paced(pieces, Peer.current()), pieces::close, place::close);

@@ -359,8 +359,8 @@ public final class Renewal implements AutoCloseable {
         report(block, Phase.WAITING, "", 0, 0);
         return FailureReason.EPOCH_OUTSIDE_WINDOW.because(
                 ("Coordinator %s was not running, or could not save, when block %d arrived, and the party answers for"
-                        + " newer blocks only. If another coordinator has the folder renewed-%d, copy it here."
-                        + " Otherwise name a later block at both parties: 'morphogen admin renew'.")
+                                + " newer blocks only. If another coordinator has the folder renewed-%d, copy it here."
+                                + " Otherwise name a later block at both parties: 'morphogen admin renew'.")
                         .formatted(context.coordinatorId(), block, block));
     }
 
@@ -420,7 +420,8 @@ public final class Renewal implements AutoCloseable {
 
         @Override
         public void placementFailed(String table, int attempt) {
-            LOG.info("Some keys of {} found no row with the hash seeds of attempt {}; trying new seeds", table, attempt);
+            LOG.info(
+                    "Some keys of {} found no row with the hash seeds of attempt {}; trying new seeds", table, attempt);
         }
 
         @Override

@@ -166,9 +166,8 @@ public final class Switchover {
 
     private static MorphogenException needsOperator(SnapshotDirectory next) {
         return FailureReason.CAPACITY_LACKING
-                .because(
-                        "The nodes have room for one generation, and the other party cannot say when it switches: it"
-                                + " runs 0.6.0 or earlier, or is not configured.")
+                .because("The nodes have room for one generation, and the other party cannot say when it switches: it"
+                        + " runs 0.6.0 or earlier, or is not configured.")
                 .advising("Agree on a time with its operator, and then run 'morphogen admin publish "
                         + next.folder().getFileName() + " --pause'.");
     }

@@ -22,7 +22,8 @@ public interface SnapshotTarget {
     /** Returns a new folder beside the saver's work folder, which appears when the snapshot is whole. */
     static SnapshotTarget folder(Path target) {
         if (Files.exists(target)) {
-            throw FailureReason.REQUEST_INVALID.because("snapshot: " + target + " already exists. Choose another name.");
+            throw FailureReason.REQUEST_INVALID.because(
+                    "snapshot: " + target + " already exists. Choose another name.");
         }
         return new SnapshotTarget() {
             @Override

@@ -86,9 +86,7 @@ class StateOfSnapshotTest {
             Outcome refused = SnapshotMain.run("verify", first(), option, wrong);
 
             assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-            assertThat(refused.err())
-                    .contains("of the wrong block")
-                    .contains(wrong);
+            assertThat(refused.err()).contains("of the wrong block").contains(wrong);
         }
         stateRoot = wrong;
         assertThat(SnapshotMain.run("verify", first(), "--ethereum-node", url()).err())

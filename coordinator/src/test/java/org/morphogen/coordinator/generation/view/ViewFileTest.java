@@ -32,6 +32,8 @@ class ViewFileTest {
             Files.write(file, damaged);
             assertThat(stored.read()).as("bit %d", bit).isEmpty();
         }
+        Files.write(file, new byte[0]);
+        assertThat(stored.read()).isEmpty();
     }
 
     @Test

@@ -64,7 +64,7 @@ class ClientCallsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, false, 'probe.proxy'", "1, false, 'otherParty.proxy'", "0, true, not tried through Tor"})
+    @CsvSource({"0, false, 'probe.proxy'", "1, false, 'otherParty.proxy'", "0, true, not probed through Tor"})
     void anOnionServiceThatCannotBeTriedIsNoOutage(int party, boolean isWeb, String why) {
         ClientAddress onion = new ClientAddress(party, ClientAddress.Kind.COORDINATOR, "a", "abc.onion:2", isWeb);
         ClientCalls calls = calls(PartyDialer.LOOPBACK);

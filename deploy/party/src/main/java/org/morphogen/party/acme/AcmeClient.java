@@ -111,8 +111,9 @@ final class AcmeClient {
                 change.addContact(contact.get()).commit();
             } catch (AcmeException e) {
                 // This must not cost the party its certificate.
-                LOG.warn("--email: cannot update the contact address, so the authority keeps the"
-                        + " old one: {}", e.getMessage());
+                LOG.warn(
+                        "--email: cannot update the contact address, so the authority keeps the" + " old one: {}",
+                        e.getMessage());
             }
         }
     }

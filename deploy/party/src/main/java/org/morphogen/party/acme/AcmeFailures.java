@@ -88,8 +88,9 @@ final class AcmeFailures {
             case "externalAccountRequired" ->
                 permanent("needs an external account binding, which is not supported", OTHER_AUTHORITY);
             case "userActionRequired" ->
-                temporary(refuses, "Follow the instructions at " + problem.getInstance().orElse(settings.directory())
-                        + ".");
+                temporary(
+                        refuses,
+                        "Follow the instructions at " + problem.getInstance().orElse(settings.directory()) + ".");
             case "caa" -> temporary(refuses, "Allow this authority in the domain's CAA records, or " + OWN_FILES);
             default -> temporary(refuses, LATER);
         };

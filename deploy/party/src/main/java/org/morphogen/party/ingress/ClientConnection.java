@@ -162,7 +162,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** Closes a connection that has failed. The exception's message is not logged, since it may quote what was sent. */
     static void closeAfter(Throwable cause, Channel failed) {
         LOG.debug(
-                "A connection to the public port closed with {}", cause.getClass().getName());
+                "A connection to the public port closed with {}",
+                cause.getClass().getName());
         failed.close();
     }
 }

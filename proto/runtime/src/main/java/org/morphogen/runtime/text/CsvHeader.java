@@ -44,8 +44,8 @@ public record CsvHeader(long line, String text, char delimiter, List<String> nam
     /** As {@link #find}, but fails without a header. */
     public static CsvHeader require(BufferedReader in, CsvColumns columns) throws IOException {
         return find(in, columns)
-                .orElseThrow(() -> new BadText(
-                        1, "expected a header with the columns " + String.join(", ", columns.required())));
+                .orElseThrow(() ->
+                        new BadText(1, "expected a header with the columns " + String.join(", ", columns.required())));
     }
 
     /** Returns a column's place in a row, or -1. */

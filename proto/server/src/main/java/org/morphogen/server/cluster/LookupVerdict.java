@@ -55,8 +55,9 @@ public final class LookupVerdict {
                 + (condition.hasBlockAgeSeconds()
                         ? ", which is " + age(Duration.ofSeconds(condition.getBlockAgeSeconds())) + " old."
                         : ".");
-        String own = condition.hasProbes() ? probes.getOwnNotChecked() :
-                "this coordinator's release does not run test lookups";
+        String own = condition.hasProbes()
+                ? probes.getOwnNotChecked()
+                : "this coordinator's release does not run test lookups";
         if (!own.isEmpty()) {
             boolean otherAnswers =
                     condition.hasProbes() && probes.getOtherNotChecked().isEmpty();

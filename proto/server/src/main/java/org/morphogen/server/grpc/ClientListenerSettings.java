@@ -22,9 +22,8 @@ import org.morphogen.transport.TlsSettings;
  * @param callerSendRate bytes a second for each caller
  */
 public record ClientListenerSettings(
-        @Setting(
-                "Address to listen on for clients, if 'clients' is set. The 'listen' port is then reserved for this"
-                        + " party's processes and administrators.")
+        @Setting("Address to listen on for clients, if 'clients' is set. The 'listen' port is then reserved for this"
+                + " party's processes and administrators.")
         Endpoint listen,
 
         @Setting("Address at which clients reach this process, if it differs from clients.listen.")
@@ -38,22 +37,19 @@ public record ClientListenerSettings(
         @Setting("File with the passphrase for that key, if it is encrypted.")
         Optional<Path> passphraseFile,
 
-        @Setting(
-                "File of authorized clients, with one name and token per line. Each gets a fair share. If unset,"
-                        + " anyone may query.")
+        @Setting("File of authorized clients, with one name and token per line. Each gets a fair share. If unset,"
+                + " anyone may query.")
         Optional<Path> tokens,
 
         @Setting(
-                value =
-                        "Addresses or networks, such as 10.0.0.0/8, of proxies that identify the client with the"
-                                + " PROXY protocol. The header is required from these and trusted from no others.",
+                value = "Addresses or networks, such as 10.0.0.0/8, of proxies that identify the client with the"
+                        + " PROXY protocol. The header is required from these and trusted from no others.",
                 byDefault = "[]")
         List<String> proxies,
 
-        @Setting(
-                "Maximum bytes per second sent to clients and browsers, shared fairly among them. Set it slightly"
-                        + " below this process's share of your bandwidth. If unset, TCP divides the bandwidth among"
-                        + " connections.")
+        @Setting("Maximum bytes per second sent to clients and browsers, shared fairly among them. Set it slightly"
+                + " below this process's share of your bandwidth. If unset, TCP divides the bandwidth among"
+                + " connections.")
         Optional<ByteSize> sendRate,
 
         @Setting("Maximum bytes per second sent to one caller, averaged over a minute; unlimited if unset.")

@@ -44,7 +44,10 @@ public final class FailureReplies implements ServerInterceptor {
 
         void fail(RuntimeException thrown) {
             if (closed) {
-                LOG.error("{} failed after sending its response", getMethodDescriptor().getFullMethodName(), thrown);
+                LOG.error(
+                        "{} failed after sending its response",
+                        getMethodDescriptor().getFullMethodName(),
+                        thrown);
             } else if (thrown instanceof StatusRuntimeException refused) {
                 close(refused.getStatus(), Objects.requireNonNullElseGet(refused.getTrailers(), Metadata::new));
             } else {

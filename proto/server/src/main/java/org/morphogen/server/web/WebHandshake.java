@@ -92,7 +92,7 @@ final class WebHandshake extends ChannelInboundHandlerAdapter {
         if (!calls.has(method(request))) {
             return Optional.of(new Refusal(
                     HttpResponseStatus.NOT_FOUND,
-                            "This call is not available to browsers here; see docs/protocol/services.md."));
+                    "This call is not available to browsers here; see docs/protocol/services.md."));
         }
         if (!origin.isEmpty() && !origins.isEmpty() && !origins.contains(origin)) {
             return Optional.of(new Refusal(

@@ -151,9 +151,8 @@ public final class WebSocketServer {
         Optional<Identity> identity = clients.flatMap(port -> TlsContexts.identity(port.tls(), () -> {}));
         if (identity.isEmpty() && !listen.isLoopback()) {
             throw FailureReason.SETTINGS_INVALID
-                    .because(
-                            "web.listen: " + listen + " is not a loopback address, and browsers need a certificate"
-                                    + " from a public CA there: set clients.certificate, or use 127.0.0.1.")
+                    .because("web.listen: " + listen + " is not a loopback address, and browsers need a certificate"
+                            + " from a public CA there: set clients.certificate, or use 127.0.0.1.")
                     .with("endpoint", listen.toString());
         }
         return identity.map(own -> SslContexts.withoutSessions(SslContextBuilder.forServer(own)));

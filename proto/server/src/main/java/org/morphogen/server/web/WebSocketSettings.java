@@ -16,9 +16,8 @@ import org.morphogen.transport.Endpoint;
  * @param proxies who may name the client
  */
 public record WebSocketSettings(
-        @Setting(
-                "Address to listen on for browsers, if 'web' is set. Uses the certificate, tokens and rates"
-                        + " from 'clients'.")
+        @Setting("Address to listen on for browsers, if 'web' is set. Uses the certificate, tokens and rates"
+                + " from 'clients'.")
         Endpoint listen,
 
         @Setting("Address at which browsers reach this process, if it differs from web.listen.")
@@ -30,9 +29,8 @@ public record WebSocketSettings(
         List<String> origins,
 
         @Setting(
-                value =
-                        "Addresses or networks, such as 10.0.0.0/8, of proxies that identify the client with the"
-                                + " PROXY protocol. The header is required from these and trusted from no others.",
+                value = "Addresses or networks, such as 10.0.0.0/8, of proxies that identify the client with the"
+                        + " PROXY protocol. The header is required from these and trusted from no others.",
                 byDefault = "[]")
         List<String> proxies) {
 

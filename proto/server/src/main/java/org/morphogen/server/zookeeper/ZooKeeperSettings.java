@@ -31,14 +31,12 @@ public record ZooKeeperSettings(
         @Setting("CA certificates for verifying the servers, PEM.")
         Optional<Path> trustStore,
 
-        @Setting(
-                "Path under which the party keeps its records in a shared ensemble, such as /ethereum. If unset,"
-                        + " they are at the top level.")
+        @Setting("Path under which the party keeps its records in a shared ensemble, such as /ethereum. If unset,"
+                + " they are at the top level.")
         Optional<String> root,
 
-        @Setting(
-                "File with a password, the same for all processes of the party. Records written with it cannot be"
-                        + " read or changed without it, so set it before the party's first start.")
+        @Setting("File with a password, the same for all processes of the party. Records written with it cannot be"
+                + " read or changed without it, so set it before the party's first start.")
         Optional<Path> passwordFile) {
 
     private static final Duration SHORTEST = Duration.ofSeconds(2);

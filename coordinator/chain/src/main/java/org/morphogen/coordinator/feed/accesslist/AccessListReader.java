@@ -80,10 +80,9 @@ public final class AccessListReader {
                     return new Outcome.Found(list.get(), request.method());
                 }
                 if (list.isPresent()) {
-                    problem = Optional.of(
-                            "answers " + request.method()
-                                    + " with a block access list that does not match the hash in the block's"
-                                    + " header. Upgrade it, or check its disk.");
+                    problem = Optional.of("answers " + request.method()
+                            + " with a block access list that does not match the hash in the block's"
+                            + " header. Upgrade it, or check its disk.");
                 }
             } catch (MorphogenException e) {
                 if (!(e.getCause() instanceof InvalidJsonException unusable)) {

@@ -251,7 +251,8 @@ public final class EthereumBlockReader implements AutoCloseable {
             case RpcAnswer.Refusal<Optional<BlockHeader>> refusal -> throw refused("block " + number, refusal);
             case RpcAnswer.Result<Optional<BlockHeader>>(Optional<BlockHeader> header) -> {
                 if (header.isPresent() && header.get().block().number() != number) {
-                    throw node.unavailable("sent block " + header.get().block().number() + " instead of " + number, null);
+                    throw node.unavailable(
+                            "sent block " + header.get().block().number() + " instead of " + number, null);
                 }
                 yield header;
             }

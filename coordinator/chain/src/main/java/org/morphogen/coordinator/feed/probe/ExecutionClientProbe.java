@@ -304,8 +304,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
                         + ". It needs the prestate tracer with diff mode.");
             }
             if (!hasState(head)) {
-                return Optional.of(
-                        "It does not serve state by block hash (EIP-1898), which traces need. Upgrade it.");
+                return Optional.of("It does not serve state by block hash (EIP-1898), which traces need. Upgrade it.");
             }
             facts.put("traces", tracing.isByHash() ? "by debug_traceBlockByHash" : "by debug_traceBlockByNumber");
             facts.put(

@@ -108,7 +108,8 @@ public final class EthereumNodeConnection implements AutoCloseable {
             case ReplyTooLargeException large -> unavailable("sent an unusable reply: " + large.getMessage(), large);
             case InvalidJsonException bad -> unavailable("sent an unusable reply: " + bad.getMessage(), bad);
             case JacksonException broken ->
-                unavailable("sent malformed JSON: " + PrintableText.of(broken.getOriginalMessage()), PORT_ADVICE, broken);
+                unavailable(
+                        "sent malformed JSON: " + PrintableText.of(broken.getOriginalMessage()), PORT_ADVICE, broken);
             case ConnectException refused ->
                 unavailable(
                         "did not complete the request: cannot connect",

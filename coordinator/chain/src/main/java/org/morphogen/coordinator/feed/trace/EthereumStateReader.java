@@ -209,6 +209,8 @@ final class EthereumStateReader {
 
     private MorphogenException lacking(BlockHeader header, String what, String answered, String advice) {
         return node.unavailable(
-                "answered a request for " + what + " at block " + header.block().number() + " with " + answered, advice, null);
+                "answered a request for " + what + " at block " + header.block().number() + " with " + answered,
+                advice,
+                null);
     }
 }

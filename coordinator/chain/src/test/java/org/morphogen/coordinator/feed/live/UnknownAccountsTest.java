@@ -248,8 +248,7 @@ class UnknownAccountsTest {
         node.doesNotKnow("eth_getCode");
 
         assertUnavailable("answered a request for account state at block 11 with error -32601");
-        assertUnavailable(
-                "serves eth_getBalance, eth_getTransactionCount and eth_getCode by block hash (EIP-1898)");
+        assertUnavailable("serves eth_getBalance, eth_getTransactionCount and eth_getCode by block hash (EIP-1898)");
     }
 
     @Test

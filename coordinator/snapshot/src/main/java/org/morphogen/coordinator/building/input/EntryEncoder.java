@@ -48,8 +48,8 @@ final class EntryEncoder {
                 yield key;
             }
             case BinsN _ ->
-                throw FailureReason.SETTINGS_INVALID.because("schema: " + schema.name() + " is reserved for"
-                        + " state tables.");
+                throw FailureReason.SETTINGS_INVALID.because(
+                        "schema: " + schema.name() + " is reserved for" + " state tables.");
         };
     }
 

@@ -46,8 +46,8 @@ public final class SavedOverflow {
             for (OverflowEntry entry : overflow.entries()) {
                 var _ = entry.within(snapshot.manifest()
                         .table(entry.table())
-                        .orElseThrow(() -> new IllegalArgumentException("overflow: an entry refers to an"
-                                + " unknown table")));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("overflow: an entry refers to an" + " unknown table")));
             }
             return overflow;
         } catch (IllegalArgumentException e) {

@@ -87,8 +87,8 @@ final class StateSearch implements AutoCloseable {
             return AccountLeaf.ofStored(leaf);
         } catch (RlpException e) {
             throw FailureReason.SNAPSHOT_INVALID.because(
-                    "In " + tables.snapshot().folder() + ", the account trie has a malformed account: "
-                            + e.getMessage() + ".");
+                    "In " + tables.snapshot().folder() + ", the account trie has a malformed account: " + e.getMessage()
+                            + ".");
         }
     }
 

@@ -86,8 +86,9 @@ final class StateBatches {
     private static MorphogenException notAscending(StateBatch batch, int entry) {
         String key = HexFormat.of().formatHex(batch.entries().key(entry));
         return outOfOrder(
-                batch, entry, "the " + batch.kind().text() + " 0x" + key + ", which does not sort after the"
-                        + " previous one");
+                batch,
+                entry,
+                "the " + batch.kind().text() + " 0x" + key + ", which does not sort after the" + " previous one");
     }
 
     private static MorphogenException outOfOrder(StateBatch batch, int entry, String what) {

@@ -75,7 +75,8 @@ public final class TableNeeds {
         long free = Files.getFileStore(folder).getUsableSpace();
         if (bytes > free) {
             throw FailureReason.CAPACITY_LACKING
-                    .because("The tables need " + (bytes >> 20) + " MiB more on the disk holding " + folder + ", which has "
+                    .because("The tables need " + (bytes >> 20) + " MiB more on the disk holding " + folder
+                            + ", which has "
                             + (free >> 20)
                             + " MiB free. Free up space, then rerun the command; progress is kept.")
                     .with("neededBytes", Long.toString(bytes));

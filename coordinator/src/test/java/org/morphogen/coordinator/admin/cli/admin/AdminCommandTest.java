@@ -337,7 +337,7 @@ class AdminCommandTest {
             admin("abandon", "1");
             return Optional.of(err).filter(text -> text.contains("cannot reach its ZooKeeper"));
         });
-        assertThat(err).doesNotContain(" does.").doesNotContain("Ask the leader");
+        assertThat(err).doesNotContain("the leader is ").doesNotContain("Ask the leader");
     }
 
     @Test
@@ -364,8 +364,7 @@ class AdminCommandTest {
                     .filter(text -> text.lines().count() == 3);
         });
         assertThat(out.lines().toList().get(1))
-                .matches(
-                        "20\\S+Z +\\p{XDigit}{8} +c1 +a local caller +127.0.0.1 +Drain \\(node_id: \"n1\"\\) +done");
+                .matches("20\\S+Z +\\p{XDigit}{8} +c1 +a local caller +127.0.0.1 +Drain \\(node_id: \"n1\"\\) +done");
         assertThat(out).containsPattern("Publish \\(snapshot: \"missing\" [^)]+\\) +failed: ");
         assertThat(admin("changes", "--output", "json")).isZero();
         assertThat(names(json(out).get(0).toString()))
