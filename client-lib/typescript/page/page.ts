@@ -125,7 +125,8 @@ function showFailure(error: unknown): void {
     say('bad', 'No answer', failure?.message ?? `${error}`);
   }
   element('steps').replaceChildren();
-  element('root').textContent = failure?.reason === 'PROOF_INVALID' ? 'The proof is invalid: a hash does not match.' : '';
+  element('root').textContent =
+    failure?.reason === 'PROOF_INVALID' ? 'The proof is invalid: a hash does not match.' : '';
 }
 
 function say(kind: 'good' | 'bad', headline: string, text: string): void {

@@ -114,7 +114,9 @@ export class Client implements Reader {
     const { tor = false } = settings;
     requireReachable(coordinators.flat(), tor);
     if (coordinators.flat().some((url) => isExposed(url, tor))) {
-      warnOnce('a party is reached in plain text. Anyone reading both connections learns what is looked up: use https://.');
+      warnOnce(
+        'a party is reached in plain text. Anyone reading both connections learns what is looked up: use https://.',
+      );
     }
     this.vouching = new Vouching(settings.headers);
     this.maxCodeBytes = settings.maxCodeBytes ?? 24_576;
@@ -392,10 +394,7 @@ function webSocketsOf(settings: Settings<PartyNames>): readonly WebSocketClass[]
     );
   }
   if (classes.length !== 2 || classes.some((one) => typeof one !== 'function')) {
-    throw new MorphogenError(
-      'REQUEST_INVALID',
-      "webSocket: is required outside browsers, e.g. from the package 'ws'.",
-    );
+    throw new MorphogenError('REQUEST_INVALID', "webSocket: is required outside browsers, e.g. from the package 'ws'.");
   }
   return classes;
 }

@@ -121,10 +121,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
         });
       }
       if (fallback === undefined) {
-        throw new ProviderError(
-          CODE.unsupported,
-          `${method} is not supported, and no 'fallback' is set.`,
-        );
+        throw new ProviderError(CODE.unsupported, `${method} is not supported, and no 'fallback' is set.`);
       }
       if (!isHarmless(method)) {
         warnOnce(

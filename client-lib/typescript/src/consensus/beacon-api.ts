@@ -156,7 +156,7 @@ function served(reply: unknown): unknown {
   if (reply === undefined) {
     throw new Problem(
       'NO_LIGHT_CLIENT_API',
-      "The consensus client does not serve the light-client API. Check that the URL points to a Beacon API, not an " +
+      'The consensus client does not serve the light-client API. Check that the URL points to a Beacon API, not an ' +
         "execution client. Turn on its light-client server, or give 'consensus' another URL.",
     );
   }

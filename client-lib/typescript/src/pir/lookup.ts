@@ -221,10 +221,7 @@ export class EpochLookups {
 function requireAsked({ party, ways }: ShardPlan, rowBytes: number, answer: readonly WayRows[]): void {
   const isAsked = answer.length === ways.length && answer.every(({ way }, i) => way === ways[i].way);
   if (!isAsked || answer.some(({ rows }) => rows.length !== rowBytes)) {
-    throw misbehaves(
-      party,
-      'a node answered for the wrong ways, or with too many or too few rows',
-    );
+    throw misbehaves(party, 'a node answered for the wrong ways, or with too many or too few rows');
   }
 }
 

@@ -13,10 +13,7 @@ export function parseAddress(text: string): Hex {
   const hash = keccak(bytesToHex(utf8ToBytes(digits)));
   const withChecksum = digits.replace(/[a-f]/g, (digit, i: number) => (hash[i] >= '8' ? digit.toUpperCase() : digit));
   if (![digits, digits.toUpperCase(), withChecksum].includes(typed)) {
-    throw new MorphogenError(
-      'REQUEST_INVALID',
-      'address: the checksum (EIP-55) does not match; check for a typo.',
-    );
+    throw new MorphogenError('REQUEST_INVALID', 'address: the checksum (EIP-55) does not match; check for a typo.');
   }
   return `0x${digits}`;
 }

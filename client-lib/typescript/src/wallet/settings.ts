@@ -112,10 +112,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
   requireValidRemembering(settings);
   requireValidConsensus(settings);
   if (settings.startOffline && settings.chainId === undefined) {
-    throw new MorphogenError(
-      'REQUEST_INVALID',
-      "startOffline: needs 'chainId', which cannot be fetched offline.",
-    );
+    throw new MorphogenError('REQUEST_INVALID', "startOffline: needs 'chainId', which cannot be fetched offline.");
   }
   if (settings.evmWorker !== undefined && typeof settings.evmWorker !== 'function') {
     throw new MorphogenError('REQUEST_INVALID', 'evmWorker: must be a function, such as () => new Worker(url).');

@@ -150,9 +150,7 @@ export class PartyBlocks {
       void this.startFetches(await chain.headers(latest, { first, last: latest.number }), false);
     }
     await Promise.all(headers.map(async ({ hash }) => this.attempts.get(hash)?.batch.end));
-    return headers.map(
-      (header) => this.blocks.get(header.hash) ?? this.notSent(header, 'Retrying in the background.'),
-    );
+    return headers.map((header) => this.blocks.get(header.hash) ?? this.notSent(header, 'Retrying in the background.'));
   }
 
   /**

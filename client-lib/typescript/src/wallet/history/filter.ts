@@ -64,7 +64,7 @@ export class Filter {
   static async ofLogs(history: History, filter: LogFilter): Promise<Filter> {
     const { blocks } = history;
     if (filter.block !== undefined) {
-      throw invalid("A filter for new logs cannot specify a block hash.");
+      throw invalid('A filter for new logs cannot specify a block hash.');
     }
     const start = await blocks.names.head.latest();
     history.keepFollowing(start);

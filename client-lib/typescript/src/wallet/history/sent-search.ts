@@ -120,7 +120,9 @@ export class SentSearch {
         return this.search(one, found.header.number, latest);
       }
     }
-    throw notCachedError('The blocks since the transaction was sent are not all cached, and it is not in the cached ones.');
+    throw notCachedError(
+      'The blocks since the transaction was sent are not all cached, and it is not in the cached ones.',
+    );
   }
 
   private async verifyCanonical(
