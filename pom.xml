@@ -83,6 +83,8 @@
       rows does with the quick one.
     -->
     <test.jvm.compilers>-XX:+TieredCompilation --add-modules jdk.incubator.vector</test.jvm.compilers>
+    <!-- The quick tier turns the second compiler off everywhere. -->
+    <test.jvm.tier />
     <!-- Every module compiles the fixtures, and proto alone checks them. -->
     <errorprone.excluded>(target/generated-sources|src/fixtures)</errorprone.excluded>
     <errorprone.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/${errorprone.excluded}/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.plugin>
@@ -500,7 +502,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.0</version>
           <configuration>
-            <argLine>${test.jvm.flags} ${test.jvm.compilers}</argLine>
+            <argLine>${test.jvm.flags} ${test.jvm.compilers} ${test.jvm.tier}</argLine>
             <groups>${it.groups}</groups>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -592,7 +594,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.0</version>
         <configuration>
-          <argLine>${test.jvm.flags} ${test.jvm.compilers}</argLine>
+          <argLine>${test.jvm.flags} ${test.jvm.compilers} ${test.jvm.tier}</argLine>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.groups.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>

@@ -57,6 +57,9 @@ case ${1:--} in
         ;;
 esac
 
+# Short tests spend most of their time loading and compiling classes, which each further JVM would repeat.
+[ "$tier" != quick ] || set -- -DforkCount=1 -Dtest.jvm.tier=-XX:TieredStopAtLevel=1 "$@"
+
 start=$(date +%s)
 mkdir -p target
 rm -rf ./*/target/*-reports ./*/*/target/*-reports

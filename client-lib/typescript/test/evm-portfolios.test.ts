@@ -16,6 +16,7 @@ import {
   Wallet,
   wordOf,
 } from './token-chain.js';
+import { slowTest } from './slow.js';
 
 const PORTFOLIO = { accounts: 16, slots: 256, codes: 0 };
 const WITH_CODE = { accounts: 16, slots: 32, codes: 8 };
@@ -57,7 +58,7 @@ test('so does a deployless lens, which need not wait for the account that it cre
   );
 });
 
-test('of tokens that are not listed, slots and implementations come while other code arrives', async () => {
+slowTest('of tokens that are not listed, slots and implementations come while other code arrives', async () => {
   const chain = new TokenChain();
   const wallet = new Wallet(chain, WITH_CODE);
 
@@ -89,7 +90,7 @@ test('slots that follow from a guess are not needed', async () => {
   assert.equal(lacks.length, 42);
 });
 
-test('a frame that reads a long list of slots runs ever more seldom', async () => {
+slowTest('a frame that reads a long list of slots runs ever more seldom', async () => {
   const chain = new TokenChain();
   const to = chain.put(addressOf('list'), `6107d05b8054506001900380600357${RETURN_WORD}`);
   const wallet = new Wallet(chain, WITH_CODE);

@@ -6,6 +6,7 @@ import { HeaderJson } from '../src/wallet/blocks/header-json.js';
 import { Evm } from '../src/wallet/evm/evm.js';
 import { word } from '../src/wallet/rpc/parameters.js';
 import { addressOf, blockOf, HOLDER, RETURN_WORD, TokenChain, Wallet, wordOf } from './token-chain.js';
+import { slowTest } from './slow.js';
 
 interface Simulated {
   readonly hash: Hex;
@@ -59,7 +60,7 @@ test("a block's hash is that of its header with a state root of zero, and later 
   );
 });
 
-test('results and transient storage are bounded', async () => {
+slowTest('results and transient storage are bounded', async () => {
   const chain = new TokenChain();
   const of = (code: string, count: number) => {
     const calls = Array.from({ length: count }, () => ({ to: chain.put(addressOf(code), code) }));

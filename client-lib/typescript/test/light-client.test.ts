@@ -16,6 +16,7 @@ import { Verifier } from '../src/consensus/verifier.js';
 import networks from '../src/consensus/networks.json' with { type: 'json' };
 import { configOf, followAndDamage, readGzip, VECTORS } from './light-client/vectors.js';
 import { CONSENSUS, skip } from './party/consensus.js';
+import { isQuick } from './slow.js';
 
 const NEVER = '18446744073709551615';
 const LONG_MILLIS = 600_000;
@@ -112,7 +113,7 @@ async function serve(t: TestContext, listener: RequestListener): Promise<string>
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-for (const name of ["the platform's fetch", 'node-fetch']) {
+for (const name of ["the platform's fetch", ...(isQuick ? [] : ['node-fetch'])]) {
   const options = { skip: name === 'node-fetch' && skip };
   const fetcher = () => (name === 'node-fetch' ? createRequire(`${CONSENSUS}/`)('node-fetch') : undefined);
 

@@ -7,6 +7,7 @@ import { VirtualNetwork } from './party/network.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState } from './party/state.js';
+import { slowTest } from './slow.js';
 
 const STATE = new FakeState(Random.printed());
 const both = new TwoParties(STATE);
@@ -85,7 +86,7 @@ for (const order of [
   });
 }
 
-test('a provider that started offline is back within 10 s, at whatever point of its back-offs', async (t) => {
+slowTest('a provider that started offline is back within 10 s, at whatever point of its back-offs', async (t) => {
   const network = new VirtualNetwork(t);
   for (let millis = 30_000; millis < 42_000; millis += 500) {
     network.state = 'refusing';

@@ -9,6 +9,7 @@ import { contentOf, readList } from '../src/trie/rlp.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState } from './party/state.js';
+import { slowTest } from './slow.js';
 
 const STATE = new FakeState(Random.printed());
 const both = new TwoParties(STATE);
@@ -62,7 +63,7 @@ test('a reader fetches nothing twice, and a private read nothing in the clear', 
   assert.equal(plainCalls(), calls);
 });
 
-test('what one party gets wrong comes from the other', async () => {
+slowTest('what one party gets wrong comes from the other', async () => {
   const client = await both.connect();
   for (const [i, { name }] of STATE.tables.entries()) {
     for (const party of [0, 1]) {

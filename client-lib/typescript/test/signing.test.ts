@@ -9,6 +9,7 @@ import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState } from './party/state.js';
 import { vectors } from './vectors.js';
+import { slowTest } from './slow.js';
 
 const both = new TwoParties(new FakeState(Random.printed()));
 const SIGNED = vectors('wallet/story-body.json').transactions[0];
@@ -107,7 +108,7 @@ for (const [name, connect] of Object.entries(PROVIDERS)) {
   });
 }
 
-test('what the wallet has signed is pending once the wallet shows fields that fit the hash', async () => {
+slowTest('what the wallet has signed is pending once the wallet shows fields that fit the hash', async () => {
   const wallet = new FakeWallet();
   const ethereum = await PROVIDERS.connectProvider(wallet);
   const told: string[] = [];

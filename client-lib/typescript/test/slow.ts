@@ -1,8 +1,10 @@
 import { test, type TestContext } from 'node:test';
 
-/** Declares a case that `npm run test:quick` leaves out. Not for the EVM, shared vectors or privacy. */
+export const isQuick = process.env.MORPHOGEN_TESTS === 'quick';
+
+/** Declares a case that `npm run test:quick` leaves out. Not for shared vectors or privacy. */
 export function slowTest(name: string, body: (t: TestContext) => Promise<void>): void {
-  if (process.env.MORPHOGEN_TESTS !== 'quick') {
+  if (!isQuick) {
     test(name, body);
   }
 }

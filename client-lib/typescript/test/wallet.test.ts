@@ -6,6 +6,7 @@ import { quantity } from '../src/wallet/rpc/parameters.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState, headerOf } from './party/state.js';
+import { slowTest } from './slow.js';
 
 const STATE = new FakeState(Random.printed());
 const both = new TwoParties(STATE);
@@ -53,7 +54,7 @@ test('the provider without an EVM warns once of what its fallback learns', async
   assert.equal(warn.mock.callCount(), 1);
 });
 
-test("a header that is not the block's is ignored, and one party's right one is enough", async () => {
+slowTest("a header that is not the block's is ignored, and one party's right one is enough", async () => {
   const forged = [headerOf('00'.repeat(32), STATE.block.stateRoot, 20_000_003, 4_102_444_800)];
   both.parties.forEach((party) => (party.behaviour.headers = forged));
   await assert.rejects((await both.provider({ maxAgeSeconds: 0 })).request(CALL), /header/);
@@ -87,7 +88,7 @@ test('a flipped bit costs a back-off that outlives the page, not a day', async (
   assert.equal(await reloaded.request(balance), '0x0');
 });
 
-test('a page that is opened again knows its calls, unless it is told not to remember', async () => {
+slowTest('a page that is opened again knows its calls, unless it is told not to remember', async () => {
   for (const remember of [true, false]) {
     const kept = new Map<string, string>();
     const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };

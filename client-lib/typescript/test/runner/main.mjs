@@ -6,14 +6,17 @@ import { readdirSync } from 'node:fs';
 import { totals, writeReport } from './junit.mjs';
 import { runFile } from './run-file.mjs';
 
-/** These need a browser or take seconds. Tests of the EVM, of shared vectors and of privacy never belong here. */
+/** These take seconds, or need a browser or the packages of deploy's tests. Shared vectors never belong here. */
 const SLOW = [
   'bench',
   'browser',
+  'evm-memory',
   'extension',
   'firefox',
   'generated',
   'helios',
+  'light-client-provider',
+  'light-client-wallet',
   'node-requests',
   'readme',
   'runner',

@@ -69,6 +69,7 @@ final class BlockLookupsTest {
     }
 
     @Test
+    @Tag("slow")
     void answersForEveryBlockThatBothHave() {
         for (FakeEpoch state : CHAIN.from(2).upTo(11).states()) {
             long number = state.epoch().block().number();
@@ -189,6 +190,7 @@ final class BlockLookupsTest {
     }
 
     @Test
+    @Tag("slow")
     void allOfABatchIsOfOneStateWhileViewsChange() {
         ClientSettings small = parties.settings(3, 5);
         try (MorphogenClient batching = MorphogenClient.connect(small)) {

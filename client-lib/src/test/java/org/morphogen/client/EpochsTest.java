@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -63,6 +64,7 @@ final class EpochsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pairs")
+    @Tag("slow")
     void asksForTheNewestEpochThatBothHave(String what, FakeChain zero, FakeChain one, long expected) {
         parties.party0().serve(zero);
         parties.party1().serve(one);

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +113,7 @@ final class LookupTest {
     }
 
     @Test
+    @Tag("slow")
     void splitsABatchThatIsLongerThanAMessageMayBe() {
         ClientSettings few = parties.settings(3, 7);
         FakeTable table = SNAPSHOT.table("accounts");
@@ -168,6 +170,7 @@ final class LookupTest {
     }
 
     @Test
+    @Tag("slow")
     void serves200ThreadsAtOnce() throws Exception {
         List<Entry> entries = SNAPSHOT.table("accounts").entries();
         List<Callable<LookupOutcome>> lookups = new ArrayList<>();

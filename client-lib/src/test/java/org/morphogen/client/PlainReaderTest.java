@@ -159,6 +159,7 @@ final class PlainReaderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("slow")
     void whatOnePartyGetsWrongComesFromTheOther(int party) {
         for (PlainReaction lie : List.of(WITHHOLD, FALSIFY, FLOOD, LEAVE_OUT_A_KEY)) {
             for (String table : TABLES) {

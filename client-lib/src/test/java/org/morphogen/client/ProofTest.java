@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.party.FakeNode;
@@ -85,6 +86,7 @@ final class ProofTest {
     }
 
     @Test
+    @Tag("slow")
     void provesSlotsOfSmallLargeAndDeepContracts() {
         Bytes32 unwritten = Bytes32.parse("f".repeat(64));
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {

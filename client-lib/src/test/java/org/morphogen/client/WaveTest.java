@@ -384,6 +384,7 @@ final class WaveTest {
     }
 
     @Test
+    @Tag("slow")
     void aListThatBothPartiesFalsifyAlikeIsRefused() throws IOException {
         byte[] list = Rlp.list(Rlp.list(Rlp.string(new byte[20])));
         BlockHeader header = headerWith(list);

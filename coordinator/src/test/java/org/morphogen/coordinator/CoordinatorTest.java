@@ -217,6 +217,7 @@ class CoordinatorTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesPathTricks() {
         for (String trick : new String[] {"../first", "/etc", "..", ".", "", "a/b", "a\\b", "first\n"}) {
             MorphogenException refused = failureOf(() -> party.publish(trick));

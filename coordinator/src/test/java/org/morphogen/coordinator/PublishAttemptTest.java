@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FactNames;
@@ -52,6 +53,7 @@ class PublishAttemptTest {
     }
 
     @Test
+    @Tag("slow")
     void anAttemptThatFailedUnseenIsReportedAsFailedThoughTheSnapshotIsServed() {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.DeltaMessage;
@@ -102,6 +103,7 @@ class DeltaCodecTest {
 
     /** Damaged messages are read, or refused with an exception that has a message. */
     @Test
+    @Tag("slow")
     void garbledMessagesAreRefusedOrRead() {
         SplittableRandom random = new SplittableRandom(SEED);
         byte[] sound = DeltaCodec.write(sound()).toByteArray();

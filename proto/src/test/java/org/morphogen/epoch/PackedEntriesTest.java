@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.snapshot.ChunkId;
 
@@ -21,6 +22,7 @@ class PackedEntriesTest {
     private final SplittableRandom random = new SplittableRandom(SEED);
 
     @Test
+    @Tag("slow")
     void entriesAreAsTheyAreDocumented() {
         for (int round = 0; round < 3000; round++) {
             byte[] difference = difference(16 * (1 + random.nextInt(256)));
@@ -95,6 +97,7 @@ class PackedEntriesTest {
 
     /** Whatever bytes are read: the differences that they give have no other form. */
     @Test
+    @Tag("slow")
     void garbledEntriesAreRefusedOrTheOnlyForm() {
         int refused = 0;
         int read = 0;

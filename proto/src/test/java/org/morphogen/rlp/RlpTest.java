@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +81,7 @@ class RlpTest {
 
     /** Whatever random bytes are accepted must be what the writer makes of their content. */
     @Test
+    @Tag("slow")
     void acceptsOneFormOnly() {
         Random random = new Random(20261218);
         int accepted = 0;

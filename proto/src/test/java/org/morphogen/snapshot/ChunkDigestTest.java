@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ class ChunkDigestTest {
         "2064, 1280, 02677cebdd10b5b1fd8c9336c6ef95c3ae372aaf393b613dc2109df5b5ec79b4",
         "4096, 3072, 2fc3c84875a1f615b20f923e0cb297b7e4892d8d0cb8d7ab43373ca87f86f723",
     })
+    @Tag("slow")
     void isAsDocumentedHoweverTheRowsAreRead(int rowBytes, int rows, String expected) throws IOException {
         byte[] chunk = rows(rowBytes, rows);
         Path file = Files.write(folder.resolve("chunk"), chunk);
@@ -74,6 +76,7 @@ class ChunkDigestTest {
 
     /** Memory that a thread still reads must not be freed. */
     @Test
+    @Tag("slow")
     void nothingIsReadOnceItHasFailed() {
         AtomicInteger running = new AtomicInteger();
         long bytes = 40L * ChunkDigest.partBytes(4096);

@@ -71,6 +71,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void registersHoldsAnswersAndLeaves() {
         try (ShardNode node = ShardNode.start(settings("n1"));
                 NodeClient coordinator = new NodeClient(node.endpoint())) {
@@ -120,6 +121,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void isDegradedWhileItCannotLoad() {
         source.misbehave(request -> request.getFile().endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
         try (ShardNode node = ShardNode.start(settings("n1"));
@@ -257,6 +259,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesADataDirectoryOrPortInUse() {
         try (ShardNode first = ShardNode.start(settings("n1"))) {
             assertThatThrownBy(() ->

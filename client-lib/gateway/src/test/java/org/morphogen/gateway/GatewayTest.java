@@ -32,6 +32,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +158,7 @@ class GatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void answersSuchABatchOverAWebSocketAndRefusesALongerOne() throws Exception {
         BlockingQueue<String> answers = new LinkedBlockingQueue<>();
         WebSocket socket = webSocket(gateway, "chrome-extension://wallet", answers);
@@ -179,6 +181,7 @@ class GatewayTest {
     /** Reads of state are answered side by side, other calls in turn. */
     @ParameterizedTest
     @ValueSource(strings = {"long", "getCode"})
+    @Tag("slow")
     void aBatchEndsWhenItsAnswersAreTooLong(String method) throws Exception {
         String answer =
                 answer(Collections.nCopies(100, CALL.formatted("1", method)).toString());

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.addressing.TableAddressing;
 import org.morphogen.addressing.TableSeeds;
@@ -75,6 +76,7 @@ class BinsPlannerTest {
 
     /** At the load of a new snapshot, a block of 240 keys needs a few calls, however many of its keys need a search. */
     @Test
+    @Tag("slow")
     void readsRowsTogether() {
         long seed = 6;
         RandomItems items = new RandomItems(seed, 1000);

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -22,6 +23,7 @@ class TrieProverTest {
 
     /** The proofs of present and absent keys are those of another implementation, and say the same. */
     @Test
+    @Tag("slow")
     void proofsAreTheNodesFromTheRootToTheKey() {
         long first = Seeds.seed();
         for (int i = 0; i < TRIES; i++) {

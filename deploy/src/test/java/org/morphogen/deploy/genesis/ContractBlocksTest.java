@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.ChangeScope;
@@ -18,6 +19,7 @@ import org.morphogen.trie.AccountLeaf;
 /** The changes that a coordinator reads from recorded blocks result in the state root of every block. */
 class ContractBlocksTest {
     @Test
+    @Tag("slow")
     void everyBlockHasItsStateRoot(@TempDir Path folder) throws IOException, InterruptedException {
         WorldState state = WorldState.of(Genesis.balances());
         assertThat(state.stateRoot()).isEqualTo(MainnetGenesis.BLOCK.stateRoot());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manual puts a program's message in curly quotes, with an ellipsis for each variable part. */
@@ -19,6 +20,7 @@ class QuotedMessagesTest {
     private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
 
     @Test
+    @Tag("slow")
     void everyQuoteStandsInTheCode() throws IOException {
         List<String> sources = read("client-lib/typescript/src", ".ts");
         for (String module : found(MODULE, List.of(Files.readString(Path.of("../pom.xml"))))) {

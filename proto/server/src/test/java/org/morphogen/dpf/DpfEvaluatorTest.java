@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.Arrays;
 import java.util.Random;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ class DpfEvaluatorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {9, 10, 11, 13, 15})
+    @Tag("slow")
     void randomRangesOfALargeTreeEqualThatPartOfTheWhole(int depth) {
         DpfKey key = key(depth);
         byte[] whole = whole(key);

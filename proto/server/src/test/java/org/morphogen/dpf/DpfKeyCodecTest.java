@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -113,6 +114,7 @@ class DpfKeyCodecTest {
 
     /** Damaged bytes are refused as malformed, or are the only encoding of another key. */
     @Test
+    @Tag("slow")
     void garbageIsRefusedOrIsAKey() {
         int keys = 0;
         for (int i = 0; i < 20_000; i++) {

@@ -23,6 +23,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ final class PemFilesTest {
 
     @ParameterizedTest
     @CsvSource({"RSA, 2048", "EC, 256", "EC, 521"})
+    @Tag("slow")
     void traditionalKeysAreReadHoweverTheyWereSaved(String algorithm, int bits) throws Exception {
         KeyPair keys = keys(algorithm, bits);
         String pem = certificate(keys) + pem(keys.getPrivate());

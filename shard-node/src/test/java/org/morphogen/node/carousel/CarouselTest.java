@@ -37,6 +37,7 @@ import org.morphogen.node.numa.MemoryBanks;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.snapshot.ChunkGeometry;
 
+@Tag("slow")
 class CarouselTest {
     private static final int WORKERS = 3;
     /** Several chunks of two segments; the last chunk is cut short. */
@@ -58,7 +59,6 @@ class CarouselTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void queriesThatStartAtAnyTimeGetTheirRows(EngineChoice choice) throws Exception {
         if (!(choice.find(0) instanceof EngineAvailability.Available runs)) {
             return;
@@ -204,7 +204,6 @@ class CarouselTest {
     }
 
     @Test
-    @Tag("slow")
     void queriesThatAreDroppedSpoilNoAnswer() throws Exception {
         long seed = Seeds.seed();
         Random random = new Random(seed);
@@ -236,7 +235,6 @@ class CarouselTest {
 
     /** A boxed vector takes 80 bytes, and a segment would need a hundred thousand of them. */
     @Test
-    @Tag("slow")
     void aWarmedScanMakesNextToNoGarbage() throws Exception {
         String output = OwnJvm.run(OwnJvm.COMPILES_IN_STEP, WarmCarouselMain.class);
 

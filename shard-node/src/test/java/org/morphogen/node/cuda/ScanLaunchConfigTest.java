@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ class ScanLaunchConfigTest {
 
     @ParameterizedTest
     @MethodSource("gpus")
+    @Tag("slow")
     void everyPassFitsTheGpuAndCoversAllRows(GpuProperties gpu) {
         for (int keys = 1; keys <= ScanLaunchConfig.MAX_KEYS; keys++) {
             for (int rowBytes = 16; rowBytes <= 32 << 10; rowBytes += rowBytes < 512 ? 16 : 2032) {

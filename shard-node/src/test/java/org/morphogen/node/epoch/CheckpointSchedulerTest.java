@@ -48,6 +48,7 @@ class CheckpointSchedulerTest {
     }
 
     @Test
+    @Tag("slow")
     void blocksWaitForADiskThatHangs() throws InterruptedException {
         CountDownLatch hanging = new CountDownLatch(1);
         CountDownLatch answers = new CountDownLatch(1);
@@ -74,6 +75,7 @@ class CheckpointSchedulerTest {
     }
 
     @Test
+    @Tag("slow")
     void theLogEndsWhileCheckpointsFail() {
         AtomicBoolean broken = new AtomicBoolean(true);
         try (FollowingNode node = new FollowingNode(folder, settings(step -> {
@@ -94,6 +96,7 @@ class CheckpointSchedulerTest {
     }
 
     @Test
+    @Tag("slow")
     void deltasLargerThanAllLimitsGetThrough() {
         try (FollowingNode node = new FollowingNode(folder, new EpochSettings(2, 1, 1, CrashPointListener.NONE))) {
             for (int block = 0; block < 5; block++) {

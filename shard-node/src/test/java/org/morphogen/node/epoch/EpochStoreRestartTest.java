@@ -160,6 +160,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void anIncompleteEndIsCutOffAndTheRestServed() throws IOException {
         apply(4);
         node.close();
@@ -190,6 +191,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void damageBeforeTheEndIsReportedAndNothingServed() throws IOException {
         apply(6);
         node.close();
@@ -214,6 +216,7 @@ class EpochStoreRestartTest {
     /** The places are the header, the rows and the parity. */
     @ParameterizedTest
     @CsvSource({"9, 1", "5000, 1", "13000, 0"})
+    @Tag("slow")
     void aFlippedBitInACheckpointCostsNoRow(int at, int repairs) throws Exception {
         Path file = closeWithCheckpoints();
         flipBit(file, at);
@@ -224,6 +227,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void scrubbingFindsDamagedParityAndADeletedFile() throws Exception {
         Path file = closeWithCheckpoints();
         settings = new EpochSettings(WINDOW, 64 << 20, 64 << 20, CrashPointListener.NONE);
@@ -241,6 +245,7 @@ class EpochStoreRestartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"delta", "magic", "file"})
+    @Tag("slow")
     void aRestartNeedsNoDeltaThatScrubbingHasFoundDamaged(String lost) throws Exception {
         apply(4);
         assertThat(store().checkLog(Long.MAX_VALUE)).isTrue();
@@ -289,6 +294,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void aDeltaThatTheDiskDoesNotTakeIsNotAcknowledged() {
         apply(2);
         Epoch before = chain.head();
@@ -318,6 +324,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void theOverflowThatTheLogNoLongerTellsIsInAFile() throws IOException {
         settings = new EpochSettings(WINDOW, 64 << 20, 100 << 10, CrashPointListener.NONE);
         restart();

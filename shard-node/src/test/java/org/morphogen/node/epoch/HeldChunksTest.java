@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.Epoch;
@@ -80,6 +81,7 @@ class HeldChunksTest {
     }
 
     @Test
+    @Tag("slow")
     void goingBackEndsAtTheNewestCheckpoint() {
         hold(1, snapshot.chunkIds());
         node.awaitComplete(1);
@@ -204,6 +206,7 @@ class HeldChunksTest {
     }
 
     @Test
+    @Tag("slow")
     void aChunkThatIsRemovedWhileItIsWrittenDoesNotKeepTheLogLong() throws InterruptedException {
         hold(1, snapshot.chunkIds());
         node.awaitComplete(1);

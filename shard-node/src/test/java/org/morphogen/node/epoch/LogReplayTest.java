@@ -50,6 +50,7 @@ class LogReplayTest {
     }
 
     @Test
+    @Tag("slow")
     void indexesThatAreLostDamagedOrOfAnotherFileAreRebuilt() throws IOException {
         try (FollowingNode node = hangingAt(1)) {
             node.apply(30, 200);
@@ -76,6 +77,7 @@ class LogReplayTest {
     }
 
     @Test
+    @Tag("slow")
     void anIndexThatCannotBeWrittenStopsNothing() throws IOException {
         try (FollowingNode node = hangingAt(1)) {
             Files.createDirectory(LogIndexFile.beside(node.log().file(1)));
@@ -86,6 +88,7 @@ class LogReplayTest {
     }
 
     @Test
+    @Tag("slow")
     void aDamagedPieceCostsOnlyItsChunk() throws IOException {
         try (FollowingNode node = hangingAt(1)) {
             node.apply(12, 200);

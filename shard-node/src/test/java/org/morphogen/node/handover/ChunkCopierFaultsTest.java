@@ -234,6 +234,7 @@ class ChunkCopierFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void rowsThatHaveComeCountBeforeTheChunkIsWhole() {
         CountDownLatch rest = new CountDownLatch(1);
         try (DonorProxy slow = new DonorProxy(pair.donor().endpoint())) {

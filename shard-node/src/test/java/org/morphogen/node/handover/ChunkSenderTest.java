@@ -166,6 +166,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void noMoreChunksAreSentAtOnceThanAllowed() throws InterruptedException {
         List<Reader> readers = new ArrayList<>();
         for (int i = 0; i < ChunkSender.MAX_AT_ONCE; i++) {
@@ -210,6 +211,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullHeapIsReportedToTheReceiver() {
         LiveChunk chunk = pair.donor()
                 .holder()
@@ -291,6 +293,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void invalidRequestsAreRefused() {
         pair.donor().holder().generations().requireLeader(6, 0);
         CopyRequest right = request(NARROW, 0).toBuilder().setTerm(6).build();

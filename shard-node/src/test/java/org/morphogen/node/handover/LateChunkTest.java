@@ -84,6 +84,7 @@ class LateChunkTest {
     }
 
     @Test
+    @Tag("slow")
     void missingSourcesDoNotDelayCopiesFromReplicas() throws IOException {
         pair.hold(1, first);
         pair.receiver().holder().awaitComplete(1);

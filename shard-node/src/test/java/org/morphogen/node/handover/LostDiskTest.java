@@ -196,6 +196,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void aCommandWithoutDonorsOrOfAnotherLeaderChangesNothing() {
         pair.outgrowTheLog();
         pair.holdSnapshot();

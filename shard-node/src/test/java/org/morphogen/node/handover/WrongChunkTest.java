@@ -56,6 +56,7 @@ class WrongChunkTest {
     }
 
     @Test
+    @Tag("slow")
     void comesFromTheSnapshotWhileTheLogReachesBack() {
         flipBit();
         pair.leader().blocks(3, pair.donorStore(), pair.receiverStore());

@@ -40,6 +40,7 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
 
 /** Chunks that come in parts, from coordinators that fail in many ways. */
+@Tag("slow")
 class PartDownloaderTest {
     private static final ChunkId CHUNK = new ChunkId("t", 0, 0);
     /** With rows of this size a part has 2 MiB. */
@@ -92,7 +93,6 @@ class PartDownloaderTest {
     }
 
     @Test
-    @Tag("slow")
     void eachPartLeavesOneCoordinatorOnce() {
         pull(firstServer, secondServer);
 
@@ -135,7 +135,6 @@ class PartDownloaderTest {
     }
 
     @Test
-    @Tag("slow")
     void othersGiveWhatASilentCoordinatorKeepsBack() {
         CountDownLatch end = new CountDownLatch(1);
         first.misbehave((part, data) -> {
@@ -165,7 +164,6 @@ class PartDownloaderTest {
     }
 
     @Test
-    @Tag("slow")
     void goesOnAfterARestartWithWhatIsThere() {
         first.misbehave((part, data) -> {
             if (part >= 4) {

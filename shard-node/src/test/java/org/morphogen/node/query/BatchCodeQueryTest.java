@@ -235,6 +235,7 @@ class BatchCodeQueryTest {
         "2048, 4, 2, 2, REQUEST_INVALID",
         "2032, 4, 2, 0, REQUEST_INVALID"
     })
+    @Tag("slow")
     void foldsAreBounded(int rowBytes, int keys, int folds, int lanes, String refusal) {
         SyntheticSnapshot snapshot =
                 SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", rowBytes, 1, 128, 128));

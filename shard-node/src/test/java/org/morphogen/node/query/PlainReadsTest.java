@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ class PlainReadsTest {
 
     @ParameterizedTest
     @MethodSource("org.morphogen.node.query.BatchCodeQueryTest#engines")
+    @Tag("slow")
     void withEveryEngine(HostEngine engine) {
         SyntheticSnapshot snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"), 1, PlainReadsTest::plant, new TableSpec("wide", 2048, 3, 256, 128));

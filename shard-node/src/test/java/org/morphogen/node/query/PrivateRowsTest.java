@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ class PrivateRowsTest {
         "4096, 896, 512",
         "4096, 4224, 8192"
     })
+    @Tag("slow")
     void answersEveryRowWidth(int rowBytes, long rowsPerWay, int chunkRows) {
         SyntheticSnapshot snapshot = hold(rowBytes, new TableSpec("t", rowBytes, 3, rowsPerWay, chunkRows));
 
@@ -71,6 +73,7 @@ class PrivateRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void answersFromEveryTable() {
         SyntheticSnapshot snapshot = hold(
                 8,

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ final class QueryAdmissionTest {
     /** With 24 keys a query the keys run out, and with 3 the places. */
     @ParameterizedTest
     @CsvSource({"21, 24", "700, 24", "1500, 24", "21, 3", "1500, 3"})
+    @Tag("slow")
     void aNewcomersPortfolioIsAdmittedWholeAndStays(int callers, int keys) {
         sendPortfolio(() -> refill(callers, keys));
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.node.fixture.GatedEngine;
@@ -24,6 +25,7 @@ import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.snapshot.TableManifest;
 
 /** Clients that request far more than they read: answers of 1 MiB, of which the node keeps 3 MiB. */
+@Tag("slow")
 class SlowReaderTest {
     private static final int QUERIES = 16;
     private static final int KEYS = 256;

@@ -53,6 +53,7 @@ class ShakenEpochsTest {
     }
 
     @Test
+    @Tag("slow")
     void theSameSeedGivesTheSameSchedule() {
         for (long seed = SEED; seed < SEED + 3; seed++) {
             assertThat(runStory(seed)).isEqualTo(runStory(seed)).isNotEqualTo(runStory(seed + 1));

@@ -206,6 +206,9 @@ final class Track {
      * small requests are exempt, so that a nonce never waits for a portfolio.
      */
     private List<ScheduledCall> eligible(Optional<Burst> beside) {
+        if (queue.isEmpty()) {
+            return List.of();
+        }
         long paddingSince = beside.map(Burst::paddingSince).orElse(Long.MAX_VALUE);
         Predicate<ScheduledCall> isLater = call -> call.openedAt >= paddingSince;
         List<ScheduledCall> later = queue.stream().filter(isLater).toList();

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class ContractListTest {
     }
 
     @Test
+    @Tag("slow")
     void boundsTheContractsOfEachListAndOfAll() throws IOException {
         String full = file("full", numbered(ContractList.MAX_CONTRACTS));
 

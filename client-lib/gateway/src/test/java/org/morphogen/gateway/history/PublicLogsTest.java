@@ -93,6 +93,7 @@ class PublicLogsTest {
     }
 
     @Test
+    @Tag("slow")
     void theWholeChainTakesFewPagesAlsoIfResultsAreCutOffSilently() throws InterruptedException {
         assertThat(count(named(POOL), 0, LATEST)).isEqualTo(11_001);
         assertThat(calls).isEqualTo(24);
@@ -102,6 +103,7 @@ class PublicLogsTest {
     }
 
     @Test
+    @Tag("slow")
     void aWalletThatAsksInItsOwnPagesFetchesNothingTwice() throws InterruptedException {
         maxBlocks = 10_000;
         PublicLogs logs = named(POOL + "@" + DEPLOYED);

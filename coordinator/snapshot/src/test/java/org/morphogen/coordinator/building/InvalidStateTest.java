@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.assertj.core.api.AbstractThrowableAssert;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class InvalidStateTest {
     }
 
     @Test
+    @Tag("slow")
     void missingSlotsAreFound() {
         List<Entry> slots = STATE.slotEntries();
         fails(SyntheticState.export(STATE.accountEntries())).hasMessageContaining("are missing");
@@ -91,6 +93,7 @@ class InvalidStateTest {
 
     /** Slots that no account has any more are no part of the state; nodes keep some. */
     @Test
+    @Tag("slow")
     void straySlotsAreLeftOut() {
         SyntheticState larger = SyntheticState.random(9, 60, 40);
         List<Entry> slots = new ArrayList<>(larger.slotEntries());
@@ -135,6 +138,7 @@ class InvalidStateTest {
     }
 
     @Test
+    @Tag("slow")
     void aGenesisFileMayBeWrittenAsGethAndBesuTakeIt() {
         String address = "5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAee";
         String clean = "{'alloc':{'0x@':{'balance':'0','code':'0x00','storage':{'0x10':'0x11'}}}}";
@@ -154,6 +158,7 @@ class InvalidStateTest {
 
     /** Damages exports at random: each is refused, or has another root. */
     @Test
+    @Tag("slow")
     void randomDamageNeverPasses() {
         long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);

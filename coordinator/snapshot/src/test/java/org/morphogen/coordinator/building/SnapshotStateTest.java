@@ -121,6 +121,7 @@ class SnapshotStateTest {
 
     /** Keys are public, so somebody can look for two with the same rows and tag. */
     @Test
+    @Tag("slow")
     void itemsOfOtherKeysWithTheSameTagArePassedOver() throws IOException {
         Path copy = copy("strangers");
         int added = 0;
@@ -143,6 +144,7 @@ class SnapshotStateTest {
 
     /** As after a block with crowded rows: what has no row stands in a list beside the tables. */
     @Test
+    @Tag("slow")
     void keysWithoutARowAreFound() throws IOException {
         Path copy = copy("crowded");
         List<OverflowEntry> without = new ArrayList<>();
@@ -197,6 +199,7 @@ class SnapshotStateTest {
 
     /** Each lie has right checksums, as far as these would be asked. */
     @Test
+    @Tag("slow")
     void whatDoesNotBelongToTheRootIsFound() throws IOException {
         Path root = copy("root");
         edit(root, "\"stateRoot\" : \"0x..", "\"stateRoot\" : \"0x11");

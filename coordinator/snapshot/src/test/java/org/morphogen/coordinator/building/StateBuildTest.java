@@ -127,6 +127,7 @@ class StateBuildTest {
     }
 
     @Test
+    @Tag("slow")
     void accountsAndCodeAreFoundAgain() throws IOException {
         Path out = folder.resolve("snapshot");
         StateSnapshots.build(STATE.export(), out);

@@ -93,6 +93,7 @@ class StoppedBuildTest {
 
     /** Where to find code is no part of the plan, so the state need not be read again once code is there. */
     @Test
+    @Tag("slow")
     void buildThatLacksCodeGoesOnWithAFileThatHasIt() throws IOException {
         SyntheticState state = SyntheticState.random(3, 200, 400);
         Bytes withoutCode = new Bytes("state", SyntheticState.export(state.accountEntries(), state.slotEntries()));
@@ -133,6 +134,7 @@ class StoppedBuildTest {
     }
 
     @Test
+    @Tag("slow")
     void aBuildOfAnEarlierReleaseIsFinishedWithItsOwnSizing() throws IOException {
         Bytes state = new Bytes("state", SyntheticState.random(3, 200, 400).export());
         SnapshotPlan forecast = StateSnapshots.plan(state);

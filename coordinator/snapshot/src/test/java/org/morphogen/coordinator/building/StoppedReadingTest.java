@@ -29,6 +29,7 @@ import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Stops builds while they read an export; the next build must not begin anew, and must give the same bytes. */
+@Tag("slow")
 class StoppedReadingTest {
     /** Both the state trie and the largest contract take more than one batch. */
     private static final SyntheticState STATE = SyntheticState.random(5, 18_000, 35_000);
@@ -52,7 +53,6 @@ class StoppedReadingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"file", "packed", "pipe"})
-    @Tag("slow")
     void buildThatIsStoppedAfterEveryBatchComesToItsEnd(String form) throws IOException {
         TableInput input = form.equals("pipe")
                 ? pipe(EXPORT)
@@ -71,7 +71,6 @@ class StoppedReadingTest {
     }
 
     @Test
-    @Tag("slow")
     void pipeThatBreaksKeepsWhatWasRead() {
         int afterLastEntryOfAccounts = SyntheticState.export(STATE.accountEntries()).length;
         for (int bytes : new int[] {afterLastEntryOfAccounts, EXPORT.length - 10, 2 << 20, 1000, 0}) {
@@ -116,7 +115,6 @@ class StoppedReadingTest {
     }
 
     @Test
-    @Tag("slow")
     void whatADamagedCopyHasBroughtIsNotUsedWithASoundOne() {
         byte[] damaged = EXPORT.clone();
         damaged[
@@ -133,7 +131,6 @@ class StoppedReadingTest {
     }
 
     @Test
-    @Tag("slow")
     void lostFileMakesTheBuildReadFromTheStart() throws IOException {
         stop(pipe(EXPORT), 4);
         Files.delete(work().resolve("account-groups.records"));

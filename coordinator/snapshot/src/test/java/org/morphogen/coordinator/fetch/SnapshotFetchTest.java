@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.SnapshotBlock;
@@ -103,6 +104,7 @@ class SnapshotFetchTest {
     }
 
     @Test
+    @Tag("slow")
     void pathsAndUrlsLeadToTheSameSnapshot() throws IOException {
         try (FaultyWebServer server = new FaultyWebServer(snapshot(), (file, request, length) -> Answer.GOOD)) {
             for (String address : List.of(
@@ -190,6 +192,7 @@ class SnapshotFetchTest {
     }
 
     @Test
+    @Tag("slow")
     void wrongByteIsRepairedOnceAndThenNamed() throws IOException {
         Set<String> begun = ConcurrentHashMap.newKeySet();
         try (FaultyWebServer server = new FaultyWebServer(

@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.state.SyntheticState;
@@ -66,6 +67,7 @@ class BuildWithNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void blockIsFoundByItsRootAndEachCodeIsFetchedOnce() {
         Outcome built = build();
 
@@ -77,6 +79,7 @@ class BuildWithNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeIsAskedOnlyForCodeThatTheFileLacks() throws IOException {
         List<Entry> codes = STATE.codeEntries();
         Path file = Files.write(folder.resolve("code.rlp"), SyntheticState.export(codes.subList(3, codes.size())));
@@ -86,6 +89,7 @@ class BuildWithNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeWithoutTheBlockStopsTheBuildUntilItIsInSync() {
         node.serve(chainUpTo(NUMBER - 1));
 
@@ -98,6 +102,7 @@ class BuildWithNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void aNamedBlockIsComparedWithTheNodes() {
         Outcome refused = build(
                 "--block-number",
@@ -111,6 +116,7 @@ class BuildWithNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void wrongCodeIsNotTaken() {
         Entry code = STATE.codeEntries().getLast();
         byte[] wrong = code.value().clone();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +138,7 @@ class SnapshotCommandTest {
         "--nonsense, 1, --nonsense",
         "--output, xml, --output",
     })
+    @Tag("slow")
     void badOptionsAreUsageErrorsThatNameThem(String option, String value, String named) {
         List<Object> options = new ArrayList<>(List.of("--table", "accounts", "--input", folder.resolve("a.csv")));
         options.add(option);

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.state.SyntheticState;
@@ -68,6 +69,7 @@ class StateOfSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void verifyTellsWhatIsProvedAndWhatNot() {
         assertThat(SnapshotMain.run("verify", first()).out())
                 .contains("proved: 100 accounts")
@@ -80,6 +82,7 @@ class StateOfSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void snapshotOfAnotherBlockIsRefused() {
         String wrong = "0x" + "12".repeat(32);
         for (String option : new String[] {"--state-root", "--block-hash"}) {
@@ -95,6 +98,7 @@ class StateOfSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void aRebuildNamesTheOptionsThatItDoesNotRepeat() {
         Path source = folder.resolve("source");
         SnapshotMain.run(
@@ -118,6 +122,7 @@ class StateOfSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void snapshotIsRenewedWithoutAnyOtherInput() {
         Path renewed = folder.resolve("renewed");
         Outcome built = SnapshotMain.run("build", "--out", renewed, "--state", first(), "--seed", "12".repeat(32));

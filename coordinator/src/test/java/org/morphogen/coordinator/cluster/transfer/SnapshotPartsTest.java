@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestSnapshots;
@@ -26,6 +27,7 @@ class SnapshotPartsTest {
     private Path directory;
 
     @Test
+    @Tag("slow")
     void statesDigestsThatTheManifestConfirmsAndGivesTheParts() throws IOException {
         SnapshotDirectory snapshot = TestSnapshots.write(directory, "first", 1, CHUNK_ROWS);
         byte[] rows = Files.readAllBytes(snapshot.path(CHUNK.fileName()));

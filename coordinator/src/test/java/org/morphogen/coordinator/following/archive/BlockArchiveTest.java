@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.Chains;
@@ -37,6 +38,7 @@ class BlockArchiveTest {
 
     /** A seed decides when blocks are replaced, and when the process dies and how much of the last block is written. */
     @Test
+    @Tag("slow")
     void everyBlockOfTheChainIsThereAfterKillsAndReorganisations() throws IOException {
         for (long seed = 1; seed <= 10; seed++) {
             Path own = folder.resolve("seed-" + seed);

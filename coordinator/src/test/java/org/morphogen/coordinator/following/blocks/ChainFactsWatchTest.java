@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -165,6 +166,7 @@ class ChainFactsWatchTest {
 
     @ParameterizedTest
     @CsvSource({"9, 0", "10, 1"})
+    @Tag("slow")
     void receiptsMayBePrunedOnlyBeforeTheServedBlocks(long oldest, int warnings) throws InterruptedException {
         chain.growTo(8_200, 'a');
         chain.keepsReceiptsFrom(oldest);

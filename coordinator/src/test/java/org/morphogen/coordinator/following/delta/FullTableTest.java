@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plans a block for a table without an empty row that is far larger than a search. */
@@ -17,6 +18,7 @@ class FullTableTest {
 
     /** The table may have any tag in any row: the other candidates follow from the tag and its row. */
     @Test
+    @Tag("slow")
     void isReadBoundedlyAndSendsNewKeysToTheOverflow() {
         SplittableRandom random = new SplittableRandom(SEED);
         for (int way = 0; way < TestTable.WAYS; way++) {

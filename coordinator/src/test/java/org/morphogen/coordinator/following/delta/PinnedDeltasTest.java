@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.hash.Sha256;
 
@@ -29,6 +30,7 @@ class PinnedDeltasTest {
     private final Set<Integer> present = new HashSet<>();
 
     @Test
+    @Tag("slow")
     void aSeriesOfBlocksGivesThePinnedDigest() {
         MessageDigest digest = Sha256.digest();
         for (int block = 0; block < BLOCKS; block++) {

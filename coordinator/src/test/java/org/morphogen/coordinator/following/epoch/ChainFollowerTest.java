@@ -106,6 +106,7 @@ class ChainFollowerTest {
     }
 
     @Test
+    @Tag("slow")
     void aFreshReplicaShortensTheViewOnlyWhileTheOtherIsAway() {
         int other = IntStream.range(1, 4)
                 .filter(node -> party.sameShard(0, node))
@@ -217,6 +218,7 @@ class ChainFollowerTest {
 
     /** The table has 1,152 rows for 700 accounts. A new leader reads the keys without a row from the nodes. */
     @Test
+    @Tag("slow")
     void aCrowdedTableStopsNoBlock() {
         party.chain().grow(1);
         party.startLeader();
@@ -240,6 +242,7 @@ class ChainFollowerTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullOverflowIsReportedAndTheBlockBeforeIsServed() {
         party.chain().grow(1);
         party.startLeader();

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.account.AccountAddress;
@@ -48,6 +49,7 @@ class DeepBranchesTest {
     private final ScriptedChain chain = new ScriptedChain();
 
     @Test
+    @Tag("slow")
     void theyComeChangeAndGoInTheOverflow() throws IOException {
         FollowedTables tables = withFullGroupsAt(LEVELS);
         SortedMap<String, List<String>> before = tables.contents();
@@ -88,6 +90,7 @@ class DeepBranchesTest {
     }
 
     @Test
+    @Tag("slow")
     void theNextSnapshotHasMoreLevelsAndTheSamePiecesInRows() throws IOException {
         FollowedTables tables = withFullGroupsAt(LEVELS);
         writeAndProve(tables, 1);

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.addressing.TableAddressing;
@@ -135,6 +136,7 @@ class DeltaBuilderTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyAFullOverflowStopsABlock() {
         List<AccountChange> changes = new ArrayList<>();
         for (int number = 0; number < 100; number++) {

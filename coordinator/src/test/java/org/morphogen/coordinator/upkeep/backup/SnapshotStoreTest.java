@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestSnapshots;
@@ -34,6 +35,7 @@ class SnapshotStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void aBucketKeepsSnapshots() throws IOException {
         assumeTrue(ObjectStore.isInstalled() || "true".equals(System.getenv("CI")), "needs rclone");
         try (ObjectStore _ = new ObjectStore(folder.resolve("server"))) {

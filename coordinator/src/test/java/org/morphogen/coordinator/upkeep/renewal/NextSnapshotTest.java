@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestSnapshots;
@@ -120,6 +121,7 @@ class NextSnapshotTest {
 
     /** The digests are those that 0.5.0 gives, both for the snapshot and for its renewal. */
     @Test
+    @Tag("slow")
     void fixedSizingIsRenewedToTheBytesOfEarlierReleases() throws IOException {
         List<SnapshotDirectory> before =
                 List.of(fixed("large", 40_000, Optional.empty()), fixed("checked", 1000, Optional.of(10L)));
@@ -134,6 +136,7 @@ class NextSnapshotTest {
 
     /** The digests are those that 0.6.0 gives. Parties of two releases must renew to the same bytes. */
     @Test
+    @Tag("slow")
     void forecastSizingIsRenewedToTheBytesOfEarlierReleases() throws IOException {
         List<SnapshotDirectory> before =
                 List.of(state, snapshot("forecast", export(10_000), TableSizing.FORECAST, Optional.of(10L)));

@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,7 @@ class RenewalTest {
     }
 
     @Test
+    @Tag("slow")
     void itIsBuiltFromOnceNoOtherBlockCanTakeItsPlace() {
         serve(chain.from(DUE - 40, DUE + 5));
         stepUntil("the renewal to wait", () -> renewal.status().getStep().contains("blocks after it"));
@@ -223,6 +225,7 @@ class RenewalTest {
 
     @ParameterizedTest
     @CsvSource({"600, 700", "700, 800", "800, 1500"})
+    @Tag("slow")
     void theFirstCheckAfterALossCountsUnlessOneWasMissed(long first, long due) {
         assertThat(dueAfter(new TableLoad(600, "code", 700, 0, true))).hasValue(DUE);
 
@@ -233,6 +236,7 @@ class RenewalTest {
 
     @ParameterizedTest
     @ValueSource(longs = {600, 700})
+    @Tag("slow")
     void aReorgTakesAFindingBack(long nextSeen) {
         assertThat(dueAfter(new TableLoad(600, "code", 930, 600, true))).hasValue(700);
 

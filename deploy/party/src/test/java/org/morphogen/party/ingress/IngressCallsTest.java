@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.morphogen.failure.FailureCodec;
@@ -69,6 +70,7 @@ class IngressCallsTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientThatDoesNotReadHoldsUpItsSenderAlone() {
         Iterator<FilePiece> file =
                 SnapshotServiceGrpc.newBlockingStub(channel).fetch(FetchRequest.getDefaultInstance());

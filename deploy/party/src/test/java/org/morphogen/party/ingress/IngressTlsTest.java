@@ -26,6 +26,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,7 @@ class IngressTlsTest {
     /** The client offers to resume its session, with which it would go on seeing the first certificate. */
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    @Tag("slow")
     void aCertificateIsReplacedDuringCalls(String version) throws Exception {
         install("first");
         var queries = party.queries(party.channel(port, trust));
@@ -139,6 +141,7 @@ class IngressTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    @Tag("slow")
     void aChallengeIsShownOnlyToWhoeverAsksForIt(String version) throws Exception {
         for (String name : List.of("challenge-1", "challenge-2")) {
             Identity made = TlsContexts.identity(authority.issue(name, DOMAIN), () -> {})

@@ -14,6 +14,7 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ class IngressWebTest {
     }
 
     @Test
+    @Tag("slow")
     void aPageThatDoesNotReadHoldsUpItsSender() throws Exception {
         WebPage page = page(SnapshotServiceGrpc.getFetchMethod(), true);
         page.send(FetchRequest.getDefaultInstance()).join();

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Serves the first item a unit at a time. A greedy flow replaces each item that is done. */
@@ -34,6 +35,7 @@ final class FairQueueTest {
     }
 
     @Test
+    @Tag("slow")
     void callersGetEqualServiceWhateverTheySend() {
         greedy("large", peer("192.0.2.1"), 100, 1);
         greedy("many", peer("192.0.2.2"), 3, 40);
@@ -67,6 +69,7 @@ final class FairQueueTest {
     }
 
     @Test
+    @Tag("slow")
     void pausingGainsNoMoreThanAnEqualShare() {
         crowd();
         served.clear();

@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -94,6 +95,7 @@ final class ConnectionLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void clientsBehindAProxyAreCountedApart() throws IOException {
         Server server = start(Optional.empty());
         for (int i = 0; i < LIMIT; i++) {

@@ -18,6 +18,7 @@ import java.util.logging.LogRecord;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -70,6 +71,7 @@ final class GrpcServersTest {
 
     @ParameterizedTest
     @EnumSource(FailureReason.class)
+    @Tag("slow")
     void everyFailureArrivesWithItsFacts(FailureReason reason) {
         server.reply(() -> {
             throw reason.because("It is so.").with("limit", "64");

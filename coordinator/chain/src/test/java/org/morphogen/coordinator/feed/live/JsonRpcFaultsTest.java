@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -263,6 +264,7 @@ public class JsonRpcFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aGarbledReplyIsNothingWorseThanUnavailable() throws IOException, InterruptedException {
         long seed = Seeds.seed();
         Random random = new Random(seed);

@@ -53,6 +53,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void showsAPartyInText() {
         assertThat(admin("status")).isEqualTo(4);
         assertThat(out)
@@ -243,6 +244,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void showsWhatIsBeingPublishedAndAbandonsIt() throws Exception {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");
@@ -372,6 +374,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void showsWhatIsStillAnsweredAndRetiresIt() throws Exception {
         party.startNodes("n1", "n2");
         party.publish("first");
@@ -394,6 +397,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void triesEachCoordinatorAndFollowsToTheLeader() {
         Coordinator second = party.startCoordinator("c2");
         party.startNodes("n1", "n2");

@@ -42,6 +42,7 @@ class PruneCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void whatIsAnsweredStaysAndTheNewestTwoOthers() throws IOException {
         party.startNodes("n1", "n2");
         party.publish("block-1");
