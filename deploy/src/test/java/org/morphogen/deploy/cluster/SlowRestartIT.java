@@ -3,6 +3,7 @@ package org.morphogen.deploy.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,11 +19,11 @@ import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.party.process.FreePorts;
 
-/** Needs 12 GB of memory and 25 GB of disk. */
+/** Needs 12 GB of memory and 25 GB of disk. {@code -Dsnapshot=DIR} names a snapshot of that size, which saves building one. */
 @Tag("soak")
 @Tag("alone")
 class SlowRestartIT {
-    private static final int KEYS = Integer.getInteger("keys", 1_760_000);
+    private static final int KEYS = 1_760_000;
     private static final long BYTES_PER_SECOND = 50_000_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
@@ -40,7 +41,13 @@ class SlowRestartIT {
                 PartyService party = new PartyService(folder.resolve("a"), ports)) {
             party.start(options);
             party.awaitLine("SERVING");
-            build(party.file("snapshots/large"));
+            String built = System.getProperty("snapshot");
+            if (built == null) {
+                build(party.file("snapshots/large"));
+            } else {
+                FileUtils.copyDirectory(
+                        new File(built), party.file("snapshots/large").toFile());
+            }
             Launched published =
                     party.admin("publish", "large", "--pause", "--older", "--timeout=" + TIMEOUT.toSeconds());
             assertThat(published.code()).as(published.err()).isZero();
