@@ -1,4 +1,4 @@
-/** Measures how many wallets one party carries, by replaying a real gateway's queries. */
+/** Measures how many wallets one party supports, by replaying a real gateway's queries. */
 @NullMarked
 package org.morphogen.bench.crowd;
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code morphogen bench crowd}: measures how many wallets a party carries. */
+/** The command {@code morphogen bench crowd}: measures how many wallets a party supports. */
 @Command(
         name = "crowd",
         description = {

@@ -2,7 +2,8 @@ package org.morphogen.coordinator.following.epoch;
 
 /**
  * Reason why a generation is stuck at its head and gets no new blocks. Every client can read its sentence in the
- * cluster view, so the sentence names no hosts, nodes or paths and quotes no other process.
+ * cluster view, so the sentence names no hosts, nodes or paths and quotes no other process. The view has no code for
+ * the reason, so processes of different releases compare the sentences, which must not change.
  */
 public enum StallReason {
     /** There is no problem: new blocks are applied to the generation. */
