@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 import org.bouncycastle.crypto.digests.KeccakDigest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class Keccak256Test {
@@ -45,6 +46,7 @@ class Keccak256Test {
     }
 
     @Test
+    @Tag("slow")
     void manyAtATimeAreTheSame() {
         byte[] memory = new byte[1600 + 32 * 3 * ManyKeccak256.AT_A_TIME];
         Random random = new Random(20261224);

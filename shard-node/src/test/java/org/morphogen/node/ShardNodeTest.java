@@ -235,6 +235,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void replacesWhatItLeftBehindWhenItWasKilled() throws Exception {
         Endpoint endpoint;
         try (ShardNode before = ShardNode.start(settings("n1"))) {

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Keccak256;
@@ -28,6 +29,7 @@ class TrieBuilderTest {
 
     /** Threads build what is under prefixes of one or two nibbles; together it is the whole trie. */
     @Test
+    @Tag("slow")
     void partsOfSeveralThreadsGiveThePiecesOfTheWhole() throws ExecutionException, InterruptedException {
         long first = Seeds.seed();
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {

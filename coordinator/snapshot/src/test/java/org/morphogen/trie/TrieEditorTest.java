@@ -87,6 +87,7 @@ class TrieEditorTest {
     }
 
     @Test
+    @Tag("slow")
     void hashedKeysTakeThreeRoundsAndNoBranchesFarBelowTheirGroups() {
         List<Bytes32> keys = IntStream.range(0, 5000)
                 .mapToObj(i -> Keccak256.of(new byte[] {(byte) i, (byte) (i >> 8)}))

@@ -15,6 +15,7 @@ import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.morphogen.transport.Endpoint;
 
 /** Runs {@code morphogen check} beside a ZooKeeper server and a party's ports. */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 class CheckTest {
     private static final String HOST = "127.0.0.1";
     private static final String TRUST = "probe: {tls: {trusted: known/authority.pem}}\n";

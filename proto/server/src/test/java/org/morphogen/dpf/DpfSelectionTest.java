@@ -3,6 +3,7 @@ package org.morphogen.dpf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ class DpfSelectionTest {
     }
 
     @Test
+    @Tag("slow")
     void randomTargetsOfTwoToTheThirtyRows() {
         DpfDomain domain = new DpfDomain(1L << 30);
         for (int i = 0; i < 60; i++) {

@@ -52,6 +52,7 @@ class ExpansionStepsTest {
     }
 
     @Test
+    @Tag("slow")
     void manyKeysAtOnceAreLikeEachAlone() {
         long seed = Seeds.seed();
         Random random = new Random(seed);

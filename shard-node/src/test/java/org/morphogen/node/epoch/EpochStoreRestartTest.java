@@ -91,6 +91,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void aReorganisationIsRememberedToo() {
         apply(WINDOW);
         for (int round = 0; round < 4; round++) {
@@ -281,6 +282,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void aCheckpointBeyondRepairIsReportedAndNotServed() throws IOException {
         Path file = closeWithCheckpoints();
         flipBit(file, random.nextInt(4096));

@@ -102,6 +102,7 @@ final class ScrubberTest {
 
     /** A leader that does not know which replica is wrong asks both whether their rows have the right seals. */
     @Test
+    @Tag("slow")
     void theLeaderCanHaveADamagedChunkTakenAnew() throws Exception {
         long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);

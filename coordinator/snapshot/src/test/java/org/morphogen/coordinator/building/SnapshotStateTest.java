@@ -38,6 +38,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
 
 /** Builds snapshots from the tables of other snapshots. */
+@Tag("slow")
 class SnapshotStateTest {
     private static final long SEED = 11;
     private static final SyntheticState STATE = SyntheticState.random(SEED, 1000, 10_000);
@@ -81,7 +82,6 @@ class SnapshotStateTest {
     }
 
     @Test
-    @Tag("slow")
     void stateOfASnapshotGivesTheSameBytesAsTheExport() throws IOException {
         for (String source : List.of("first", "other")) {
             buildFrom(shared.resolve(source), folder.resolve(source));
@@ -121,7 +121,6 @@ class SnapshotStateTest {
 
     /** Keys are public, so somebody can look for two with the same rows and tag. */
     @Test
-    @Tag("slow")
     void itemsOfOtherKeysWithTheSameTagArePassedOver() throws IOException {
         Path copy = copy("strangers");
         int added = 0;
@@ -144,7 +143,6 @@ class SnapshotStateTest {
 
     /** As after a block with crowded rows: what has no row stands in a list beside the tables. */
     @Test
-    @Tag("slow")
     void keysWithoutARowAreFound() throws IOException {
         Path copy = copy("crowded");
         List<OverflowEntry> without = new ArrayList<>();
@@ -199,7 +197,6 @@ class SnapshotStateTest {
 
     /** Each lie has right checksums, as far as these would be asked. */
     @Test
-    @Tag("slow")
     void whatDoesNotBelongToTheRootIsFound() throws IOException {
         Path root = copy("root");
         edit(root, "\"stateRoot\" : \"0x..", "\"stateRoot\" : \"0x11");

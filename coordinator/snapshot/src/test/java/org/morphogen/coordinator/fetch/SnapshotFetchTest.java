@@ -39,6 +39,7 @@ import org.morphogen.snapshot.ManifestCodec;
 import org.morphogen.snapshot.SavedEpoch;
 import org.morphogen.snapshot.SnapshotDirectory;
 
+@Tag("slow")
 class SnapshotFetchTest {
     private static final long SEED = 21;
     private static final String CHUNK = "slot-groups/way-1/chunk-00000.rows";
@@ -104,7 +105,6 @@ class SnapshotFetchTest {
     }
 
     @Test
-    @Tag("slow")
     void pathsAndUrlsLeadToTheSameSnapshot() throws IOException {
         try (FaultyWebServer server = new FaultyWebServer(snapshot(), (file, request, length) -> Answer.GOOD)) {
             for (String address : List.of(
@@ -192,7 +192,6 @@ class SnapshotFetchTest {
     }
 
     @Test
-    @Tag("slow")
     void wrongByteIsRepairedOnceAndThenNamed() throws IOException {
         Set<String> begun = ConcurrentHashMap.newKeySet();
         try (FaultyWebServer server = new FaultyWebServer(

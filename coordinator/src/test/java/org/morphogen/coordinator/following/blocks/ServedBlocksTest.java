@@ -18,6 +18,7 @@ import java.util.stream.LongStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.feed.BlockSource;
 import org.morphogen.coordinator.feed.Chains;
@@ -32,6 +33,7 @@ import org.morphogen.coordinator.feed.probe.BlockSupply;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 
+@Tag("slow")
 class ServedBlocksTest {
     private static final long HEAD = 8_300;
     private static final int WINDOW = 4;

@@ -33,6 +33,7 @@ import java.util.logging.LogManager;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
@@ -83,6 +84,7 @@ final class OpenCallsTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientThatReadsNoAnswersLosesCallsAndOthersAreServed() {
         long before = RefusalCounters.total(Refusal.BYTES);
         ManagedChannel greedy = channel();

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.records.RecordFile;
@@ -18,6 +19,7 @@ import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
 import org.morphogen.trie.TrieKind;
 
+@Tag("slow")
 class PieceOrderTest {
     private static final long SEED = 11;
 

@@ -29,6 +29,7 @@ import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.runtime.metrics.Release;
 
+@Tag("slow")
 class AdminCommandTest {
     @TempDir
     Path folder;
@@ -53,7 +54,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void showsAPartyInText() {
         assertThat(admin("status")).isEqualTo(4);
         assertThat(out)
@@ -165,7 +165,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void digestsAreTheSameTextWhereReplicasHoldTheSame() throws Exception {
         party.startNodes("n1", "n2");
         assertThat(admin("digests")).isEqualTo(1);
@@ -207,7 +206,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void digestsShowWhichReplicasDifferOrDoNotAnswer() throws Exception {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         assertThat(admin("publish", "first")).isZero();
@@ -244,7 +242,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void showsWhatIsBeingPublishedAndAbandonsIt() throws Exception {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");
@@ -286,7 +283,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void interruptingAPublicationPrintsThatItContinues() throws Exception {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         nodes.getLast().setLoading(false);
@@ -312,7 +308,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void anOlderBlockIsPublishedOnlyIfThatIsMeant() {
         party.startNodes("n1", "n2");
         party.publish("first");
@@ -329,7 +324,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void withoutZooKeeperNoLeaderIsNamed() {
         party.startCoordinator("c2");
         party.awaitStatus("c2", status -> !status.getLeaderId().isEmpty());
@@ -374,7 +368,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void showsWhatIsStillAnsweredAndRetiresIt() throws Exception {
         party.startNodes("n1", "n2");
         party.publish("first");
@@ -397,7 +390,6 @@ class AdminCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void triesEachCoordinatorAndFollowsToTheLeader() {
         Coordinator second = party.startCoordinator("c2");
         party.startNodes("n1", "n2");
