@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.party.process.FreePorts;
 
@@ -39,6 +42,7 @@ class SlowRestartIT {
         try (FreePorts ports = new FreePorts();
                 SlowDisk disk = SlowDisk.limit(folder, BYTES_PER_SECOND);
                 PartyService party = new PartyService(folder.resolve("a"), ports)) {
+            party.install(launcherWithDefaults());
             party.start(options);
             party.awaitLine("SERVING");
             String built = System.getProperty("snapshot");
@@ -63,6 +67,14 @@ class SlowRestartIT {
             assertThat(party.output()).doesNotContain("Restarting", "lost", "DOWN");
             System.out.println(party.output());
         }
+    }
+
+    /** Other tests turn the optimising compiler off, without which hashing would be slower than the disk. */
+    private Path launcherWithDefaults() throws IOException {
+        Path script = Files.writeString(
+                folder.resolve("morphogen"),
+                "#!/bin/sh\nunset MORPHOGEN_JAVA_OPTS\nexec '" + TestLauncher.path() + "' \"$@\"\n");
+        return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
     }
 
     private void build(Path snapshot) throws Exception {

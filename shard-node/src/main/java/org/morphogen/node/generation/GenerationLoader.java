@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,6 +36,11 @@ import org.slf4j.LoggerFactory;
  */
 final class GenerationLoader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationLoader.class);
+
+    /** A virtual thread keeps its carrier while it reads and hashes a chunk, so a few of them would stall all calls. */
+    private static final ThreadFactory LOADERS =
+            Thread.ofPlatform().daemon().name("loader-", 0).factory();
+
     private static final int CHUNKS_AT_ONCE = 4;
     /**
      * After this many failed attempts to copy the overflow, the replicas that the leader has named are considered
@@ -63,7 +68,7 @@ final class GenerationLoader implements AutoCloseable {
     private final HeldGeneration held;
     private final GenerationFolder folder;
     private final LoadingSettings settings;
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(LOADERS);
     private int overflowFailures;
     private volatile boolean closed;
 
@@ -182,12 +187,11 @@ final class GenerationLoader implements AutoCloseable {
         pulled.removeIf(chunk -> !loader.mustPull(chunk));
         Queue<ChunkId> others = new ConcurrentLinkedQueue<>(held.missing());
         others.removeAll(pulled);
-        Semaphore copyPermits = new Semaphore(CHUNKS_AT_ONCE);
-        try (ExecutorService copying = Executors.newVirtualThreadPerTaskExecutor();
-                ExecutorService loading = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService copying = Executors.newFixedThreadPool(CHUNKS_AT_ONCE, LOADERS);
+                ExecutorService loading = Executors.newThreadPerTaskExecutor(LOADERS)) {
             Consumer<ChunkId> load = chunk -> {
                 if (!loader.load(chunk)) {
-                    copying.execute(() -> copy(loader, chunk, copyPermits));
+                    copying.execute(() -> untilDone(chunk, loader::copy));
                 }
             };
             for (int i = 0; i < CHUNKS_AT_ONCE; i++) {
@@ -204,20 +208,6 @@ final class GenerationLoader implements AutoCloseable {
                     "Generation {}: {} chunks loaded",
                     held.assignment().generation(),
                     held.assignment().chunks().size());
-        }
-    }
-
-    private void copy(ChunkLoader loader, ChunkId chunk, Semaphore copyPermits) {
-        try {
-            copyPermits.acquire();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return;
-        }
-        try {
-            untilDone(chunk, loader::copy);
-        } finally {
-            copyPermits.release();
         }
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +40,20 @@ class LoaderFaultsTest {
     @AfterEach
     void stop() {
         server.close();
+    }
+
+    @Test
+    void loadingLeavesTheCarrierThreadsToCalls() {
+        Set<Thread> loaders = ConcurrentHashMap.newKeySet();
+        try (Holder node = new Holder(0, folder.resolve("node"), MEMORY_BYTES, path -> {
+            loaders.add(Thread.currentThread());
+            return UnfinishedDiskFile.open(path);
+        })) {
+            node.generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
+            node.awaitComplete(1);
+
+            assertThat(loaders).isNotEmpty().noneMatch(Thread::isVirtual);
+        }
     }
 
     @Test
