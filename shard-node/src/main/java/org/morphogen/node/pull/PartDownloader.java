@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -36,6 +37,10 @@ final class PartDownloader {
     private static final int MAX_NODE_REQUESTS = 4;
     /** Consecutive failures after which a process is not asked again in this attempt to download a chunk. */
     private static final int MAX_FAILURES = 3;
+
+    /** They hash and write parts, which on virtual threads would keep the node's calls waiting for a carrier. */
+    private static final ThreadFactory FETCHERS =
+            Thread.ofPlatform().daemon().name("fetcher-", 0).factory();
     /** Time after which a node that had nothing new is asked again. */
     private static final Duration BETWEEN_LISTS = Duration.ofMillis(200);
 
@@ -114,11 +119,11 @@ final class PartDownloader {
     /** Fetches parts until none is missing, or nobody gives any more. */
     private void fetchAll(ChunkDownloader.Target target, ArrivingChunk chunk) {
         AtomicBoolean coordinatorsGive = new AtomicBoolean(true);
-        try (ExecutorService exchanging = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService exchanging = Executors.newThreadPerTaskExecutor(FETCHERS)) {
             for (Endpoint node : target.replicas().others()) {
                 exchanging.execute(() -> exchange(sources.node(node), target, chunk, coordinatorsGive));
             }
-            try (ExecutorService fetching = Executors.newVirtualThreadPerTaskExecutor()) {
+            try (ExecutorService fetching = Executors.newThreadPerTaskExecutor(FETCHERS)) {
                 for (PartSource giver : sources.coordinators()) {
                     for (int i = 0; i < REQUESTS_EACH; i++) {
                         fetching.execute(() -> untilInterrupted(() -> fetchFromCoordinator(giver, target, chunk)));
