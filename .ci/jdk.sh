@@ -59,14 +59,16 @@ from_adoptium() {
 # conda's files cannot be moved, so each attempt has a folder of its own, and a link publishes the finished one.
 fetch_jdk() (
     # A killed attempt leaves its folder behind, and no running one is a day old.
-    find "$jdk_cache" -maxdepth 1 -name 'jdk-25.??????' -mtime +0 -exec rm -rf {} + 2>/dev/null || true
-    mkdir -p "$jdk_cache" && attempt=$(mktemp -d "$cached_jdk.XXXXXX") || exit 1
+    for marker in "$cached_jdk".*/unfinished; do
+        [ -z "$(find "$marker" -mtime +0 2>/dev/null)" ] || rm -rf "${marker%/*}"
+    done
+    mkdir -p "$jdk_cache" && attempt=$(mktemp -d "$cached_jdk.XXXXXX") && touch "$attempt/unfinished" || exit 1
     trap 'rm -rf "$attempt"' EXIT
     trap 'exit 130' HUP INT TERM
     from_conda "$attempt" || from_adoptium "$attempt" || exit 1
     for candidate in "$attempt"/conda/lib/jvm "$attempt"/jdk* "$attempt"/jdk*/Contents/Home; do
         if ! is_java25 "$cached_jdk" && is_java25 "$candidate"; then
-            ln -sfn "$candidate" "$cached_jdk" && trap - EXIT
+            rm "$attempt/unfinished" && ln -sfn "$candidate" "$cached_jdk" && trap - EXIT
         fi
     done
     is_java25 "$cached_jdk"

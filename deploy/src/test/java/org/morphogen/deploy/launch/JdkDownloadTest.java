@@ -37,7 +37,7 @@ class JdkDownloadTest {
                 mkdir -p .ci deploy/src/release/lib bin jdk-25/bin
                 cp "$ROOT/morphogen" . && cp "$ROOT/.ci/jdk.sh" "$ROOT/.ci/progress.sh" .ci
                 sed 's/JAVA_VERSION="25/JAVA_VERSION="fake/' "$ROOT/deploy/src/release/lib/launch.sh" >deploy/src/release/lib/launch.sh
-                for tool in cat cp curl dirname grep gzip head ln mkdir mktemp readlink rm sed sha256sum shasum tar uname wget; do
+                for tool in cat cp curl dirname grep gzip head ln mkdir mktemp touch find readlink rm sed sha256sum shasum tar uname wget; do
                   ! command -v $tool >/dev/null || ln -s "$(command -v $tool)" bin
                 done
                 echo 'JAVA_VERSION="fake"' >jdk-25/release
@@ -99,6 +99,21 @@ class JdkDownloadTest {
 
         assertThat(launch("./morphogen demo")).contains("conda-forge", "the fetched java runs");
         assertThat(requests).hasSize(downloads);
+    }
+
+    @Test
+    void removesOnlyWhatAKilledDownloadLeftLongAgo() throws Exception {
+        sh("""
+                mkdir -p "my home/.cache/morphogen" && cd "my home/.cache/morphogen"
+                mkdir jdk-25.killed jdk-25.active jdk-25.in-use
+                touch jdk-25.active/unfinished
+                touch -t 200001010000 jdk-25.killed/unfinished jdk-25.in-use
+                """);
+
+        assertThat(launch("./morphogen demo")).contains("the fetched java runs");
+        assertThat(folder.resolve("my home/.cache/morphogen").toFile().list())
+                .contains("jdk-25.active", "jdk-25.in-use")
+                .doesNotContain("jdk-25.killed");
     }
 
     @ParameterizedTest
