@@ -129,8 +129,9 @@ final class PartDownloader {
                         fetching.execute(() -> untilInterrupted(() -> fetchFromCoordinator(giver, target, chunk)));
                     }
                 }
+            } finally {
+                coordinatorsGive.set(false);
             }
-            coordinatorsGive.set(false);
         }
     }
 
