@@ -88,7 +88,7 @@ test('a flipped bit costs a back-off that outlives the page, not a day', async (
   assert.equal(await reloaded.request(balance), '0x0');
 });
 
-slowTest('a page that is opened again knows its calls, unless it is told not to remember', async () => {
+test('a page that is opened again knows its calls, unless it is told not to remember', async () => {
   for (const remember of [true, false]) {
     const kept = new Map<string, string>();
     const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };

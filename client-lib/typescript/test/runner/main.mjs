@@ -6,7 +6,10 @@ import { readdirSync } from 'node:fs';
 import { totals, writeReport } from './junit.mjs';
 import { runFile } from './run-file.mjs';
 
-/** These take seconds, or need a browser or the packages of deploy's tests. Shared vectors never belong here. */
+/**
+ * These take seconds, or need a browser or the packages of deploy's tests. Time is no reason to put tests of shared vectors or
+ * of privacy here.
+ */
 const SLOW = [
   'bench',
   'browser',
@@ -19,7 +22,6 @@ const SLOW = [
   'helios',
   'light-client-provider',
   'light-client-wallet',
-  'network',
   'node-requests',
   'offline',
   'readme',

@@ -38,7 +38,6 @@ class EarlierReleaseTest {
         "0.6.0,earlier-public-code",
         "0.6.0,earlier-default-id"
     })
-    @Tag("slow")
     void knowsWhatWasReadAndSent(String release, String name, @TempDir Path folder) throws IOException {
         JsonNode record =
                 Story.read(RELEASES.resolve(release + "-wallets.json")).path("gateway");

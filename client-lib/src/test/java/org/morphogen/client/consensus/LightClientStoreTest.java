@@ -27,7 +27,6 @@ class LightClientStoreTest {
 
     @Test
     @Tag("sized")
-    @Tag("slow")
     void followsTheSpecificationIntoGloasAndRefusesChangedFields() throws Exception {
         JsonNode vectors = Vectors.read(Vectors.FOLDER.resolve("fulu-to-gloas.json.gz"));
 
