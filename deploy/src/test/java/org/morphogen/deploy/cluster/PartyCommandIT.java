@@ -87,6 +87,8 @@ class PartyCommandIT {
         startAndKill(a, first, "snapshots/first.unfinished/journal", "snapshots/first", "run/node.pid", "node");
         a.awaitLine("waiting for the other party");
         startAndKill(b, second, "unverified/first.fetching", "scratch", "node");
+        // Parties report a stalled head once geth's newest block is five minutes old.
+        pay(geth);
         a.awaitLine("SERVING");
         b.awaitLine("SERVING");
         agreeOnANewBlock(geth, a, b);
