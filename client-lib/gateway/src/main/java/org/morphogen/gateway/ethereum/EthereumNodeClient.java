@@ -78,7 +78,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     }
 
     /** @param timeout for each call; longer behind the proxy */
-    EthereumNodeClient(URI url, ExecutionClientProxy proxy, Duration timeout) {
+    public EthereumNodeClient(URI url, ExecutionClientProxy proxy, Duration timeout) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "An execution client needs a URL such as http://127.0.0.1:8545.");

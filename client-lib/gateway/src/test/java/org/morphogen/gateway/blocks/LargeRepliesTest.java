@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
@@ -232,7 +233,8 @@ class LargeRepliesTest {
             VerifiedBlock block = block(arguments[2].endsWith("MORE_RECEIPTS") ? MORE_LOGS : LOGS);
             List<Integer> times = Collections.nCopies(Integer.parseInt(arguments[1]), 0);
             for (String path : List.of(arguments).subList(2, arguments.length)) {
-                try (EthereumNodeClient node = new EthereumNodeClient(URI.create(arguments[0] + path))) {
+                try (EthereumNodeClient node = new EthereumNodeClient(
+                        URI.create(arguments[0] + path), ExecutionClientProxy.NONE, Duration.ofMinutes(5))) {
                     Upstream upstream = new Upstream(node, Duration.ZERO, 1);
                     Upstream.forAll(times, _ -> "upstream: " + outcome(_ -> upstream.receipts(block)))
                             .forEach(System.out::println);
