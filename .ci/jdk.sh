@@ -62,9 +62,10 @@ fetch_jdk() (
     for marker in "$cached_jdk".*/unfinished; do
         [ -z "$(find "$marker" -mtime +0 2>/dev/null)" ] || rm -rf "${marker%/*}"
     done
-    mkdir -p "$jdk_cache" && attempt=$(mktemp -d "$cached_jdk.XXXXXX") && touch "$attempt/unfinished" || exit 1
+    mkdir -p "$jdk_cache" && attempt=$(mktemp -d "$cached_jdk.XXXXXX") || exit 1
     trap 'rm -rf "$attempt"' EXIT
     trap 'exit 130' HUP INT TERM
+    touch "$attempt/unfinished" || exit 1
     from_conda "$attempt" || from_adoptium "$attempt" || exit 1
     for candidate in "$attempt"/conda/lib/jvm "$attempt"/jdk* "$attempt"/jdk*/Contents/Home; do
         if ! is_java25 "$cached_jdk" && is_java25 "$candidate"; then
