@@ -38,7 +38,7 @@ final class PartDownloader {
     /** Consecutive failures after which a process is not asked again in this attempt to download a chunk. */
     private static final int MAX_FAILURES = 3;
 
-    /** They hash and write parts, which on virtual threads would keep the node's calls waiting for a carrier. */
+    /** Fetchers hash and write parts, which on virtual threads would keep the node's calls waiting for a carrier. */
     private static final ThreadFactory FETCHERS =
             Thread.ofPlatform().daemon().name("fetcher-", 0).factory();
     /** Time after which a node that had nothing new is asked again. */

@@ -66,6 +66,7 @@ final class ViewFile {
         if (all.startsWith(checksumOf(view))) {
             return ClusterView.parseFrom(view);
         }
+        // An earlier release's file has no unknown field, and a power loss can leave an empty one.
         ClusterView unchecked = ClusterView.parseFrom(all);
         if (all.isEmpty() || !unchecked.getUnknownFields().asMap().isEmpty()) {
             throw new IOException("The file does not match its checksum.");
