@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +50,7 @@ class GethChainIT {
         try (GethParties parties = new GethParties(folder, LargeTraceBlock.prepare(genesis)).follow()) {
             followLargeTrace(parties);
             followHardTransactions(parties, false);
-            followOverloadedTracers(parties, HardTransactions.OVERLOADS_TRACERS);
+            requireCreationBeyondMemory(parties, overloadTracers(parties, HardTransactions.OVERLOADS_TRACERS));
             followPrograms(parties, FORK_BLOCK - 3);
             GethChanges.requireListsAndBlocks(parties);
             assertThat(parties.status(0).getView().getMaxCodeBytes()).isZero();
@@ -92,8 +94,8 @@ class GethChainIT {
     }
 
     /**
-     * Before Amsterdam, this needs a machine on which geth copies 15 GiB for each of four tracers within its limit of 30 s.
-     * Two cores of 2 GHz are too slow for that.
+     * Before Amsterdam, geth copies 15 GiB for each of a party's two tracers, which takes a slow core longer than geth's default
+     * limit. So the limit is raised as the manual advises, and the parties take turns, as if each had a geth of its own.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -102,8 +104,15 @@ class GethChainIT {
         if (amsterdam) {
             genesis.fork("amsterdam", 0);
         }
-        try (GethParties parties = new GethParties(folder, genesis).follow()) {
-            followOverloadedTracers(parties, HardTransactions.OVERLOADS_ALL_TRACERS);
+        Path config = folder.resolve("geth.toml");
+        Files.writeString(config, "[Node.HTTPTimeouts]\nWriteTimeout = 60000000000\n");
+        try (GethParties parties = new GethParties(folder, genesis, "", Optional.empty(), "--config=" + config)) {
+            parties.follow(0, parties.geth().url());
+            long block = overloadTracers(parties, HardTransactions.OVERLOADS_ALL_TRACERS);
+            parties.cluster().awaitHead(0, block);
+            parties.follow(1, parties.geth().url());
+
+            requireCreationBeyondMemory(parties, block);
         }
     }
 
@@ -136,9 +145,11 @@ class GethChainIT {
         assertThat(parties.requireGethsCode(child)).isEqualTo("0x33ff");
     }
 
-    private static void followOverloadedTracers(GethParties parties, String contract) {
-        long block = parties.geth().mine(List.of(Map.of("to", contract, "gas", Anvil.hex(16_000_000))));
+    private static long overloadTracers(GethParties parties, String contract) {
+        return parties.geth().mine(List.of(Map.of("to", contract, "gas", Anvil.hex(16_000_000))));
+    }
 
+    private static void requireCreationBeyondMemory(GethParties parties, long block) {
         assertThat(parties.requireGethsProofs(List.of(HardTransactions.createdBeyondMemory(block)))
                         .getFirst()
                         .nonce())

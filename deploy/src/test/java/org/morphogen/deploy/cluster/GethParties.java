@@ -139,9 +139,15 @@ final class GethParties implements AutoCloseable {
     }
 
     GethParties follow(URI client) throws IOException {
-        Files.writeString(cluster.party(1).coordinatorSettings(), "accessLists: false\n", StandardOpenOption.APPEND);
-        cluster.follow("ethereumNode", client.toString());
+        follow(0, client);
+        follow(1, client);
         return this;
+    }
+
+    void follow(int party, URI client) throws IOException {
+        String settings = (party == 1 ? "accessLists: false\n" : "") + "ethereumNode: \"" + client + "\"\n";
+        Files.writeString(cluster.party(party).coordinatorSettings(), settings, StandardOpenOption.APPEND);
+        cluster.restartCoordinator(party);
     }
 
     /** Waits until both parties have geth's newest block, so that each state root was reached, and compares their digests. */
