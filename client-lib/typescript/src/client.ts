@@ -394,7 +394,7 @@ function webSocketsOf(settings: Settings<PartyNames>): readonly WebSocketClass[]
     );
   }
   if (classes.length !== 2 || classes.some((one) => typeof one !== 'function')) {
-    throw new MorphogenError('REQUEST_INVALID', "webSocket: is required outside browsers, e.g. from the package 'ws'.");
+    throw new MorphogenError('REQUEST_INVALID', "webSocket: must be a class. On Node.js 20, take the one from 'ws'.");
   }
   return classes;
 }

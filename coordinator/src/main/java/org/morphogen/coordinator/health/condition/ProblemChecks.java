@@ -278,6 +278,6 @@ final class ProblemChecks {
                                         .filter(problem -> !problem.isEmpty())
                                         .findFirst()
                                         .orElse("Its log has the details."),
-                        "Follow the description of the problem; restart the node if its engine has failed."));
+                        "If this persists, read the node's log. Restart the node if its engine has failed."));
     }
 }
