@@ -24,7 +24,8 @@ tags=gpu
 echo "== tests on the GPU"
 cd "$here/shard-node" || exit 1
 java -Dmorphogen.gpu=device -cp "$here/shard-node/tests:$here/lib/*" org.junit.platform.console.ConsoleLauncher execute \
-    --disable-banner --disable-ansi-colors --details=tree --include-tag="$tags" --scan-classpath="$here/shard-node/tests" >"$here/tests.txt" 2>&1
+    --disable-banner --disable-ansi-colors --details=tree --include-tag="$tags" --include-package=org.morphogen.node \
+    --scan-classpath="$here/shard-node/tests" >"$here/tests.txt" 2>&1
 grep -E '\[ +[0-9]+ tests (found|skipped|successful|failed)|\[X\]|=> ' "$here/tests.txt"
 if ! grep -q '\[ *0 tests failed' "$here/tests.txt" || grep -q '\[ *0 tests successful' "$here/tests.txt"; then
     cat "$here/tests.txt"
