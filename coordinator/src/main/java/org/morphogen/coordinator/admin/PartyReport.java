@@ -44,8 +44,7 @@ public record PartyReport(
                 .setLeaderId(leader.map(CoordinatorRegistration::coordinatorId).orElse(""))
                 .setLeaderEndpoint(leader.map(CoordinatorRegistration::endpoint).orElse(""))
                 .setTerm(party.cluster().leaders().term())
-                .setCondition(
-                        supervised.map(advice -> advice.applyTo(checked, view)).orElse(checked))
+                .setCondition(supervised.map(advice -> advice.applyTo(checked)).orElse(checked))
                 .setView(view)
                 .addAllCoordinators(coordinators())
                 .putAllStalled(party.stalled())

@@ -228,8 +228,7 @@ final class ChainFollower implements AutoCloseable {
             // The advice of UNAVAILABLE is about a party's processes, and here the execution client has failed.
             stallAndPause(
                     StallReason.NO_BLOCKS,
-                    "Cannot get new blocks: "
-                            + (e.reason() == FailureReason.UNAVAILABLE ? e.getMessage() : e.explain()));
+                    Stall.NO_BLOCKS_PREFIX + (e.reason() == FailureReason.UNAVAILABLE ? e.getMessage() : e.explain()));
             return;
         }
         handle(followed, step);

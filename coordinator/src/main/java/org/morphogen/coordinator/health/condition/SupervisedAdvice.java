@@ -6,8 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.morphogen.coordinator.following.epoch.StallReason;
-import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.coordinator.following.epoch.Stall;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
@@ -24,9 +23,9 @@ public record SupervisedAdvice(Path adminSettings) {
     /** "Its" introduces a command of the other party's operator. */
     private static final Pattern OWN_COMMAND = Pattern.compile("(?<!its )'morphogen admin ");
 
-    public PartyCondition applyTo(PartyCondition condition, ClusterView view) {
-        boolean rowsLost = view.getServing().getStalled().equals(StallReason.ROWS_LOST.sentence());
-        boolean lacksBlocks = view.getServing().getStalled().equals(StallReason.NO_BLOCKS.sentence());
+    public PartyCondition applyTo(PartyCondition condition) {
+        boolean rowsLost = isStalledBy(condition, Stall.ROWS_LOST_PREFIX);
+        boolean lacksBlocks = isStalledBy(condition, Stall.NO_BLOCKS_PREFIX);
         PartyCondition.Builder result = condition.toBuilder();
         for (Problem.Builder problem : result.getProblemsBuilderList()) {
             if (rowsLost && problem.getKind() == Kind.HEAD_STALLED) {
@@ -42,6 +41,13 @@ public record SupervisedAdvice(Path adminSettings) {
         }
         result.getWarningsBuilderList().forEach(warning -> warning.setAdvice(withSettings(warning.getAdvice())));
         return result.build();
+    }
+
+    /** The view names the reason too, but it is a separate record, which can lag behind the explanation. */
+    private static boolean isStalledBy(PartyCondition condition, String explanation) {
+        return condition.getProblemsList().stream()
+                .filter(problem -> problem.getKind() == Kind.HEAD_STALLED)
+                .anyMatch(problem -> problem.getDescription().contains(explanation));
     }
 
     private static Optional<String> advice(Kind kind, boolean rowsLost) {

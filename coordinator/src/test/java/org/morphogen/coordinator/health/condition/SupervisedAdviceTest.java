@@ -1,0 +1,45 @@
+package org.morphogen.coordinator.health.condition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.morphogen.coordinator.following.epoch.Stall;
+import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.Problem;
+
+class SupervisedAdviceTest {
+    private static final String CLUSTER_ADVICE = "See the manual.";
+
+    @Test
+    void missedBlocksCallForARejoinAndNoSnapshot() {
+        Problem problem =
+                stalled(Stall.NO_BLOCKS_PREFIX + "follow an archive node, or publish a snapshot of a newer block.");
+
+        assertThat(problem.getDescription()).endsWith("follow an archive node.");
+        assertThat(problem.getAdvice()).contains("rejoins the other one");
+    }
+
+    @Test
+    void lostRowsAreLoadedAgainWithoutTheOperator() {
+        Problem problem = stalled(Stall.ROWS_LOST_PREFIX + "0 at block 7. Start those that do not answer.");
+
+        assertThat(problem.getDescription()).contains("has lost rows").doesNotContain("Start");
+        assertThat(problem.getAdvice()).contains("loads its snapshot again");
+    }
+
+    @Test
+    void otherStallsKeepTheirAdvice() {
+        assertThat(stalled("The heap is too small.").getAdvice()).isEqualTo(CLUSTER_ADVICE);
+    }
+
+    private static Problem stalled(String explanation) {
+        PartyCondition condition = PartyCondition.newBuilder()
+                .addProblems(Problem.newBuilder()
+                        .setKind(Problem.Kind.HEAD_STALLED)
+                        .setDescription("No newer blocks are being applied. " + explanation)
+                        .setAdvice(CLUSTER_ADVICE))
+                .build();
+        return new SupervisedAdvice(Path.of("admin.yaml")).applyTo(condition).getProblems(0);
+    }
+}
