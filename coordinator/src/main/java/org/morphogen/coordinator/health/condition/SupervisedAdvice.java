@@ -25,7 +25,8 @@ public record SupervisedAdvice(Path adminSettings) {
 
     public PartyCondition applyTo(PartyCondition condition) {
         boolean rowsLost = isStalledBy(condition, Stall.ROWS_LOST_PREFIX);
-        boolean lacksBlocks = isStalledBy(condition, Stall.NO_BLOCKS_PREFIX);
+        boolean lacksBlocks =
+                isStalledBy(condition, Stall.NO_BLOCKS_PREFIX) || isStalledBy(condition, Stall.OLD_BLOCK_PREFIX);
         PartyCondition.Builder result = condition.toBuilder();
         for (Problem.Builder problem : result.getProblemsBuilderList()) {
             if (rowsLost && problem.getKind() == Kind.HEAD_STALLED) {

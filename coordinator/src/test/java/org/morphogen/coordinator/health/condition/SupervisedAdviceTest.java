@@ -21,6 +21,12 @@ class SupervisedAdviceTest {
     }
 
     @Test
+    void anOldBlockPointsToTheExecutionClient() {
+        assertThat(stalled(Stall.OLD_BLOCK_PREFIX + "5 minutes ago.").getAdvice())
+                .contains("execution client");
+    }
+
+    @Test
     void lostRowsAreLoadedAgainWithoutTheOperator() {
         Problem problem = stalled(Stall.ROWS_LOST_PREFIX + "0 at block 7. Start those that do not answer.");
 
