@@ -6,10 +6,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +14,8 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,18 +27,18 @@ class HostileWalletsTest {
     private static final int REQUESTS = 10_000;
     private static final int SENDERS = 8;
     private static final int SLOW = 50;
+    private static final String JSON = "Content-Type: application/json\r\n";
+    private static final String POST = "POST / HTTP/1.1\r\n";
     private static final String CALL = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"eth_one\",\"params\":[]}";
 
     private final long seed = Seeds.seed();
     private final Gateway gateway = FakeServices.start((method, _) -> TextNode.valueOf(method), Optional.empty());
-    private final HttpClient http = HttpClient.newHttpClient();
 
     /** A request, and what must come of it: an HTTP status, and a text in the answer. */
-    private record Attack(HttpRequest request, int status, String answer) {}
+    private record Attack(String head, String body, int status, String answer) {}
 
     @AfterEach
     void close() {
-        http.close();
         gateway.close();
     }
 
@@ -49,16 +47,18 @@ class HostileWalletsTest {
         List<Socket> slow = new ArrayList<>();
         try (ExecutorService senders = Executors.newFixedThreadPool(SENDERS)) {
             for (int i = 0; i < SLOW; i++) {
-                slow.add(half("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
-                        + "Content-Length: 1000\r\n\r\n{"));
+                slow.add(connect());
+                write(slow.getLast(), POST + JSON, 1000, "{");
             }
             List<Future<?>> all = new ArrayList<>();
             for (int sender = 0; sender < SENDERS; sender++) {
                 Random random = new Random(seed + sender);
                 all.add(senders.submit(() -> {
-                    for (int i = 0; i < REQUESTS / SENDERS; i++) {
-                        send(attack(random));
-                        send(new Attack(post(CALL), 200, "eth_one"));
+                    try (Sender wallet = new Sender()) {
+                        for (int i = 0; i < REQUESTS / SENDERS; i++) {
+                            wallet.send(attack(random));
+                            wallet.send(call(CALL, "eth_one"));
+                        }
                     }
                     return null;
                 }));
@@ -73,68 +73,70 @@ class HostileWalletsTest {
         }
     }
 
-    private Socket half(String request) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port());
-        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-        return socket;
-    }
-
-    private void send(Attack attack) throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(attack.request(), HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode())
-                .as("-Dmorphogen.seed=%d: %s", seed, attack.request().headers())
-                .isEqualTo(attack.status());
-        assertThat(response.body()).as("-Dmorphogen.seed=%d", seed).contains(attack.answer());
-    }
-
-    private Attack attack(Random random) {
+    private static Attack attack(Random random) {
         return switch (random.nextInt(8)) {
-            case 0 ->
-                new Attack(
-                        request(CALL)
-                                .setHeader("Origin", "https://page" + random.nextInt())
-                                .build(),
-                        403,
-                        "");
-            case 1 ->
-                new Attack(request(CALL).setHeader("Content-Type", "text/plain").build(), 415, "");
-            case 2 -> new Attack(request(CALL).method("PUT", body(CALL)).build(), 405, "");
-            case 3 ->
-                new Attack(
-                        HttpRequest.newBuilder(gateway.url().resolve("/" + random.nextInt()))
-                                .build(),
-                        404,
-                        "");
-            case 4 -> new Attack(post("[".repeat(1 + random.nextInt(20_000))), 200, "-32700");
-            case 5 -> new Attack(post(CALL.substring(0, random.nextInt(1, CALL.length()))), 200, "-32700");
-            case 6 ->
-                new Attack(post("[" + (CALL + ",").repeat(1000 + random.nextInt(500)) + CALL + "]"), 200, "-32600");
+            case 0 -> new Attack(POST + JSON + "Origin: https://page" + random.nextInt() + "\r\n", CALL, 403, "");
+            case 1 -> new Attack(POST + "Content-Type: text/plain\r\n", CALL, 415, "");
+            case 2 -> new Attack("PUT / HTTP/1.1\r\n" + JSON, CALL, 405, "");
+            case 3 -> new Attack("GET /" + random.nextInt() + " HTTP/1.1\r\n", "", 404, "");
+            case 4 -> call("[".repeat(1 + random.nextInt(20_000)), "-32700");
+            case 5 -> call(CALL.substring(0, random.nextInt(1, CALL.length())), "-32700");
+            case 6 -> call("[" + (CALL + ",").repeat(1000 + random.nextInt(500)) + CALL + "]", "-32600");
             default -> {
                 byte[] bytes = new byte[1 + random.nextInt(5_000)];
                 random.nextBytes(bytes);
                 // A digit alone would be JSON.
                 bytes[0] = '}';
-                yield new Attack(
-                        request("")
-                                .POST(HttpRequest.BodyPublishers.ofByteArray(bytes))
-                                .build(),
-                        200,
-                        "-32700");
+                yield call(new String(bytes, StandardCharsets.ISO_8859_1), "-32700");
             }
         };
     }
 
-    private HttpRequest post(String body) {
-        return request(body).build();
+    private static Attack call(String body, String answer) {
+        return new Attack(POST + JSON, body, 200, answer);
     }
 
-    private HttpRequest.Builder request(String body) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + gateway.port()))
-                .setHeader("Content-Type", "application/json")
-                .POST(body(body));
+    private Socket connect() throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port());
+        socket.setTcpNoDelay(true);
+        return socket;
     }
 
-    private static HttpRequest.BodyPublisher body(String text) {
-        return HttpRequest.BodyPublishers.ofString(text);
+    /** Writes the body apart from the headers, so that a refusal can meet a request that is still arriving. */
+    private static void write(Socket socket, String head, int length, String body) throws IOException {
+        String headers = head + "Host: localhost\r\nContent-Length: " + length + "\r\n\r\n";
+        socket.getOutputStream().write(headers.getBytes(StandardCharsets.ISO_8859_1));
+        socket.getOutputStream().write(body.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /**
+     * Reuses its connection until a response says to close it. Java 25's HttpClient cannot do this job: its pool
+     * occasionally takes a response on a reused connection for stray data, and drops it (JDK-8357639).
+     */
+    private final class Sender implements AutoCloseable {
+        private Socket socket;
+
+        Sender() throws IOException {
+            socket = connect();
+        }
+
+        void send(Attack attack) throws IOException {
+            write(socket, attack.head(), attack.body().length(), attack.body());
+            HttpTester.Response response = HttpTester.parseResponse(socket.getInputStream());
+            String context = "-Dmorphogen.seed=" + seed + ": " + attack.head();
+            assertThat(response).as(context).isNotNull();
+            assertThat(response.isEarlyEOF()).as(context).isFalse();
+            assertThat(response.getStatus()).as(context).isEqualTo(attack.status());
+            assertThat(response.getContent()).as(context).contains(attack.answer());
+            if (response.contains(HttpHeader.CONNECTION, "close")) {
+                socket.close();
+                socket = connect();
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+        }
     }
 }
