@@ -4,7 +4,7 @@
 
   <groupId>org.morphogen</groupId>
   <artifactId>morphogen</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Morphogen</name>
   <description>Private reads of Ethereum state for wallets, by two-server private information retrieval.</description>

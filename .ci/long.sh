@@ -7,7 +7,7 @@ cd "$(dirname -- "$0")/.."
 required="units gpu-9 gpu-10 parties accidents chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
-release=ee9fffae
+release=efa0ed37
 
 usage() {
     cat <<'TEXT'
