@@ -21,7 +21,7 @@ const ONLY_TYPESCRIPT = [
   'node-requests',
 ];
 
-for (const folder of ['blocks', 'contracts', 'head', 'history', 'methods', 'rpc', 'state']) {
+for (const folder of ['blocks', 'contracts', 'head', 'history', 'methods', 'rpc', 'schedule', 'state']) {
   test(`${folder} has the same files in the gateway and the provider`, () => {
     const java = readdirSync(`${GATEWAY}/${folder}`)
       .map((name) =>
@@ -46,5 +46,20 @@ test('contracts imports nothing of the wallet but rpc', () => {
   assert.deepEqual(
     imports.filter((path) => /^\.\.\/(?!\.\.\/|rpc\/)/.test(path)),
     [],
+  );
+});
+
+// The schedule decides what the parties see, so leaves, values and caches must be out of its reach.
+test('schedule imports only blocks and the shapes of waves', () => {
+  const imports = readdirSync('src/wallet/schedule').flatMap(
+    (name) => readFileSync(`src/wallet/schedule/${name}`, 'utf8').match(/^.*(from |import[ (])'(?!\.\/\w).*/gm) ?? [],
+  );
+  assert.deepEqual(
+    new Set(imports),
+    new Set([
+      "import type { Block } from '../../read/account.js';",
+      "import type { WaveShape } from '../../read/wave.js';",
+      "import { isSame } from '../head/head.js';",
+    ]),
   );
 });

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Block } from '../src/index.js';
-import type { Burst, Outcome } from '../src/wallet/state/burst.js';
-import { Schedule } from '../src/wallet/state/schedule.js';
-import { ScheduledCall } from '../src/wallet/state/scheduled-call.js';
-import type { Shape } from '../src/wallet/state/shape.js';
-import { TRACKS } from '../src/wallet/state/track.js';
+import type { Burst, Outcome } from '../src/wallet/schedule/burst.js';
+import { Schedule } from '../src/wallet/schedule/schedule.js';
+import { ScheduledCall } from '../src/wallet/schedule/scheduled-call.js';
+import type { Shape } from '../src/wallet/schedule/shape.js';
+import { TRACKS } from '../src/wallet/schedule/track.js';
 import { waveRuns } from './story/wave-runs.js';
 import { vectors } from './vectors.js';
 

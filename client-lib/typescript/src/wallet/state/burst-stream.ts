@@ -6,17 +6,17 @@ import type { Leaf } from '../evm/leaves.js';
 import type { ChainHead } from '../head/chain-head.js';
 import { isSame } from '../head/head.js';
 import { Overdue } from '../rpc/rpc-error.js';
-import type { BackOff } from './back-off.js';
-import { type Burst, outcomeOf } from './burst.js';
+import type { BackOff } from '../schedule/back-off.js';
+import type { Burst } from '../schedule/burst.js';
+import { Schedule } from '../schedule/schedule.js';
+import type { ScheduledCall } from '../schedule/scheduled-call.js';
+import { hasCode, PORTFOLIO } from '../schedule/shape.js';
+import { type TrackKind, TRACKS } from '../schedule/track.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
 import type { StateDiffFollower } from './state-diff-follower.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
-import { Schedule } from './schedule.js';
-import type { ScheduledCall } from './scheduled-call.js';
-import { hasCode, PORTFOLIO } from './shape.js';
 import type { StateCache } from './state-cache.js';
-import { type TrackKind, TRACKS } from './track.js';
 import {
   isBlockUnavailable,
   MAX_CALLS,
@@ -27,7 +27,7 @@ import {
   WaveStream,
 } from './wave-stream.js';
 import type { FilledWave, Waves } from './waves.js';
-import { unproven, wrongSeal } from './wrong-answers.js';
+import { outcomeOf, unproven, wrongSeal } from './wrong-answers.js';
 
 /**
  * How long an RPC call may wait for the back-off after a corrupt answer, in milliseconds. If more of the back-off
@@ -43,6 +43,8 @@ export interface StreamListener {
 
 /** Sends bursts when RPC calls need state. `Schedule` decides the timing and size of each burst. Holds private data. */
 export class BurstStream extends WaveStream {
+  /** What one part of a burst has proven in waves that depend on storage roots. */
+  private readonly lookedUp = new WeakMap<Burst, { readonly part: number; readonly leaves: Set<Leaf> }>();
   readonly maxAttempts = 3;
   private readonly schedule: Schedule;
   private replica = Math.floor(Math.random() * 2 ** 30);
@@ -200,6 +202,13 @@ export class BurstStream extends WaveStream {
     this.serveAll();
   }
 
+  private lookedUpBy(burst: Burst): Set<Leaf> {
+    if (this.lookedUp.get(burst)?.part !== burst.partsBegun) {
+      this.lookedUp.set(burst, { part: burst.partsBegun, leaves: new Set() });
+    }
+    return this.lookedUp.get(burst)!.leaves;
+  }
+
   private fill(burst: Burst): FilledWave {
     const inFlight = new Set<Leaf>();
     const has = (leaf: Leaf): boolean =>
@@ -207,7 +216,7 @@ export class BurstStream extends WaveStream {
     // The filler comes first, since the pause that hides this work counts from its creation.
     const filler = this.waves.filler(burst.capacity, burst.block, { has });
     if (burst.dependsOnRoots) {
-      filler.useAllListedRootsOrNone(burst.lookedUp);
+      filler.useAllListedRootsOrNone(this.lookedUpBy(burst));
     }
     [...this.flying]
       .filter(([, of]) => of === burst)
@@ -271,7 +280,7 @@ export class BurstStream extends WaveStream {
       if (burst.dependsOnRoots) {
         filled.leaves
           .filter((leaf) => !filled.spotChecked.has(leaf) && proven.accounts.has(accountOf(leaf)))
-          .forEach((leaf) => burst.lookedUp.add(leaf));
+          .forEach((leaf) => this.lookedUpBy(burst).add(leaf));
       }
       const executing = this.readsOf(burst.calls).filter(({ call }) => call.isExecuting);
       executing.forEach((read) => (read.call.lack = read.lack(this.cache)));

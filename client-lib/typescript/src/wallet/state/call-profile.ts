@@ -3,8 +3,9 @@ import type { Hex } from '../../hex.js';
 import { hashOfBytes } from '../blocks/rlp-shape.js';
 import { CODE_OF, type Leaf } from '../evm/leaves.js';
 import { ACTIONS } from '../evm/placeholders.js';
+import { type CallSize, MAX_ORDINARY } from '../schedule/call-size.js';
 import { addressesIn, innerCalls, selectorOf, type Target } from './call-data.js';
-import { type CallSize, MAX_ORDINARY, sizeOfCalls } from './call-size.js';
+import { sizeOfCalls } from './call-sizing.js';
 import { accountOf, isCode, isLeaf } from './leaf.js';
 
 /** The properties of an RPC request that determine how its lookups are scheduled and padded. Holds private data. */

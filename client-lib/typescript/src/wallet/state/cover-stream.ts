@@ -6,15 +6,14 @@ import type { ChainHead } from '../head/chain-head.js';
 import type { CoverHead } from '../head/cover-head.js';
 import { type Head, isSame } from '../head/head.js';
 import { failed, Overdue } from '../rpc/rpc-error.js';
-import { outcomeOf } from './burst.js';
+import type { ScheduledCall } from '../schedule/scheduled-call.js';
 import type { CoverBlocks } from './cover-blocks.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
-import type { ScheduledCall } from './scheduled-call.js';
 import type { StateCache } from './state-cache.js';
 import { MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, WaveStream } from './wave-stream.js';
 import type { FilledWave, Waves } from './waves.js';
-import { unproven, wrongSeal } from './wrong-answers.js';
+import { outcomeOf, unproven, wrongSeal } from './wrong-answers.js';
 
 const SHAPE: WaveShape = { accounts: 8, slots: 16, codes: 2 };
 /**

@@ -1,9 +1,9 @@
 import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
 import { WAVE } from '../evm/misses.js';
-import { MAX_NARROW_LACK } from './demand.js';
+import { MAX_NARROW_LACK } from '../schedule/demand.js';
+import type { ScheduledCall } from '../schedule/scheduled-call.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
-import type { ScheduledCall } from './scheduled-call.js';
 import type { Proof, StateCache } from './state-cache.js';
 import type { Value } from './value.js';
 

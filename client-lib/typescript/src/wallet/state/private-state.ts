@@ -9,7 +9,7 @@ import type { ChainHead } from '../head/chain-head.js';
 import { LagWatch } from '../head/lag-watch.js';
 import type { PartiesWithPlainReads } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
-import { BackOff } from './back-off.js';
+import { BackOff } from '../schedule/back-off.js';
 import { BurstStream } from './burst-stream.js';
 import { profileOf, profileOfCalls } from './call-profile.js';
 import { CodeStore } from './code-store.js';

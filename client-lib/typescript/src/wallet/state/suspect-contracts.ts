@@ -1,8 +1,8 @@
 import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
 import type { Leaf } from '../evm/leaves.js';
+import { MAX_ORDINARY } from '../schedule/call-size.js';
 import type { CallProfile } from './call-profile.js';
-import { MAX_ORDINARY } from './call-size.js';
 import { accountOf } from './leaf.js';
 
 /**

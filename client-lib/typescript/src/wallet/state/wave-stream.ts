@@ -4,9 +4,9 @@ import type { Clock } from '../clock.js';
 import { kindOf, type Leaf } from '../evm/leaves.js';
 import { Misses } from '../evm/misses.js';
 import { failed } from '../rpc/rpc-error.js';
-import type { CallSize } from './call-size.js';
+import type { CallSize } from '../schedule/call-size.js';
+import { type RequiredBurst, ScheduledCall } from '../schedule/scheduled-call.js';
 import { type Failure, PendingRead } from './pending-read.js';
-import { type RequiredBurst, ScheduledCall } from './scheduled-call.js';
 import type { StateCache } from './state-cache.js';
 
 /** Maximum number of open RPC requests: enough for a few JSON-RPC batches of 1,000. */

@@ -1,7 +1,16 @@
-// Errors that tell the user about invalid answers from a party.
+// Recognises invalid answers from a party, and tells the user about them.
 import { MorphogenError } from '../../failure.js';
+import type { ProvenWave } from '../../read/wave.js';
+import type { Outcome } from '../schedule/burst.js';
 
 const ADVICE = 'If it persists, inform both operators, without saying what you read.';
+
+export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
+  if (!isIntact) {
+    return 'wrong seal';
+  }
+  return [...failures.values()].some(({ reason }) => reason === 'PROOF_INVALID') ? 'unproven' : 'answered';
+}
 
 /**
  * Returns the error message for an answer with a wrong seal.

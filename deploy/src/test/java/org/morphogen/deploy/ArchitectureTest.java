@@ -1,5 +1,7 @@
 package org.morphogen.deploy;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -11,6 +13,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.snapshot.BlockInfo;
 
 /** Checks the dependency rules of docs/architecture.md for all modules. */
 @AnalyzeClasses(packages = "org.morphogen", importOptions = DoNotIncludeTests.class)
@@ -107,6 +111,16 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("org.morphogen.gateway..")
                     .and(resideOutsideOfPackages("org.morphogen.gateway.contracts..", "org.morphogen.gateway.rpc..")));
+
+    /** The schedule decides what the parties see, so leaves, values and caches must be out of its reach. */
+    @ArchTest
+    static final ArchRule THE_SCHEDULE_KNOWS_ONLY_BLOCKS_AND_SHAPES = noClasses()
+            .that()
+            .resideInAPackage("org.morphogen.gateway.schedule..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.morphogen..")
+                    .and(resideOutsideOfPackages("org.morphogen.gateway.schedule.."))
+                    .and(not(belongToAnyOf(BlockInfo.class, WaveShape.class))));
 
     /** Their classes are in a jar that only the demo has on its class path. */
     @ArchTest

@@ -2,9 +2,11 @@ package org.morphogen.gateway.state;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -17,7 +19,13 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.schedule.BackOff;
+import org.morphogen.gateway.schedule.Burst;
+import org.morphogen.gateway.schedule.Schedule;
+import org.morphogen.gateway.schedule.ScheduledCall;
+import org.morphogen.gateway.schedule.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.schedule.Shape;
+import org.morphogen.gateway.schedule.Track;
 import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -43,12 +51,22 @@ public final class BurstStream extends WaveStream {
     /** The waves in flight, each with its burst. */
     private final IdentityHashMap<FilledWave, Burst> flying = new IdentityHashMap<>();
 
+    private final IdentityHashMap<Burst, LookedUp> lookedUp = new IdentityHashMap<>();
+
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
     /** Why the last wave was not answered, which names the party; empty if it was. */
     private String refusal = "";
     /** Whether the schedule has changed since it was last polled. */
     private boolean mustPollAgain;
+
+    /** What one part of a burst has proven in waves that depend on storage roots. */
+    private record LookedUp(int part, Set<Leaf> leaves) {
+        @Override
+        public String toString() {
+            return "LookedUp[hidden]";
+        }
+    }
 
     BurstStream(
             Waves waves,
@@ -83,6 +101,7 @@ public final class BurstStream extends WaveStream {
 
             @Override
             public void onBurstEnded(Burst burst) {
+                lookedUp.remove(burst);
                 // The other queue of RPC calls may be waiting for this burst to end.
                 onChanged();
                 if (burst.hasWrongSeal()) {
@@ -258,6 +277,15 @@ public final class BurstStream extends WaveStream {
         land(() -> burst.recordStorageRoots(wasFetched, clock.getAsLong()));
     }
 
+    private Set<Leaf> lookedUpBy(Burst burst) {
+        LookedUp known = lookedUp.get(burst);
+        if (known == null || known.part() != burst.partsBegun()) {
+            known = new LookedUp(burst.partsBegun(), new HashSet<>());
+            lookedUp.put(burst, known);
+        }
+        return known.leaves();
+    }
+
     private FilledWave fill(Burst burst) {
         boolean isListedOnly = burst.precedesCode();
         Predicate<Leaf> excluded = leaf -> (isListedOnly && !contracts.has(leaf.account()))
@@ -266,7 +294,7 @@ public final class BurstStream extends WaveStream {
                                 && wave.getKey().leaves().contains(leaf));
         WaveFiller filler = waves.filler(burst.capacity(), burst.block(), excluded);
         if (burst.dependsOnRoots()) {
-            filler.useAllListedRootsOrNone(burst.lookedUp());
+            filler.useAllListedRootsOrNone(lookedUpBy(burst));
         }
         FilledWave filled = waves.fill(
                 filler,
@@ -324,7 +352,7 @@ public final class BurstStream extends WaveStream {
         flying.remove(filled);
         answeredAt = now;
         refusal = "";
-        Burst.Outcome outcome = Burst.Outcome.of(proven);
+        Burst.Outcome outcome = WrongAnswers.outcomeOf(proven);
         if (outcome == Burst.Outcome.WRONG_SEAL) {
             fail(burst, FailureReason.PARTY_MISBEHAVES.because(WrongAnswers.wrongSeal(0)));
         } else if (!burst.hasWrongSeal()) {
@@ -334,7 +362,7 @@ public final class BurstStream extends WaveStream {
                 filled.leaves().stream()
                         .filter(leaf -> !filled.spotChecked().contains(leaf))
                         .filter(leaf -> proven.accounts().containsKey(leaf.account()))
-                        .forEach(burst.lookedUp()::add);
+                        .forEach(lookedUpBy(burst)::add);
             }
             burst.calls().stream()
                     .filter(ScheduledCall::isExecuting)

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.schedule.CallSize;
 import org.morphogen.gateway.state.CallData.Target;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -147,7 +148,7 @@ record CallProfile(
                             .toList(),
                     called.stream().flatMap(CallProfile::address).toList(),
                     named.distinct().toList(),
-                    CallSize.ofCalls(outer, listed, hasCode),
+                    CallSizing.ofCalls(outer, listed, hasCode),
                     called.stream().allMatch(hasCode));
         }
     }

@@ -21,6 +21,7 @@ import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.CoverHead;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.schedule.ScheduledCall;
 import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -173,7 +174,7 @@ public final class CoverStream extends WaveStream {
     private void send(FilledWave filled, long begin) {
         try {
             ProvenWave proven = exchange(filled, begin);
-            switch (Burst.Outcome.of(proven)) {
+            switch (WrongAnswers.outcomeOf(proven)) {
                 case WRONG_SEAL -> reportFault(WrongAnswers.wrongSeal(0));
                 case UNPROVEN -> reportFault(WrongAnswers.UNPROVEN);
                 default -> {}

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.morphogen.gateway.schedule.Demand;
+import org.morphogen.gateway.schedule.ScheduledCall;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

@@ -21,6 +21,7 @@ import org.morphogen.gateway.head.LagWatch;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.rpc.Parameters;
+import org.morphogen.gateway.schedule.BackOff;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 

@@ -6,7 +6,8 @@ import java.util.Optional;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.schedule.CallSize;
+import org.morphogen.gateway.schedule.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.schedule.CallSize;
 
 /**
  * Detects contracts that keep reading new state, within one eth_call or when it is repeated. Each cache miss causes

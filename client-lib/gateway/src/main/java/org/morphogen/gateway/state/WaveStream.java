@@ -11,7 +11,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.schedule.CallSize;
+import org.morphogen.gateway.schedule.ScheduledCall;
+import org.morphogen.gateway.schedule.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

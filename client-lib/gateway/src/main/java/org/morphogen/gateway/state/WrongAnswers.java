@@ -3,6 +3,10 @@ package org.morphogen.gateway.state;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.schedule.BackOff;
+import org.morphogen.gateway.schedule.Burst;
 
 /** Warnings for the user about invalid answers from a party. Each stays visible for a while. Not thread-safe. */
 final class WrongAnswers {
@@ -22,6 +26,15 @@ final class WrongAnswers {
                 + " s, at other replicas; the dashboard has a button to resume now.";
         return "An answer had a wrong seal: one of the parties is faulty or lying." + (leftMillis > 0 ? backOff : "")
                 + " If it persists, inform both operators, without saying what you read.";
+    }
+
+    static Burst.Outcome outcomeOf(ProvenWave wave) {
+        if (!wave.intact()) {
+            return Burst.Outcome.WRONG_SEAL;
+        }
+        boolean isUnproven =
+                wave.failures().values().stream().anyMatch(why -> why.reason() == FailureReason.PROOF_INVALID);
+        return isUnproven ? Burst.Outcome.UNPROVEN : Burst.Outcome.ANSWERED;
     }
 
     void note(Burst.Outcome outcome, long now) {

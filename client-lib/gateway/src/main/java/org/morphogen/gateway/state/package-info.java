@@ -1,5 +1,5 @@
 /**
- * Reads Ethereum state privately: schedules waves, caches the proven accounts and slots, and keeps them current with
+ * Reads Ethereum state privately: fills and sends waves, caches the proven accounts and slots, and keeps them current with
  * each block's state diff.
  */
 @NullMarked

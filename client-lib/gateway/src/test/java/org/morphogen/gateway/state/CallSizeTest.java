@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.gateway.schedule.CallSize;
 
 /** Holds the sizes of requests to the vectors that the provider's are held to. */
 class CallSizeTest {

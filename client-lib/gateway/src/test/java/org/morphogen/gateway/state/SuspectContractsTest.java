@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.gateway.schedule.CallSize;
 import org.morphogen.hash.Bytes32;
 
 class SuspectContractsTest {

@@ -1,6 +1,5 @@
 import type { Block } from '../../read/account.js';
-import type { ProvenWave, WaveShape } from '../../read/wave.js';
-import type { Leaf } from '../evm/leaves.js';
+import type { WaveShape } from '../../read/wave.js';
 import { isSame } from '../head/head.js';
 import { BurstPart } from './burst-part.js';
 import { type Demand, needLargeWave, needPortfolioWave, needWideWaves } from './demand.js';
@@ -32,13 +31,6 @@ type Phase =
   /** This burst is over; further lookups need a new one. */
   | 'ended';
 
-export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
-  if (!isIntact) {
-    return 'wrong seal';
-  }
-  return [...failures.values()].some(({ reason }) => reason === 'PROOF_INVALID') ? 'unproven' : 'answered';
-}
-
 /** A burst at one block. It has one part of waves in one shape, and perhaps a second one: the follow-up. */
 export class Burst {
   /** The unfinished RPC calls whose state this burst fetches, oldest first. */
@@ -48,8 +40,8 @@ export class Burst {
   /** How many waves of the running part have returned. */
   sent = 0;
   readonly flights = new Flights();
-  /** What the running part has proven in waves that depend on storage roots. It is private. */
-  readonly lookedUp = new Set<Leaf>();
+  /** Counts the parts that have begun. After a move to another block, the first part begins again. */
+  partsBegun = 0;
   phase: Phase = 'sending';
   /**
    * Whether the wallet must load the storage roots of public contracts before the next wave. The wave's storage proofs
@@ -269,7 +261,7 @@ export class Burst {
   private begin(part: BurstPart): void {
     this.part = part;
     this.sent = 0;
-    this.lookedUp.clear();
+    this.partsBegun++;
     this.needsStorageRoots = part.shape === PORTFOLIO || part.dependsOnRoots;
   }
 

@@ -1,11 +1,11 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import com.google.common.collect.ImmutableSortedSet;
 import java.util.List;
 import org.morphogen.client.proof.WaveShape;
 
 /** The allowed sizes and timings of waves. The parties can see a wave's shape. */
-enum Shape {
+public enum Shape {
     SMALL(List.of(new WaveShape(8, 8, 0)), List.of(new WaveShape(16, 32, 0)), 4, 2),
     /**
      * A call needs a contract's account and code, and only then its slots, so each wave scans the tables for one of the
@@ -30,7 +30,7 @@ enum Shape {
 
     /** The capacities that the waves of a part take in turn. Any codes are in the first, and the slots in the last. */
     @SuppressWarnings("ImmutableEnumChecker") // An immutable list of immutable records.
-    final List<WaveShape> capacities;
+    public final List<WaveShape> capacities;
     /** The same for wide waves, which differ only in small shapes. */
     @SuppressWarnings("ImmutableEnumChecker") // An immutable list of immutable records.
     final List<WaveShape> wide;
@@ -61,7 +61,7 @@ enum Shape {
         return isLarge ? (hasCode ? LARGE_WITH_CODE : LARGE) : (hasCode ? SMALL_WITH_CODE : SMALL);
     }
 
-    boolean hasCode() {
+    public boolean hasCode() {
         return capacities.getFirst().codes() > 0;
     }
 

@@ -1,4 +1,4 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import org.morphogen.snapshot.BlockInfo;
  * <p>The TypeScript provider has the same scheduler; the two share the test vectors in burst-traces.json. Times are in
  * milliseconds. Not thread-safe.
  */
-final class Schedule {
+public final class Schedule {
     /**
      * Maximum number of small waves that may go ahead of the next wave of a large RPC request, such as a scan of token
      * balances.
@@ -33,7 +33,7 @@ final class Schedule {
     private Optional<Burst> yieldingTo = Optional.empty();
 
     /** The scheduler's instruction to the sender: wait, or send a wave. */
-    sealed interface Step {
+    public sealed interface Step {
         /** Send no wave until this time, or until the schedule changes, as when an RPC call arrives. */
         record Wait(long until) implements Step {
             static final Wait UNTIL_CHANGE = new Wait(Long.MAX_VALUE);
@@ -44,7 +44,7 @@ final class Schedule {
     }
 
     /** Notified when bursts start and end. Called synchronously from {@code Schedule.poll}. */
-    interface Listener {
+    public interface Listener {
         /** Called when a burst starts while no other is in progress. */
         default void onBusy() {}
 
@@ -62,7 +62,7 @@ final class Schedule {
      *
      * @param roundPause the pause after each round trip, in milliseconds; also the unit of the delays between waves
      */
-    Schedule(long roundPause, Listener listener) {
+    public Schedule(long roundPause, Listener listener) {
         this.listener = listener;
         this.ordinary = new Track(Track.Kind.ORDINARY, roundPause);
         this.portfolios = new Track(Track.Kind.PORTFOLIOS, roundPause);
@@ -76,7 +76,7 @@ final class Schedule {
      * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a wave. Queued
      * calls of one function become a portfolio once they are large enough together.
      */
-    void update(ScheduledCall call) {
+    public void update(ScheduledCall call) {
         trackOf(call).update(call);
         List<ScheduledCall> pieces = ordinary.piecesBeside(call);
         boolean isLatePiece = pieces.contains(call)
@@ -95,7 +95,7 @@ final class Schedule {
      * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy waves, so the
      * parties cannot tell that the cache answered the call.
      */
-    void close(ScheduledCall call) {
+    public void close(ScheduledCall call) {
         trackOf(call).close(call);
     }
 
@@ -103,16 +103,16 @@ final class Schedule {
      * Moves queued RPC calls for "latest" to the new latest block. Waves at the old block would tell the parties when
      * the calls arrived.
      */
-    void moveLatest(BlockInfo latest) {
+    public void moveLatest(BlockInfo latest) {
         ordinary.moveLatest(latest);
         portfolios.moveLatest(latest);
     }
 
-    int size() {
+    public int size() {
         return ordinary.size() + portfolios.size();
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return ordinary.burst().isPresent() || portfolios.burst().isPresent();
     }
 
@@ -120,7 +120,7 @@ final class Schedule {
      * Advances a track, and returns whether to send a wave or wait. A wave that is to be sent counts as in flight until
      * the burst is told its outcome.
      */
-    Step poll(Track.Kind kind, long now) {
+    public Step poll(Track.Kind kind, long now) {
         Step step = advance(kind, now);
         if (step instanceof Step.Send(Burst burst)) {
             burst.depart(now);
@@ -185,11 +185,11 @@ final class Schedule {
         listener.onBurstEnded(ended);
     }
 
-    BackOff backOff() {
+    public BackOff backOff() {
         return backOff;
     }
 
-    void setBackOff(BackOff other) {
+    public void setBackOff(BackOff other) {
         backOff = other;
     }
 }

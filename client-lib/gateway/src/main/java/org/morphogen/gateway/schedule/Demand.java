@@ -1,10 +1,10 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
-import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.schedule.ScheduledCall.RequiredBurst;
 
 /**
  * The waves that a group of RPC calls needs.
@@ -13,9 +13,9 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
  * @param targets the call targets of a demand without code; each may need a place for an account
  * @param followUp the waves that must follow in the same burst, as {@link FollowUp} explains
  */
-record Demand(Shape shape, int waves, int targets, Optional<Demand> followUp) {
+public record Demand(Shape shape, int waves, int targets, Optional<Demand> followUp) {
     /** A small part grows by wide waves if its calls lack more slots than this. */
-    static final int MAX_NARROW_LACK = 16;
+    public static final int MAX_NARROW_LACK = 16;
 
     private static final Demand ONE_SMALL_WAVE = new Demand(Shape.SMALL, 1, 1, Optional.empty());
 

@@ -1,4 +1,4 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.gateway.WaveRuns;
-import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.schedule.ScheduledCall.RequiredBurst;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 

@@ -1,7 +1,7 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 /** Counts the waves of one burst that are on their way. The parties see all that it counts. Not thread-safe. */
-final class Flights {
+public final class Flights {
     /** Bounds the memory, and the work that a party which withholds answers is sent. */
     private static final int MAX_IN_FLIGHT = 4;
 
@@ -11,7 +11,7 @@ final class Flights {
 
     private boolean mayOverlap = true;
 
-    int count() {
+    public int count() {
         return count;
     }
 
@@ -33,7 +33,7 @@ final class Flights {
     }
 
     /** From now on, waves leave one at a time. A refusal then counts once, and no wave is under way during a restart. */
-    void stopOverlap() {
+    public void stopOverlap() {
         mayOverlap = false;
     }
 }

@@ -1,22 +1,19 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.WaveShape;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
  * One burst, whose waves read at one block. It has one part of waves in one shape, and perhaps a second one: the
  * {@link FollowUp}. Not thread-safe.
  */
-final class Burst {
+public final class Burst {
     private static final int MAX_REFUSALS = 3;
     private static final long RETRY_DELAY_MILLIS = 250;
     private static final int MAX_MOVES = 2;
@@ -28,7 +25,6 @@ final class Burst {
     private final BurstPart first;
     private final long roundPause;
     private final Flights flights = new Flights();
-    private final Set<Leaf> lookedUp = new HashSet<>();
     private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
     /**
      * The ways in which waves have failed so far. After any failure, only the waves already planned are sent: extra
@@ -40,6 +36,7 @@ final class Burst {
     private Optional<BurstPart> followUp;
     private BurstPart part;
     private long paddingSince;
+    private int partsBegun;
     private int sent;
     private long due;
     private int idleGaps;
@@ -62,21 +59,12 @@ final class Burst {
     }
 
     /** The result of sending one wave. */
-    enum Outcome {
+    public enum Outcome {
         ANSWERED,
         /** A Merkle proof was invalid although the answers passed their checksums. */
         UNPROVEN,
         WRONG_SEAL,
-        REFUSED;
-
-        static Outcome of(ProvenWave wave) {
-            if (!wave.intact()) {
-                return WRONG_SEAL;
-            }
-            boolean isUnproven =
-                    wave.failures().values().stream().anyMatch(why -> why.reason() == FailureReason.PROOF_INVALID);
-            return isUnproven ? UNPROVEN : ANSWERED;
-        }
+        REFUSED
     }
 
     Burst(BlockInfo block, Demand demand, int maxLength, long roundPause, long now) {
@@ -88,7 +76,7 @@ final class Burst {
         begin(first);
     }
 
-    BlockInfo block() {
+    public BlockInfo block() {
         return block;
     }
 
@@ -97,21 +85,21 @@ final class Burst {
     }
 
     /** Returns the size of the running part's waves. */
-    Shape shape() {
+    public Shape shape() {
         return part.shape();
     }
 
     /** Returns the capacity of the next wave. */
-    WaveShape capacity() {
+    public WaveShape capacity() {
         return part.capacityOf(sent);
     }
 
-    Flights flights() {
+    public Flights flights() {
         return flights;
     }
 
     /** Returns the unfinished RPC calls whose state this burst fetches, oldest first. */
-    SequencedSet<ScheduledCall> calls() {
+    public SequencedSet<ScheduledCall> calls() {
         return calls;
     }
 
@@ -129,7 +117,7 @@ final class Burst {
     }
 
     /** Returns the RPC calls whose state the next wave may fetch, oldest first. */
-    List<ScheduledCall> nextCalls() {
+    public List<ScheduledCall> nextCalls() {
         List<ScheduledCall> ofPart = callsOfPart();
         List<ScheduledCall> postponed = nextPart().isPresent() ? FollowUp.postponed(ofPart) : List.of();
         return ofPart.stream().filter(call -> !postponed.contains(call)).toList();
@@ -145,7 +133,7 @@ final class Burst {
     }
 
     /** Returns whether waves with code follow the running part. It then reads public contracts only. */
-    boolean precedesCode() {
+    public boolean precedesCode() {
         return nextPart().filter(next -> next.shape().hasCode()).isPresent();
     }
 
@@ -165,16 +153,16 @@ final class Burst {
         return Math.max(minGap, shape().gap * roundPause);
     }
 
-    boolean dependsOnRoots() {
+    public boolean dependsOnRoots() {
         return part.dependsOnRoots();
     }
 
-    /** Returns the live set of what the running part has proven in waves that depend on storage roots. It is private. */
-    Set<Leaf> lookedUp() {
-        return lookedUp;
+    /** Counts the parts that have begun. After a move to another block, the first part begins again. */
+    public int partsBegun() {
+        return partsBegun;
     }
 
-    boolean hasWrongSeal() {
+    public boolean hasWrongSeal() {
         return faults.contains(Outcome.WRONG_SEAL);
     }
 
@@ -182,7 +170,7 @@ final class Burst {
      * Whether a wave has used up its retries, which fails the RPC calls waiting for it. The remaining planned waves are
      * still sent, once each, as padding.
      */
-    boolean hasExhaustedRetries() {
+    public boolean hasExhaustedRetries() {
         return faults.contains(Outcome.REFUSED);
     }
 
@@ -269,7 +257,7 @@ final class Burst {
         due = now + gap();
     }
 
-    void recordBranchKeysSent(long now) {
+    public void recordBranchKeysSent(long now) {
         flights.recordBranchKeysSent();
         due = Math.max(due, now + gap());
     }
@@ -278,7 +266,7 @@ final class Burst {
      * Returns whether the wallet must load the storage roots of public contracts before the next wave. The wave's
      * storage proofs are verified against these roots.
      */
-    boolean needsStorageRoots() {
+    public boolean needsStorageRoots() {
         return needsStorageRoots;
     }
 
@@ -288,7 +276,7 @@ final class Burst {
      * @param wasFetched whether the roots had to be downloaded. After a download, a portfolio's next wave is delayed
      *     while RPC calls re-execute with the downloaded state
      */
-    void recordStorageRoots(boolean wasFetched, long now) {
+    public void recordStorageRoots(boolean wasFetched, long now) {
         flights.end();
         needsStorageRoots = false;
         // Small waves do not wait for a run, whose time may be that of a contract that is not public.
@@ -318,7 +306,7 @@ final class Burst {
     private void begin(BurstPart next) {
         part = next;
         sent = 0;
-        lookedUp.clear();
+        partsBegun++;
         needsStorageRoots = next.shape() == Shape.PORTFOLIO || next.dependsOnRoots();
     }
 
@@ -334,7 +322,7 @@ final class Burst {
      * Records the result of a wave and schedules the next. A wave that a party refused is retried even if it held only
      * dummy lookups, so that a retry does not reveal which waves are real.
      */
-    void recordOutcome(Outcome outcome, long now) {
+    public void recordOutcome(Outcome outcome, long now) {
         flights.end();
         idleGaps = 0;
         if (outcome == Outcome.REFUSED && !hasExhaustedRetries()) {
@@ -354,7 +342,7 @@ final class Burst {
         due = now + gap();
     }
 
-    boolean mayMoveTo(BlockInfo other) {
+    public boolean mayMoveTo(BlockInfo other) {
         return !other.equals(block) && moves < MAX_MOVES;
     }
 
@@ -362,7 +350,7 @@ final class Burst {
      * Restarts this burst at block {@code other}, because the parties no longer serve the original block. The planned
      * number of waves stays the same. The wave that was refused must be the only one in flight.
      */
-    void moveTo(BlockInfo other, long now) {
+    public void moveTo(BlockInfo other, long now) {
         flights.end();
         moves++;
         block = other;

@@ -1,40 +1,40 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import org.morphogen.snapshot.BlockInfo;
 
-/** What the scheduler knows about one RPC call. Guarded by the lock of the {@link WaveStream}. */
-final class ScheduledCall {
-    final boolean followsLatest;
-    final CallSize size;
+/** What the scheduler knows about one RPC call. Guarded by the lock of the wave stream. */
+public final class ScheduledCall {
+    public final boolean followsLatest;
+    public final CallSize size;
     final long openedAt;
     /** Whether the RPC call was the user's first to one of its functions. */
     final boolean isNew;
 
-    BlockInfo block;
-    RequiredBurst requiredBurst;
+    public BlockInfo block;
+    public RequiredBurst requiredBurst;
     /**
      * Whether this RPC call reads many contracts or slots, alone or together with other queued calls, as in a scan of
      * token balances. Such "portfolios" are queued separately.
      */
-    boolean isInPortfolio;
+    public boolean isInPortfolio;
 
     boolean isOpen = true;
-    boolean isWaiting;
+    public boolean isWaiting;
     boolean needsCode;
     /** How many accounts and slots the RPC call still needs from public contracts. */
     int listedNeeds;
     /** How many slots the cache lacks among the call's last needs and guesses, also while the call runs. */
-    int lack;
+    public int lack;
     /** The time at which the RPC call began to need waves, in milliseconds. */
-    long since;
+    public long since;
     /** Whether the RPC call runs in the EVM, and the wallet does not remember which state the same request read. */
-    boolean isFirstRun;
+    public boolean isFirstRun;
     /** How many rounds the RPC call has begun. In a round, it waits for the state that one execution found missing. */
     int rounds;
     /** How many accounts, slots and bytecodes the RPC call lacked when it last began to wait. */
     int roundSize;
     /** How many bursts the RPC call has asked for new state. */
-    int bursts;
+    public int bursts;
 
     private int countedRound = -1;
 
@@ -42,7 +42,7 @@ final class ScheduledCall {
      * The burst that an RPC call must trigger even if the cache can answer the call. The burst hides cache hits from
      * the parties.
      */
-    enum RequiredBurst {
+    public enum RequiredBurst {
         NONE,
         /**
          * Waves without bytecode lookups. Required for the user's first call to each function of a preloaded contract.
@@ -55,7 +55,7 @@ final class ScheduledCall {
         WITH_CODE
     }
 
-    ScheduledCall(BlockInfo block, boolean followsLatest, RequiredBurst requiredBurst, CallSize size, long now) {
+    public ScheduledCall(BlockInfo block, boolean followsLatest, RequiredBurst requiredBurst, CallSize size, long now) {
         this.block = block;
         this.followsLatest = followsLatest;
         this.requiredBurst = requiredBurst;
@@ -66,7 +66,7 @@ final class ScheduledCall {
         this.isNew = requiredBurst != RequiredBurst.NONE;
     }
 
-    void beginRound(int missing) {
+    public void beginRound(int missing) {
         rounds++;
         roundSize = missing;
     }
@@ -82,7 +82,7 @@ final class ScheduledCall {
      * Records whether the RPC call is waiting for a wave, whether it needs bytecode, and how many items of state it
      * needs from public contracts.
      */
-    void setWaiting(boolean forLookup, boolean forCode, int forListed, long now) {
+    public void setWaiting(boolean forLookup, boolean forCode, int forListed, long now) {
         if (!wantsBurst()) {
             since = now;
         }
@@ -96,7 +96,7 @@ final class ScheduledCall {
     }
 
     /** Returns whether the RPC call is executing in the EVM, and so may soon need more state. */
-    boolean isExecuting() {
+    public boolean isExecuting() {
         return isOpen && !isWaiting;
     }
 }

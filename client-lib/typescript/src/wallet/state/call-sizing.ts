@@ -1,35 +1,13 @@
+// Reduces a request's calldata to the counts that the schedule may know.
+import { type CallSize, MAX_SMALL } from '../schedule/call-size.js';
 import { addressesIn, selectorOf, type Target } from './call-data.js';
 
-/** Requests with up to this many targets in all are served in small waves. */
-export const MAX_SMALL = 8;
-/** Requests with more targets than this, such as a scan of token balances, are a portfolio and have their own queue. */
-export const MAX_ORDINARY = 64;
 /** Up to this many addresses in a call's data are taken for holders and payees, and not for targets. */
 const MAX_ADDRESS_ARGUMENTS = 3;
 /** A call with more data is taken for a large one, unless public contracts account for its length. */
 const MAX_SMALL_DATA_BYTES = 1024;
 /** `decimals`, `symbol` and `name`. A public contract's warm-up has read all that they need. */
 const WARMED_UP = ['313ce567', '95d89b41', '06fdde03'];
-
-/**
- * The size of an RPC request, estimated from its parameters without executing it. Sizes add up: the pieces into which a
- * library cuts a Multicall3 are together as large as the whole.
- */
-export interface CallSize {
-  /** The function that the request calls, by which the pieces of one request are recognised. */
-  readonly selector: string;
-  /** The contracts, slots and codes that the request is expected to read. 0 for a balance or a nonce. */
-  readonly targets: number;
-  /** How many of the targets are public contracts that the request reaches without code that needs a lookup. */
-  readonly listed: number;
-  /** Further calls to public contracts, which need no lookup where the warm-up's leaves are known. */
-  readonly warmedUp: number;
-}
-
-/** Returns the size at a block for which the warm-up's leaves are not known. */
-export function withoutWarmUp({ selector, targets, listed, warmedUp }: CallSize): CallSize {
-  return { selector, targets: targets + warmedUp, listed: listed + warmedUp, warmedUp: 0 };
-}
 
 /**
  * Returns the size of a request that runs in the EVM. Each subcall of a Multicall3 counts like a request of its own.

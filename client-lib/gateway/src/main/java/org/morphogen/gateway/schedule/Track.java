@@ -1,4 +1,4 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.morphogen.gateway.state.Schedule.Step;
-import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.schedule.Schedule.Step;
+import org.morphogen.gateway.schedule.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A queue of RPC calls, served by one burst at a time. Times are in milliseconds. Not thread-safe. */
-final class Track {
+public final class Track {
     /** Delay before the first wave, in milliseconds, so that RPC calls which arrive close together are batched. */
     private static final long BATCH_WINDOW_MILLIS = 20;
 
@@ -29,7 +29,7 @@ final class Track {
      * The two queues of RPC calls. Portfolios (bulk reads, such as scans of token balances) have a separate queue, so
      * they never block ordinary calls.
      */
-    enum Kind {
+    public enum Kind {
         ORDINARY(64, 2, 16),
         /**
          * The track for portfolios. It allows fewer waves per burst than the ordinary track, because large waves are

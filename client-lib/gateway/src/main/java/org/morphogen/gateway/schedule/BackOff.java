@@ -1,4 +1,4 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 /**
  * Exponential back-off after an answer fails its checksum. Pausing waves limits how often a malicious party can corrupt
@@ -6,8 +6,8 @@ package org.morphogen.gateway.state;
  *
  * @param millis duration of the most recent back-off; 0 if there was none
  */
-record BackOff(long millis, long until) {
-    static final BackOff NONE = new BackOff(0, Long.MIN_VALUE / 2);
+public record BackOff(long millis, long until) {
+    public static final BackOff NONE = new BackOff(0, Long.MIN_VALUE / 2);
 
     private static final long INITIAL_MILLIS = 1000;
     private static final long MAX_MILLIS = 3_600_000;
@@ -28,7 +28,7 @@ record BackOff(long millis, long until) {
      * current time on the source clock, and {@code otherNow} on the target clock. The remaining time is capped at the
      * back-off's duration, in case a clock was set back.
      */
-    BackOff toClock(long ownNow, long otherNow) {
+    public BackOff toClock(long ownNow, long otherNow) {
         if (millis <= 0) {
             return NONE;
         }

@@ -1,4 +1,4 @@
-package org.morphogen.gateway.state;
+package org.morphogen.gateway.schedule;
 
 import java.util.Collection;
 import java.util.List;
