@@ -4,6 +4,7 @@ import { hexToBytes } from '@ethereumjs/util';
 import { test } from 'node:test';
 import type { Hex } from '../src/hex.js';
 import { BlobPrices } from '../src/wallet/blocks/blob-prices.js';
+import { BlockMemory } from '../src/wallet/blocks/block-memory.js';
 import { BlockReceipts } from '../src/wallet/blocks/block-receipts.js';
 import { ChainBlocks } from '../src/wallet/blocks/chain-blocks.js';
 import { Fees } from '../src/wallet/blocks/fees.js';
@@ -60,7 +61,7 @@ async function feesOf(recording: Json, blocks: Hex[], prices: BlobPrices, upstre
   };
   const store = new ChainBlocks(
     chain,
-    new PartyBlocks(parties, chain, prices, undefined, 256, SYSTEM_CLOCK),
+    new PartyBlocks(parties, chain, prices, undefined, 256, new BlockMemory(1 << 30, () => []), SYSTEM_CLOCK),
     undefined,
   );
   const fees = new Fees(chain, store, prices, upstream);
@@ -75,7 +76,7 @@ async function feesOf(recording: Json, blocks: Hex[], prices: BlobPrices, upstre
 
 const answersOf = (block: BlockReceipts) => ({
   block: block.block.json(true),
-  receipts: block.block.transactions.map((_, i) => block.receipt(i)),
+  receipts: block.block.transactions.all().map((_, i) => block.receipt(i)),
 });
 
 for (const [fork, { blocks, blobSchedule }] of Object.entries<any>(VECTORS.fromParties)) {

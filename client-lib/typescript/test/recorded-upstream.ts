@@ -26,6 +26,6 @@ export class RecordedUpstream {
       return { block: block.json(true) };
     }
     const receipts = await this.upstream.receipts(block);
-    return { block: block.json(true), receipts: block.transactions.map((_, index) => receipts.receipt(index)) };
+    return { block: block.json(true), receipts: await receipts.receipts() };
   }
 }

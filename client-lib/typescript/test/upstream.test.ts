@@ -155,7 +155,13 @@ function longChain(named: string, { maxBlocks = Infinity, cutsAt = Infinity, dat
     }
     return logs.slice(0, cutsAt);
   };
-  const limits = { searchBlocks: 256, historyBlocks: 8192, nullReceipts: false, publicLogs: logContractsOf([named]) };
+  const limits = {
+    searchBlocks: 256,
+    historyBlocks: 8192,
+    blockMemory: 160,
+    nullReceipts: false,
+    publicLogs: logContractsOf([named]),
+  };
   const chain = new HeaderChain(undefined, { hashOf: async () => undefined });
   const logs = new PublicLogs(new Upstream({ request }, 1), chain, limits);
   const count = async (first: number, last: number): Promise<number> =>

@@ -32,7 +32,7 @@ test('the event loop runs after every few senders, and each is recovered once', 
   };
   setImmediate(watch);
 
-  await Promise.all([block.recoverSenders(), block.recoverSenders()]);
+  await Promise.all([block.transactions.recoverSenders(), block.transactions.recoverSenders()]);
   block.json(true);
 
   assert.deepEqual(atEachTurn, [8, 16, 24]);

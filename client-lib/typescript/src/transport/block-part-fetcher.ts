@@ -19,6 +19,9 @@ import type { Party } from './party.js';
 const SERVICE = 'morphogen.v1.ClusterViewService';
 const DEADLINE_MILLIS = 3_000;
 const BLOCK_DEADLINE_MILLIS = 10_000;
+/** A block with much gas gets longer: enough for nothing but logs, at 0.5 MB/s. */
+const GAS_PER_MILLI = 4000;
+const MAX_BLOCK_DEADLINE_MILLIS = 60_000;
 const MAX_HEADERS = 100;
 const BLOCKS_AT_ONCE = 4;
 /** Twice what a block of 200 million gas can list. */
@@ -184,7 +187,9 @@ async function askForBlock(source: Source, { number, hash, fields }: BlockHeader
   const name = { blockNumber: BigInt(number), blockHash: hexToBytes(hash.slice(2)) };
   const request = toBinary(GetBlockRequestSchema, create(GetBlockRequestSchema, name));
   const maxBytes = EMPTY_BLOCK_BYTES + Math.min(Number(fields.gasUsed) / MIN_GAS_PER_BYTE, MAX_BLOCK_BYTES);
-  return unpacked(await joined(source, 'GetBlock', request, BLOCK_DEADLINE_MILLIS, maxBytes), maxBytes);
+  const forGas = Math.min(Math.floor(Number(fields.gasUsed) / GAS_PER_MILLI), MAX_BLOCK_DEADLINE_MILLIS);
+  const millis = Math.max(BLOCK_DEADLINE_MILLIS, forGas);
+  return unpacked(await joined(source, 'GetBlock', request, millis, maxBytes), maxBytes);
 }
 
 /** Returns the data of a stream's parts. */

@@ -60,6 +60,8 @@ export interface WalletSettings<
   readonly searchBlocks?: number | undefined;
   /** How many blocks back from the head the wallet follows parent hashes to verify an old block. Default: 8192. */
   readonly historyBlocks?: number | undefined;
+  /** The memory for cached blocks and receipts, in MiB. Default: 160. */
+  readonly blockMemory?: number | undefined;
   /**
    * Whether to return null instead of an error when a transaction is not found. A null can mislead, because the
    * transaction may be older than the searched blocks. Default: false.
@@ -106,7 +108,7 @@ export interface WalletSettings<
 }
 
 export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): void {
-  const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
+  const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1, blockMemory = 1 } = settings;
   requireNoFlagNames(settings);
   requireValidCover(settings);
   requireValidRemembering(settings);
@@ -134,7 +136,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
       'parties: use https://. Anyone reading both connections in plain text learns what is looked up.',
     );
   }
-  for (const [name, value] of Object.entries({ chainId, searchBlocks, historyBlocks })) {
+  for (const [name, value] of Object.entries({ chainId, searchBlocks, historyBlocks, blockMemory })) {
     if (!Number.isSafeInteger(value) || value < 1) {
       throw new MorphogenError('REQUEST_INVALID', `${name}: must be a whole number above 0.`);
     }

@@ -2,6 +2,7 @@ import type { MorphogenError } from '../failure.js';
 import type { Notes } from '../read/corruption.js';
 import { PAUSE_MILLIS } from '../read/pause.js';
 import type { Headers, Requests } from '../view/headers.js';
+import { DEFAULT_BLOCK_MEBIBYTES } from './blocks/block-memory.js';
 import { HeaderChain } from './blocks/header-chain.js';
 import { Upstream } from './blocks/upstream.js';
 import type { Clock } from './clock.js';
@@ -102,7 +103,12 @@ export class WalletNode {
     const { value: chainId, configured } = peers.chainId;
     const { remember = true, roundPause = PAUSE_MILLIS, coverSeconds } = settings;
     const isCovered = coverSeconds !== undefined;
-    const { searchBlocks = 256, historyBlocks = 8192, nullReceipts = false } = settings;
+    const {
+      searchBlocks = 256,
+      historyBlocks = 8192,
+      blockMemory = DEFAULT_BLOCK_MEBIBYTES,
+      nullReceipts = false,
+    } = settings;
     const { parties, notes, fallback } = peers;
     const upstream = (this.upstream =
       peers.upstream && new Upstream(peers.upstream, chainId, clock, settings.timeoutMillis));
@@ -131,7 +137,13 @@ export class WalletNode {
       () => head.last,
       (account, block) => this.state.cachedNonce(account, block),
     );
-    const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
+    const limits = {
+      searchBlocks,
+      historyBlocks,
+      blockMemory,
+      nullReceipts,
+      publicLogs: logContractsOf(settings.publicLogs),
+    };
     this.history = new History(names, sent, limits, chainId, usage, clock);
     // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. If only the
     // timer started these fetches, a request could fetch a block before the timer did. The parties would then learn

@@ -6,10 +6,9 @@ import { type BlockHeader, HEADER_FIELDS, readHeader } from '../../src/view/bloc
 import { hashOfBytes } from '../../src/wallet/blocks/rlp-shape.js';
 import { quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { changeListKey } from '../../src/wallet/state/change-list.js';
-import { vectors } from '../vectors.js';
+import { bodyOf } from './body.js';
 
 export const GENESIS_MILLIS = Date.parse('2026-06-01T00:00:00Z');
-const BODY = vectors('wallet/story-body.json');
 
 export interface StoryBlock {
   readonly label: string;
@@ -38,8 +37,8 @@ export function written(block: StoryBlock, address: string, part: (writes: any) 
 
 /** Returns a block with its receipts as a party sends it. */
 export function asSent({ header, plan }: StoryBlock): Uint8Array {
-  const transactions = plan.body ? [RLP.decode(BODY.rawTransaction)] : [];
-  return RLP.encode([[RLP.decode(header.rlp), transactions, [], []], plan.body ? [BODY.rawReceipt] : []]);
+  const { rawTransactions, rawReceipts } = bodyOf(plan);
+  return RLP.encode([[RLP.decode(header.rlp), rawTransactions.map((raw) => RLP.decode(raw)), [], []], rawReceipts]);
 }
 
 function byKey(entries: [Hex, ...any[]][]) {
@@ -96,10 +95,10 @@ export class StoryChain {
     if (block === undefined || block.plan.offChain) {
       return null;
     }
-    const part = (of: string) => (block.plan.body ? BODY[of] : []);
+    const { transactions, receipts } = bodyOf(block.plan);
     return method === 'eth_getBlockReceipts'
-      ? part('receipts')
-      : { ...block.header.fields, hash: block.header.hash, transactions: part('transactions'), withdrawals: [] };
+      ? receipts
+      : { ...block.header.fields, hash: block.header.hash, transactions, withdrawals: [] };
   }
 
   private add(label: string, parent: StoryBlock | undefined, plan: any): StoryBlock {
@@ -109,8 +108,7 @@ export class StoryChain {
       parentHash: parent?.header.hash ?? new Uint8Array(32),
       sha3Uncles: KECCAK256_RLP_ARRAY_S,
       stateRoot: hashOfBytes(Buffer.from(plan.stateRootOf ?? label)),
-      transactionsRoot: plan.body ? BODY.transactionsRoot : KECCAK256_RLP_S,
-      receiptsRoot: plan.body ? BODY.receiptsRoot : KECCAK256_RLP_S,
+      ...bodyOf(plan).header,
       withdrawalsRoot: KECCAK256_RLP_S,
       number,
       gasLimit: 30_000_000,

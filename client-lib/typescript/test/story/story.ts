@@ -46,6 +46,7 @@ export class Story {
   /** How far the wall clock has moved without the monotonic one. */
   private wallOffset = 0;
   private addresses = 0;
+  private filter = '';
   private client = new AbortController();
   private isInWave = false;
   private wallet: WalletNode;
@@ -190,7 +191,7 @@ export class Story {
       case 'wait':
         return this.pass(value);
       case 'sleep':
-        Array.from({ length: value }).forEach(() => this.chain.mine({}));
+        Array.from({ length: value }).forEach(() => this.chain.mine(step));
         this.wallOffset += step.stopsClock ? 12_000 * value : 0;
         return this.pass(step.stopsClock ? 0 : 12 * value);
       case 'clock':
@@ -312,6 +313,9 @@ export class Story {
     if (step.other) {
       this.seenByOther.push(JSON.stringify({ result, code, message }));
     }
+    if (method === 'eth_newFilter') {
+      this.filter = result;
+    }
     if ('after' in step) {
       assert.equal(this.parties.waves.length, step.after, what);
     }
@@ -371,6 +375,8 @@ export class Story {
         return `0x${rest === 'next' ? (++this.addresses).toString(16).padStart(40, '0') : rest.repeat(20)}`;
       case '#':
         return this.chain.byLabel.get(rest)!.header.hash;
+      case '!':
+        return this.filter;
       case '%':
         return word(BigInt(rest));
       default:

@@ -1,13 +1,11 @@
 import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
 import type { BlockHeader } from '../../view/block-header.js';
+import { type BlockMemory, bytesOf, type Evictable } from './block-memory.js';
 import { ALIGNED, around } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
 import type { VerifiedBlock } from './verified-block.js';
 
-/** Estimates memory use: a mainnet block with its receipts takes about gasUsed / GAS_PER_BYTE bytes. */
-const GAS_PER_BYTE = 64;
-const MAX_OLD_BYTES = 320 << 20;
 /** Maximum number of cached blocks per range of 64 block numbers, with room for reorged blocks. */
 const MAX_IN_RANGE = 2 * ALIGNED;
 
@@ -17,8 +15,8 @@ interface Entry {
 }
 
 /**
- * Caches blocks from the upstream, in aligned ranges of 64. The cache evicts only whole ranges, because a partial
- * refetch would show the upstream which blocks the user wants. The cache never evicts recent ranges, because a refetch
+ * Caches blocks from the upstream, in aligned ranges of 64. The cache drops only whole ranges, because a partial
+ * refetch would show the upstream which blocks the user wants. The cache never drops recent ranges, because a refetch
  * for the user's receipt would show the upstream when the user's transaction was mined.
  */
 export class BlockCache {
@@ -32,6 +30,7 @@ export class BlockCache {
    */
   constructor(
     searchBlocks: number,
+    private readonly memory: BlockMemory,
     private readonly isRecent: (number: number) => boolean,
   ) {
     this.maxOldRanges = Math.ceil(searchBlocks / ALIGNED) + 2;
@@ -47,19 +46,24 @@ export class BlockCache {
     const range = this.ranges.get(growing) ?? new Recent<Hex, Entry>(MAX_IN_RANGE);
     range.set(hash, entry);
     this.ranges.set(growing, range);
-    const old = [...this.ranges].filter(([first]) => !this.isRecent(first));
-    let bytes = old.reduce((sum, [, one]) => sum + bytesOf(one), 0);
-    let count = old.length;
-    for (const [first, one] of old) {
-      if (first !== growing && (count > this.maxOldRanges || bytes > MAX_OLD_BYTES)) {
-        bytes -= bytesOf(one);
-        count--;
+    const all = [...this.ranges.keys()];
+    const old = new Set(all.filter((first) => !this.isRecent(first)));
+    this.memory.fit(this.blocksOf(all.filter((first) => !old.has(first))));
+    for (const first of old) {
+      const isFull = bytesOf(this.blocksOf(old)) > this.memory.maxBytes;
+      if (first !== growing && (isFull || old.size > this.maxOldRanges)) {
+        if (isFull) {
+          // A request that still waits for the rest of this range would keep its blocks alive.
+          this.memory.fit(this.blocksOf([first]), this.memory.maxRangeBytes);
+        }
+        old.delete(first);
         this.ranges.delete(first);
       }
     }
+    this.memory.fit(this.blocksOf(old));
   }
-}
 
-function bytesOf(range: Recent<Hex, Entry>): number {
-  return [...range].reduce((sum, [, { block }]) => sum + Number(block.header.fields.gasUsed) / GAS_PER_BYTE, 0);
+  private blocksOf(ranges: Iterable<number>): Evictable[] {
+    return [...ranges].flatMap((first) => [...this.ranges.get(first)!].map(([, one]) => one.receipts ?? one.block));
+  }
 }

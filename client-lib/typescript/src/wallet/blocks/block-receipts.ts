@@ -1,11 +1,15 @@
 import { bytesToBigInt } from '@ethereumjs/util';
+import type { Hex } from '../../hex.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { isAbsent, quantity } from '../rpc/parameters.js';
 import { GAS_PER_BLOB } from '../evm/next-fees.js';
+import { AnswerSize } from './answer-size.js';
 import type { BlobPrices } from './blob-prices.js';
-import { rlpItems } from './rlp-items.js';
+import type { Evictable, OwnTransaction } from './block-memory.js';
+import { PackedList } from './packed-list.js';
+import { type RlpItem, rlpItems } from './rlp-items.js';
 import { type Json, ListOf, Scalar, Struct } from './rlp-shape.js';
-import { Transaction } from './transaction.js';
+import { BLOB_TYPE, Transaction } from './transaction.js';
 import { VerifiedBlock } from './verified-block.js';
 
 const LOG = Struct.of('address topics data', {
@@ -13,6 +17,7 @@ const LOG = Struct.of('address topics data', {
   topics: new ListOf(Scalar.BYTES),
   data: Scalar.BYTES,
 });
+const LOG_WITHOUT_DATA = LOG.first(2);
 const RECEIPT = Struct.of('status cumulativeGasUsed logsBloom logs', {
   logsBloom: Scalar.BYTES,
   logs: new ListOf(LOG),
@@ -22,19 +27,22 @@ const RECEIPT = Struct.of('status cumulativeGasUsed logsBloom logs', {
  * A block and its receipts, verified against the header's receiptsRoot. Receipt fields that the root does not cover,
  * such as gasUsed and logIndex, are computed locally.
  */
-export class BlockReceipts {
-  private readonly firstLogs = [0];
-  private readonly gasBefore = [0n];
+export class BlockReceipts implements Evictable {
+  private readonly packed: PackedList;
+  private readonly firstLogs: Uint32Array;
+  private readonly gasBefore: BigUint64Array;
 
   private constructor(
     readonly block: VerifiedBlock,
-    private readonly receipts: readonly Uint8Array[],
+    receipts: readonly Uint8Array[],
     private readonly blobPrice: bigint | undefined,
   ) {
+    this.packed = new PackedList(receipts, block.header.number);
+    this.firstLogs = new Uint32Array(receipts.length + 1);
+    this.gasBefore = new BigUint64Array(receipts.length + 1);
     for (const [i, receipt] of receipts.entries()) {
-      const [, gas, , logs] = rlpItems(rlpItems(receipt)[0].content);
-      this.gasBefore.push(bytesToBigInt(gas.content));
-      this.firstLogs.push(this.firstLogs[i] + rlpItems(logs.content, Infinity).length);
+      this.gasBefore[i + 1] = bytesToBigInt(fieldsOf(receipt)[1].content);
+      this.firstLogs[i + 1] = this.firstLogs[i] + logsOf(receipt).length;
     }
   }
 
@@ -48,7 +56,7 @@ export class BlockReceipts {
     // Collects blobGasPrice from the receipts of blob transactions. Skips all other receipts, where some execution
     // clients report a blobGasPrice of 0.
     const stated = sent
-      .filter((one, i) => block.transactions[i].hasBlobs && !isAbsent(one.blobGasPrice))
+      .filter((one, i) => block.types[i] === BLOB_TYPE && !isAbsent(one.blobGasPrice))
       .map((one) => one.blobGasPrice);
     return new BlockReceipts(block, receipts, blobPrices.of(block.header, stated));
   }
@@ -58,13 +66,47 @@ export class BlockReceipts {
     const [sentBlock, sentReceipts] = rlpItems(rlpItems(rlp)[0].content);
     const block = VerifiedBlock.ofRlp(header, sentBlock.content);
     const listed = rlpItems(sentReceipts.content);
-    const receipts = block.transactions.map((_, i) => Transaction.untyped(listed[i].content));
+    const receipts = Array.from(block.types, (_, i) => Transaction.untyped(listed[i].content));
     requireRoot(block, receipts);
     return new BlockReceipts(block, receipts, blobPrices.of(header, []));
   }
 
   get header(): BlockHeader {
     return this.block.header;
+  }
+
+  get rawBytes(): number {
+    return this.block.size + this.packed.rawBytes;
+  }
+
+  get bytes(): number {
+    return this.block.bytes + this.packed.bytes + this.firstLogs.byteLength + this.gasBefore.byteLength;
+  }
+
+  get evictableBytes(): number {
+    return this.block.evictableBytes + this.packed.bytes;
+  }
+
+  get isWhole(): boolean {
+    return this.packed.isWhole && this.block.transactions.isWhole;
+  }
+
+  /** Throws after an eviction, whatever that has spared. */
+  requireWhole(): void {
+    this.packed.requireWhole();
+    this.block.transactions.requireWhole();
+  }
+
+  hasReceipt(index: number): boolean {
+    return this.packed.has(index);
+  }
+
+  evict(own: readonly OwnTransaction[]): void {
+    if (this.packed.isWhole) {
+      this.packed.evict(this.block.transactions.candidatesFor(own));
+    } else {
+      this.block.evict(own);
+    }
   }
 
   /** Returns the gas used by the transaction at this index of the block. */
@@ -74,11 +116,40 @@ export class BlockReceipts {
 
   /** Returns a transaction's receipt in the format of eth_getTransactionReceipt. */
   receipt(index: number): Json {
+    return this.decoded(index, this.block.transactions.at(index), this.packed.at(index));
+  }
+
+  /** Answers eth_getBlockReceipts. */
+  async receipts(): Promise<Json[]> {
+    this.requireWhole();
+    new AnswerSize().add(this.firstLogs.at(-1)!, this.packed.rawBytes);
+    await this.block.transactions.recoverSenders();
+    const transactions = this.block.transactions.all();
+    return Array.from(this.packed.entries(), ([index, rlp]) => this.decoded(index, transactions[index], rlp));
+  }
+
+  /** Returns the logs whose address and topics match, in their order. The data of the others is never decoded. */
+  logs(matches: (log: Json) => boolean, size: AnswerSize): Json[] {
+    this.requireWhole();
+    const found: Json[] = [];
+    for (const [index, receipt] of this.packed.entries()) {
+      for (const [position, { encoded }] of logsOf(receipt).entries()) {
+        if (matches(LOG_WITHOUT_DATA.decode(encoded))) {
+          size.add(1, encoded.length);
+          found.push(this.withPosition(LOG.decode(encoded), index, this.block.transactions.hashAt(index), position));
+        }
+      }
+    }
+    return found;
+  }
+
+  private decoded(index: number, signed: Transaction, rlp: Uint8Array): Json {
     const { blockHash, blockNumber, transactionIndex, from, to, type, hash, gasPrice, blobVersionedHashes } =
-      this.block.transaction(index);
-    const receipt = this.decoded(index);
+      this.block.transaction(index, signed);
+    const receipt = RECEIPT.decode(rlp);
     return {
       ...receipt,
+      logs: (receipt.logs as Json[]).map((log, position) => this.withPosition(log, index, hash, position)),
       blockHash,
       blockNumber,
       transactionIndex,
@@ -88,33 +159,25 @@ export class BlockReceipts {
       transactionHash: hash,
       effectiveGasPrice: gasPrice,
       gasUsed: quantity(this.gasUsed(index)),
-      contractAddress: to === null ? this.block.transactions[index].contractAddress : null,
+      contractAddress: to === null ? signed.contractAddress : null,
       ...(blobVersionedHashes && { blobGasUsed: quantity(BigInt(blobVersionedHashes.length) * GAS_PER_BLOB) }),
       ...(blobVersionedHashes && this.blobPrice !== undefined && { blobGasPrice: quantity(this.blobPrice) }),
     };
   }
 
-  /** Returns all logs of the block, in their order. */
-  logs(): Json[] {
-    return this.receipts.flatMap((_, index) => this.decoded(index).logs as Json[]);
-  }
-
-  private decoded(index: number): Json {
-    const receipt = RECEIPT.decode(this.receipts[index]);
-    const logs = (receipt.logs as Json[]).map((log, i) => ({
-      ...this.block.withBlockPosition(log, index),
-      transactionHash: this.block.transactions[index].hash,
-      logIndex: quantity(this.firstLogs[index] + i),
-      removed: false,
-    }));
-    return { ...receipt, logs };
+  private withPosition(log: Json, index: number, transactionHash: Hex, position: number): Json {
+    const logIndex = quantity(this.firstLogs[index] + position);
+    return { ...this.block.withBlockPosition(log, index), transactionHash, logIndex, removed: false };
   }
 }
+
+const fieldsOf = (receipt: Uint8Array): RlpItem[] => rlpItems(rlpItems(receipt)[0].content);
+const logsOf = (receipt: Uint8Array): RlpItem[] => rlpItems(fieldsOf(receipt)[3].content, Infinity);
 
 function requireRoot(block: VerifiedBlock, receipts: readonly Uint8Array[]): void {
   VerifiedBlock.requireRoot(
     block.header,
     'receipts',
-    receipts.map((rlp, i) => block.transactions[i].typed(rlp)),
+    receipts.map((rlp, i) => Transaction.typed(block.types[i], rlp)),
   );
 }

@@ -9,6 +9,8 @@ import { BlockFetcher, isPermanent } from './block-fetcher.js';
 import { ALIGNED, around, forAll, only, type Range } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
 import { BlockCache } from './block-cache.js';
+import type { BlockMemory } from './block-memory.js';
+import type { HashList } from './hash-list.js';
 import type { Upstream } from './upstream.js';
 import { isCausedBy } from './upstream-failure.js';
 
@@ -20,7 +22,7 @@ const SINGLY_FETCHED_BLOCKS = 4;
 
 interface Index {
   readonly block: Block;
-  readonly transactions: readonly Hex[];
+  readonly transactions: HashList;
 }
 
 /** The result of fetching one block: either a value or a permanent failure, such as pruned history. */
@@ -48,8 +50,9 @@ export class BlockStore {
     private readonly chain: HeaderChain,
     private readonly upstream: Upstream,
     searchBlocks: number,
+    memory: BlockMemory,
   ) {
-    this.cache = new BlockCache(searchBlocks, (number) => upstream.isRecent(number));
+    this.cache = new BlockCache(searchBlocks, memory, (number) => upstream.isRecent(number));
     this.bodies = new BlockFetcher(
       upstream,
       false,
@@ -62,7 +65,9 @@ export class BlockStore {
       (header) => this.cache.find(header)?.receipts,
       (header) => this.fetchReceipts(header),
     );
-    this.indexes = new Recent(2 * searchBlocks + 5 * ALIGNED);
+    // The minimum weight bounds their number.
+    const minBytes = Math.ceil(memory.maxRangeBytes / (2 * searchBlocks + 5 * ALIGNED));
+    this.indexes = new Recent(memory.maxRangeBytes, ({ transactions }) => Math.max(minBytes, transactions.bytes));
   }
 
   /** Returns a block with its receipts if both are cached. */
@@ -147,8 +152,8 @@ export class BlockStore {
 
   private async fetchBody(header: BlockHeader): Promise<VerifiedBlock> {
     const block = await this.upstream.block(header);
-    this.cache.add({ block });
     this.indexes.set(header.hash, indexOf(block));
+    this.cache.add({ block });
     return block;
   }
 
@@ -217,9 +222,9 @@ async function outcomeOf<T>(header: BlockHeader, fetcher: BlockFetcher<T>): Prom
 }
 
 function indexOf({ header: { number, hash, stateRoot }, transactions }: VerifiedBlock): Index {
-  return { block: { number, hash, stateRoot }, transactions: transactions.map((one) => one.hash) };
+  return { block: { number, hash, stateRoot }, transactions: transactions.publicHashes };
 }
 
 function blocksWith(transaction: Hex, candidates: readonly Index[]): Block[] {
-  return candidates.filter(({ transactions }) => transactions.includes(transaction)).map(({ block }) => block);
+  return candidates.filter(({ transactions }) => transactions.indexOf(transaction) >= 0).map(({ block }) => block);
 }

@@ -10,6 +10,14 @@ import type { PartyBlocks } from './party-blocks.js';
 import { MAX_PARTY_BLOCKS, MAX_SUFFIX } from './party-history.js';
 import type { VerifiedBlock } from './verified-block.js';
 
+/** A block that is searched for the user's transaction. The upstream is asked for old receipts only after a match. */
+interface SearchedBlock {
+  readonly block: VerifiedBlock;
+  readonly receipts: () => Promise<BlockReceipts>;
+}
+
+const asSearched = (found: BlockReceipts): SearchedBlock => ({ block: found.block, receipts: async () => found });
+
 /**
  * Routes block fetches: recent blocks come from the parties, older ones from the upstream. If neither party offers
  * blocks, the upstream supplies every block. Routing depends only on block numbers, not on what the user looks for in
@@ -106,33 +114,24 @@ export class ChainBlocks {
    * transaction hash fetches this whole range, so the parties cannot tell which block matched.
    */
   suffix(latest: Block): Promise<BlockReceipts[]> {
-    return this.parties.get(latest, { first: this.firstOfSuffix(latest), last: latest.number });
+    return this.parties.get(latest, { first: this.firstOfSuffix(latest), last: latest.number }, 'hash');
   }
 
   /**
    * Returns the blocks in which to search for a transaction that the user sent. The upstream supplies the blocks only
    * if the parties cannot. `wanted` must lie within one aligned 64-block range, the unit in which blocks are fetched.
    */
-  async blocksSinceSent(latest: Block, wanted: Range): Promise<VerifiedBlock[]> {
+  async blocksSinceSent(latest: Block, wanted: Range): Promise<SearchedBlock[]> {
     if (await this.tryFetchOlderHeaders(latest, wanted.first)) {
-      return (await this.parties.getOlder(latest, wanted)).map(({ block }) => block);
+      return (await this.parties.getOlder(latest, wanted)).map(asSearched);
     }
-    return this.isFromParties(latest, wanted.first)
-      ? (await this.parties.get(latest, wanted)).map(({ block }) => block)
-      : this.store().blocksToSearch(latest, wanted);
-  }
-
-  /**
-   * Returns the receipts of block `number`, after a search of the range `searched` found the user's transaction in that
-   * block. Uses the same source as the search: the parties or the upstream.
-   */
-  async receiptsSinceSent(latest: Block, searched: Range, number: number): Promise<BlockReceipts> {
-    if (await this.tryFetchOlderHeaders(latest, searched.first)) {
-      return (await this.parties.getOlder(latest, only(number)))[0];
+    if (this.isFromParties(latest, wanted.first)) {
+      return (await this.parties.get(latest, wanted, 'own transaction')).map(asSearched);
     }
-    return this.isFromParties(latest, searched.first)
-      ? this.blockWithReceipts(latest, number)
-      : (await this.store().withReceipts(latest, only(number)))[0];
+    return (await this.store().blocksToSearch(latest, wanted)).map((block) => ({
+      block,
+      receipts: async () => (await this.store().withReceipts(latest, only(block.header.number)))[0],
+    }));
   }
 
   /**
@@ -166,7 +165,8 @@ export class ChainBlocks {
     return this.chain
       .cachedAncestry(latest.hash, latest.number - first + 1)
       .filter(({ number }) => number <= last)
-      .flatMap((header) => ofParties.get(header.hash) ?? this.upstream?.cached(header) ?? []);
+      .flatMap((header) => ofParties.get(header.hash) ?? this.upstream?.cached(header) ?? [])
+      .filter(({ isWhole }) => isWhole);
   }
 
   /**

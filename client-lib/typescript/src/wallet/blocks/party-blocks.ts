@@ -1,16 +1,16 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
-import { Recent } from '../../recent.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { Clock } from '../clock.js';
-import { Overdue } from '../rpc/rpc-error.js';
 import type { BlobPrices } from './blob-prices.js';
+import { BlockDownload } from './block-download.js';
+import { type BlockMemory, evictedError } from './block-memory.js';
 import { ALIGNED, around, contains, type Range } from './block-range.js';
-import { BlockReceipts } from './block-receipts.js';
+import type { BlockReceipts } from './block-receipts.js';
 import type { BlockStore } from './block-store.js';
 import type { HeaderChain } from './header-chain.js';
 import { MAX_SUFFIX, MAX_WAVE_BLOCK_INTERVAL, type PartyHistory } from './party-history.js';
-import { cacheLowestTips, TIP_BLOCKS } from './gas-price-oracle.js';
+import { TIP_BLOCKS } from './gas-price-oracle.js';
 
 /** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
 const MIN_FOLLOWED_BLOCKS = TIP_BLOCKS + 1;
@@ -27,12 +27,19 @@ const EVICTION_SLACK_BLOCKS = 8;
 const FIRST_RETRY_MILLIS = 4000;
 const MAX_DOUBLINGS = 4;
 
-/** The retry state of a block whose fetch is in flight or has failed. */
+/**
+ * Why blocks are wanted, which matters once a search has used up its bytes. A request for a range then fails, the search
+ * for a hash takes the blocks that it has, and that for the user's transaction goes on downloading.
+ */
+type Purpose = 'range' | 'hash' | 'own transaction';
+
+/** The state of a block whose fetch is in flight, has failed, or was skipped. */
 interface Attempt {
   readonly number: number;
   readonly count: number;
   readonly retryAt: number;
   readonly batch: Batch;
+  readonly isSkipped?: boolean;
 }
 
 interface Batch {
@@ -52,10 +59,11 @@ export class PartyBlocks {
   readonly reach: number;
   private readonly blocks = new Map<Hex, BlockReceipts>();
   private readonly attempts = new Map<Hex, Attempt>();
-  /** Caches the old blocks most recently downloaded to search for one of the user's transactions. */
-  private readonly searched = new Recent<Hex, BlockReceipts>(ALIGNED);
+  private readonly download: BlockDownload;
   /** The block number at which prefetching starts. Reset when the wallet goes idle. */
   private first = Infinity;
+  /** The first block that is downloaded whatever its size. Only searches want those before it. */
+  private firstNeeded = Infinity;
   private retainedBlocks = MIN_CACHED_BLOCKS;
   /** The number of the oldest block that the background prefetch currently covers. */
   private oldestFollowed = Infinity;
@@ -69,11 +77,13 @@ export class PartyBlocks {
   constructor(
     private readonly parties: PartyHistory,
     private readonly chain: HeaderChain,
-    private readonly blobPrices: BlobPrices,
-    private readonly upstream: BlockStore | undefined,
+    blobPrices: BlobPrices,
+    upstream: BlockStore | undefined,
     searchBlocks: number,
+    readonly memory: BlockMemory,
     private readonly clock: Clock,
   ) {
+    this.download = new BlockDownload(parties, blobPrices, upstream, memory);
     this.reach = Math.max(MIN_FOLLOWED_BLOCKS, Math.min(searchBlocks, MAX_SUFFIX));
   }
 
@@ -97,7 +107,7 @@ export class PartyBlocks {
     const forget = (): void => (this.fetchingHeaders = undefined);
     this.fetchingHeaders = fetchingHeaders.then(forget, forget);
     const headers = await fetchingHeaders;
-    this.evict(headers);
+    this.dropOld(headers);
     await this.startFetches(headers, true);
   }
 
@@ -106,7 +116,7 @@ export class PartyBlocks {
    * without backfilling the gap.
    */
   stopFollowing(): void {
-    this.first = Infinity;
+    this.first = this.firstNeeded = Infinity;
   }
 
   /** Returns the number of the oldest block that the background prefetch covers. */
@@ -139,7 +149,7 @@ export class PartyBlocks {
    * Returns the wanted blocks with their receipts, oldest first. Each block must be prefetched, or recent enough to
    * download from the parties on demand.
    */
-  async get(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
+  async get(latest: Block, wanted: Range, purpose: Purpose = 'range'): Promise<BlockReceipts[]> {
     const { chain } = this;
     if (chain.hasCoverTraffic) {
       await this.fetchingHeaders;
@@ -147,10 +157,21 @@ export class PartyBlocks {
     const headers = await chain.headers(latest, wanted);
     if (!chain.hasCoverTraffic) {
       const first = this.widenTo(latest, wanted.first);
+      if (purpose === 'own transaction' && wanted.first < this.firstNeeded) {
+        this.firstNeeded = Math.min(this.firstNeeded, first);
+      }
       void this.startFetches(await chain.headers(latest, { first, last: latest.number }), false);
     }
     await Promise.all(headers.map(async ({ hash }) => this.attempts.get(hash)?.batch.end));
-    return headers.map((header) => this.blocks.get(header.hash) ?? this.notSent(header, 'Retrying in the background.'));
+    return headers.flatMap((header) => {
+      if (!this.attempts.get(header.hash)?.isSkipped) {
+        return this.blocks.get(header.hash) ?? this.download.notSent(header, 'Retrying in the background.');
+      }
+      if (purpose !== 'hash') {
+        throw evictedError(header.number);
+      }
+      return [];
+    });
   }
 
   /**
@@ -159,18 +180,10 @@ export class PartyBlocks {
    */
   async getOlder(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const headers = await this.chain.headers(latest, around(wanted.first, latest.number));
-    const found = new Map(this.searched);
-    await this.fetch(
-      headers.filter(({ hash }) => !found.has(hash)),
-      (block) => {
-        found.set(block.header.hash, block);
-        this.searched.set(block.header.hash, block);
-      },
-      true,
-    );
+    const found = await this.download.fetchOlder(headers);
     return headers
       .filter(({ number }) => contains(wanted, number))
-      .map((header) => found.get(header.hash) ?? this.notSent(header, 'Try again.'));
+      .map((header) => found.get(header.hash) ?? this.download.notSent(header, 'Try again.'));
   }
 
   /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */
@@ -198,7 +211,8 @@ export class PartyBlocks {
     this.newestFollowed = Math.max(this.newestFollowed, latest.number);
     // With cover traffic, `latest` may be an older, aligned block, whose fees need the blocks before it.
     const lag = this.chain.hasCoverTraffic ? latest.number % MAX_WAVE_BLOCK_INTERVAL : 0;
-    this.first = Math.min(this.first, latest.number - lag - MIN_FOLLOWED_BLOCKS + 1);
+    this.firstNeeded = Math.min(this.firstNeeded, latest.number - lag - MIN_FOLLOWED_BLOCKS + 1);
+    this.first = Math.min(this.first, this.firstNeeded);
     return (this.oldestFollowed = this.windowStart(latest));
   }
 
@@ -215,7 +229,7 @@ export class PartyBlocks {
     return this.advanceTo(latest);
   }
 
-  private evict(followed: readonly BlockHeader[]): void {
+  private dropOld(followed: readonly BlockHeader[]): void {
     const { blocks, attempts } = this;
     const oldest = followed[followed.length - 1].number - this.retainedBlocks - EVICTION_SLACK_BLOCKS;
     // Bound the cache: endless reorgs would otherwise pile up blocks at the same heights.
@@ -234,59 +248,52 @@ export class PartyBlocks {
     const { blocks, attempts } = this;
     const now = this.clock.now();
     const isDue = (last: Attempt | undefined): boolean =>
-      last === undefined || (retries && last.batch.hasEnded === true && now >= last.retryAt);
+      last === undefined ||
+      (last.isSkipped
+        ? last.number >= this.firstNeeded
+        : retries && last.batch.hasEnded === true && now >= last.retryAt);
     const due = headers.filter(({ hash }) => !blocks.has(hash) && isDue(attempts.get(hash)));
-    if (due.length === 0) {
-      return;
-    }
-    due.reverse();
-    const batch: Batch = {};
-    for (const { hash, number } of due) {
-      const count = (attempts.get(hash)?.count ?? -1) + 1;
-      attempts.set(hash, {
-        number,
-        count,
-        retryAt: now + (FIRST_RETRY_MILLIS << Math.min(count, MAX_DOUBLINGS)),
-        batch,
-      });
-    }
-    batch.end = this.fetch(due, (block) => {
-      blocks.set(block.header.hash, block);
-      attempts.delete(block.header.hash);
-      if (this.chain.hasCoverTraffic) {
-        // Sampling on request would stall the connections just before a transaction, which a party could notice.
-        cacheLowestTips(block.block);
+    let end: Promise<void> | undefined;
+    for (const step of this.memory.steps(due.reverse())) {
+      const batch: Batch = {};
+      for (const { hash, number } of step) {
+        const count = (attempts.get(hash)?.count ?? -1) + 1;
+        const retryAt = now + (FIRST_RETRY_MILLIS << Math.min(count, MAX_DOUBLINGS));
+        attempts.set(hash, { number, count, retryAt, batch });
       }
-    });
-    await batch.end;
-    batch.hasEnded = true;
+      const fetch = async (): Promise<void> => {
+        const wanted = step.filter((header) => !this.trySkip(header));
+        if (wanted.length > 0) {
+          await this.download.fetch(wanted, (block) => this.keep(block));
+        }
+        batch.hasEnded = true;
+      };
+      batch.end = end = end?.then(fetch) ?? fetch();
+    }
+    await end;
   }
 
-  private async fetch(
-    headers: readonly BlockHeader[],
-    keep: (block: BlockReceipts) => void,
-    isApart = false,
-  ): Promise<void> {
-    const { upstream } = this;
-    const missing = new Set(headers);
-    const tryAccept = (header: BlockHeader, rlp: Uint8Array): boolean => {
-      try {
-        keep(BlockReceipts.ofRlp(header, rlp, this.blobPrices));
-        return missing.delete(header);
-      } catch {
-        return false;
-      }
-    };
-    await this.parties.fetchBlocks(headers, tryAccept, isApart);
-    if (upstream !== undefined) {
-      await Promise.allSettled([...missing].map(async (header) => keep(await upstream.singleWithReceipts(header))));
+  /** Gives a block up if only a search wants it, and the blocks after it have used up that search's bytes. */
+  private trySkip({ hash, number }: BlockHeader): boolean {
+    const attempt = this.attempts.get(hash);
+    const searchedBytes = this.cached()
+      .filter(({ header }) => header.number > number && header.number < this.firstNeeded)
+      .reduce((sum, { rawBytes }) => sum + rawBytes, 0);
+    if (attempt === undefined || searchedBytes <= this.memory.maxSearchBytes) {
+      return false;
     }
+    this.attempts.set(hash, { ...attempt, isSkipped: true });
+    this.memory.hasGaps = true;
+    return true;
   }
 
-  private notSent({ number }: BlockHeader, advice: string): never {
-    throw new Overdue(
-      `Neither party has sent block ${number} with receipts that match its header${this.upstream ? ', nor has the upstream' : ''}. ` +
-        `${advice} If it persists, inform both operators; if the chain has forked, upgrade Morphogen.`,
-    );
+  private keep(block: BlockReceipts): void {
+    this.blocks.set(block.header.hash, block);
+    this.attempts.delete(block.header.hash);
+    if (this.chain.hasCoverTraffic) {
+      // Sampling on request would stall the connections just before a transaction, which a party could notice.
+      block.block.tips.sampleLowest();
+    }
+    this.memory.fit(this.cached());
   }
 }

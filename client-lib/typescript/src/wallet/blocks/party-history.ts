@@ -4,7 +4,7 @@ import type { StatedChain } from '../../view/stated-chain.js';
 /** Number of recent blocks for which the parties store headers, bodies and receipts. */
 export const MAX_PARTY_BLOCKS = 8192;
 
-/** Maximum number of recent blocks to fetch from the parties and cache: about 100 MB of memory on mainnet. */
+/** Maximum number of recent blocks to fetch from the parties and cache. */
 export const MAX_SUFFIX = 256;
 /** With cover traffic, waves name blocks whose numbers are multiples of this, or of a divisor. */
 export const MAX_WAVE_BLOCK_INTERVAL = 32;

@@ -35,3 +35,8 @@ export function rlpItems(bytes: Uint8Array, maxItems = MAX_ITEMS): RlpItem[] {
   }
   return items;
 }
+
+/** Returns the length of a list's RLP, given that of its items. */
+export function listBytes(contentBytes: number): number {
+  return 1 + contentBytes + (contentBytes > LONGEST_SHORT ? Math.ceil(contentBytes.toString(16).length / 2) : 0);
+}

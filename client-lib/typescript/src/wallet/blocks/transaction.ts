@@ -7,7 +7,7 @@ import { hashOfBytes, type Json, ListOf, type RlpShape, Scalar, Struct } from '.
 import { Secp256k1 } from './secp256k1.js';
 
 const ZERO_ADDRESS: Hex = '0x0000000000000000000000000000000000000000';
-const BLOB_TYPE = 3;
+export const BLOB_TYPE = 3;
 const SIGNATURE_FIELDS = 3;
 
 const SHAPES: Readonly<Record<string, RlpShape>> = {
@@ -45,11 +45,11 @@ function shapeOf(type: number): Struct {
 export class Transaction {
   readonly hash: Hex;
   readonly nonce: Hex;
-  private signer: Hex | undefined;
 
   private constructor(
     readonly type: number,
     private readonly rlp: Uint8Array,
+    private signer?: Hex,
   ) {
     this.hash = hashOfBytes(this.raw);
     this.nonce = quantity(
@@ -64,8 +64,8 @@ export class Transaction {
   }
 
   /** Decodes a transaction from its EIP-2718 encoding, as stored in the transactions trie. */
-  static ofRaw(raw: Uint8Array): Transaction {
-    return new Transaction(raw[0] < 0x80 ? raw[0] : 0, Transaction.untyped(raw));
+  static ofRaw(raw: Uint8Array, knownSender?: Hex): Transaction {
+    return new Transaction(raw[0] < 0x80 ? raw[0] : 0, Transaction.untyped(raw), knownSender);
   }
 
   /** Returns the RLP of a transaction or a receipt, without its leading type byte (EIP-2718). */
@@ -91,15 +91,11 @@ export class Transaction {
 
   /** The EIP-2718 encoding, whose keccak256 is the transaction hash. */
   get raw(): Uint8Array {
-    return this.typed(this.rlp);
+    return Transaction.typed(this.type, this.rlp);
   }
 
   get sender(): Hex {
-    return this.cacheSender();
-  }
-
-  get hasBlobs(): boolean {
-    return this.type === BLOB_TYPE;
+    return this.signer ?? this.cacheSender();
   }
 
   /** The CREATE address for this transaction's sender and nonce. */
@@ -121,19 +117,14 @@ export class Transaction {
     return gasPrice === undefined && BigInt(maxPriorityFeePerGas) < room ? BigInt(maxPriorityFeePerGas) : room;
   }
 
-  /** Returns whether both transactions have the same sender and nonce, so that at most one can be mined. */
-  conflictsWith(other: Transaction): boolean {
-    return this.nonce === other.nonce && this.sender === other.sender;
-  }
-
   /** Returns the encoding used in a block body, where a typed transaction is wrapped in an RLP string. */
   blockBodyEncoding(): Uint8Array {
     return this.type === 0 ? this.raw : RLP.encode(this.raw);
   }
 
-  /** Prepends this transaction's EIP-2718 type byte to a payload. Legacy transactions have none. */
-  typed(bytes: Uint8Array): Uint8Array {
-    return this.type === 0 ? bytes : concatBytes(Uint8Array.of(this.type), bytes);
+  /** Prepends an EIP-2718 type byte to a payload. Legacy transactions have none. */
+  static typed(type: number, bytes: Uint8Array): Uint8Array {
+    return type === 0 ? bytes : concatBytes(Uint8Array.of(type), bytes);
   }
 
   /** Returns the transaction in JSON-RPC form as if pending, with null block fields. */
@@ -188,6 +179,11 @@ export class Transaction {
         ? shape.encode({ ...fields, v: fields.chainId, r: 0, s: 0 })
         : shape.first(shape.names.length - SIGNATURE_FIELDS).encode(fields);
     const oddY = this.type === 0 ? BigInt(fields.v) % 2n === 0n : BigInt(fields.yParity) % 2n === 1n;
-    return Secp256k1.signer(hashOfBytes(this.typed(message)), oddY, BigInt(fields.r), BigInt(fields.s));
+    return Secp256k1.signer(
+      hashOfBytes(Transaction.typed(this.type, message)),
+      oddY,
+      BigInt(fields.r),
+      BigInt(fields.s),
+    );
   }
 }

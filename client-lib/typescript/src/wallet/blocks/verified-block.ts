@@ -1,27 +1,42 @@
 import { RLP } from '@ethereumjs/rlp';
 import { hexToBytes, KECCAK256_RLP_ARRAY_S } from '@ethereumjs/util';
 import type { BlockHeader } from '../../view/block-header.js';
-import { afterPendingEvents } from '../event-loop.js';
 import { type Fields, listOf, quantity } from '../rpc/parameters.js';
+import type { Evictable, OwnTransaction } from './block-memory.js';
+import { BlockTips } from './block-tips.js';
+import { BlockTransactions } from './block-transactions.js';
 import { HeaderJson } from './header-json.js';
 import { ListTrie } from './list-trie.js';
-import { rlpItems } from './rlp-items.js';
-import { hashOfBytes, type Json, Scalar, Struct } from './rlp-shape.js';
+import { listBytes, rlpItems } from './rlp-items.js';
+import { hashOfBytes, type Json, ListOf, Scalar, Struct } from './rlp-shape.js';
 import { Transaction } from './transaction.js';
 
 const WITHDRAWAL = Struct.of('index validatorIndex address amount', { address: Scalar.BYTES });
-/** Number of senders to recover between yields to the event loop. Each ecrecover takes a few milliseconds. */
-const SENDERS_AT_ONCE = 8;
 
 /** A block whose transactions and withdrawals are those that its header commits to. */
-export class VerifiedBlock {
-  private recovery: Promise<void> | undefined;
+export class VerifiedBlock implements Evictable {
+  readonly transactions: BlockTransactions;
+  readonly tips: BlockTips;
+  /** The transactions' types, which verifying the receipts needs even after an eviction. */
+  readonly types: Uint8Array;
+  /** The length of the block's RLP. */
+  readonly size: number;
+  private readonly withdrawals: Uint8Array | undefined;
 
   private constructor(
     readonly header: BlockHeader,
-    readonly transactions: readonly Transaction[],
-    private readonly withdrawals: readonly Uint8Array[] | undefined,
-  ) {}
+    transactions: readonly Transaction[],
+    withdrawals: readonly Uint8Array[] | undefined,
+  ) {
+    this.transactions = new BlockTransactions(transactions, header.number);
+    this.tips = new BlockTips(header, transactions, this.transactions);
+    this.types = Uint8Array.from(transactions, ({ type }) => type);
+    this.withdrawals = withdrawals && RLP.encode(withdrawals.map((one) => RLP.decode(one)));
+    const listed = transactions.reduce((sum, one) => sum + one.blockBodyEncoding().length, 0);
+    this.size = listBytes(
+      hexToBytes(header.rlp).length + listBytes(listed) + listBytes(0) + (this.withdrawals?.length ?? 0),
+    );
+  }
 
   /** Verifies a JSON-RPC block's body against the header's roots; throws on a mismatch. */
   static of(header: BlockHeader, sent: Fields): VerifiedBlock {
@@ -78,13 +93,17 @@ export class VerifiedBlock {
     }
   }
 
-  /**
-   * Recovers and caches all transaction senders, yielding to the event loop between batches. Call before serializing a
-   * full block or its receipts: recovering every sender in one go would freeze the web page.
-   */
-  recoverSenders(): Promise<void> {
-    this.recovery ??= this.recoverInBatches();
-    return this.recovery;
+  get bytes(): number {
+    return this.evictableBytes + this.tips.bytes + this.types.length + (this.withdrawals?.length ?? 0);
+  }
+
+  get evictableBytes(): number {
+    return this.transactions.bytes;
+  }
+
+  evict(own: readonly OwnTransaction[]): void {
+    this.tips.sampleLowest();
+    this.transactions.evict(own);
   }
 
   /** Returns the block in the format of eth_getBlockByNumber, with full transactions or only their hashes. */
@@ -92,19 +111,21 @@ export class VerifiedBlock {
     const { header, transactions, withdrawals } = this;
     return {
       ...HeaderJson.of(header),
-      size: quantity(this.size()),
-      transactions: transactions.map(({ hash }, i) => (fullTransactions ? this.transaction(i) : hash)),
+      size: quantity(this.size),
+      transactions: fullTransactions
+        ? transactions.all().map((one, i) => this.transaction(i, one))
+        : Array.from({ length: transactions.length }, (_, i) => transactions.hashAt(i)),
       uncles: [],
-      ...(withdrawals && { withdrawals: withdrawals.map((one) => WITHDRAWAL.decode(one)) }),
+      ...(withdrawals && { withdrawals: new ListOf(WITHDRAWAL).decode(withdrawals) }),
     };
   }
 
   /** Returns a mined transaction in JSON-RPC form, with the effective gas price as its gasPrice. */
-  transaction(index: number): Json {
-    const json = this.withBlockPosition(this.transactions[index].json(), index);
+  transaction(index: number, signed = this.transactions.at(index)): Json {
+    const json = this.withBlockPosition(signed.json(), index);
     if (json.maxFeePerGas !== undefined) {
       const baseFee = HeaderJson.baseFee(this.header);
-      json.gasPrice = quantity(baseFee + this.transactions[index].tip(baseFee));
+      json.gasPrice = quantity(baseFee + signed.tip(baseFee));
     }
     return json;
   }
@@ -119,24 +140,5 @@ export class VerifiedBlock {
       blockTimestamp: fields.timestamp,
       transactionIndex: quantity(index),
     };
-  }
-
-  private async recoverInBatches(): Promise<void> {
-    for (const [i, transaction] of this.transactions.entries()) {
-      if (i > 0 && i % SENDERS_AT_ONCE === 0) {
-        await new Promise<void>(afterPendingEvents);
-      }
-      transaction.cacheSender();
-    }
-  }
-
-  private size(): number {
-    const { header, transactions, withdrawals } = this;
-    return RLP.encode([
-      RLP.decode(hexToBytes(header.rlp)),
-      transactions.map((one) => RLP.decode(one.blockBodyEncoding())),
-      [],
-      ...(withdrawals ? [withdrawals.map((one) => RLP.decode(one))] : []),
-    ]).length;
   }
 }

@@ -1,11 +1,13 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import type { BlockHeader } from '../../view/block-header.js';
-import { ALIGNED, piecesOf, sizeOf } from '../blocks/block-range.js';
+import { AnswerSize, MAX_ANSWER_MEBIBYTES } from '../blocks/answer-size.js';
+import { ALIGNED, piecesOf, type Range, sizeOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { ChainBlocks } from '../blocks/chain-blocks.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import type { VerifiedBlock } from '../blocks/verified-block.js';
+import { afterPendingEvents } from '../event-loop.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import { type BlockName, isHash } from '../rpc/block-name.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
@@ -15,6 +17,8 @@ import type { PublicLogs } from './public-logs.js';
 import type { SentStore } from './sent-store.js';
 
 const MAX_LOGS = 10_000;
+/** The event loop runs after the logs of each larger block. */
+const LARGE_BLOCK_BYTES = 256 << 10;
 
 /**
  * A block parameter resolved to the number of a canonical block. `taggedHeader` is set only for a tag such as `latest`.
@@ -39,12 +43,11 @@ export class BlockQueries {
 
   async block(name: BlockName): Promise<VerifiedBlock | undefined> {
     const resolved = await this.find(name);
-    return (
-      resolved &&
-      (resolved.taggedHeader
-        ? this.store.tagged(resolved.latest, resolved.taggedHeader)
-        : this.store.block(resolved.latest, resolved.number))
-    );
+    const block = await (resolved?.taggedHeader
+      ? this.store.tagged(resolved.latest, resolved.taggedHeader)
+      : resolved && this.store.block(resolved.latest, resolved.number));
+    block?.transactions.requireWhole();
+    return block;
   }
 
   /**
@@ -70,7 +73,7 @@ export class BlockQueries {
       if (block === undefined) {
         throw failed('unknown block');
       }
-      return filter.select(block);
+      return filter.select(block, new AnswerSize());
     }
     const { names, limits } = this;
     const latest = await (typeof filter.to === 'number' ? names.head.latestOfAnyAge() : names.head.latest());
@@ -88,15 +91,32 @@ export class BlockQueries {
       );
     }
     await this.requireReach(latest, range.first);
+    return this.logsIn(latest, range, filter);
+  }
+
+  private async logsIn(latest: Block, range: Range, filter: LogFilter): Promise<Json[]> {
+    const size = new AnswerSize();
     let logs: Json[] = [];
+    let failure: unknown;
     // Keep fetching blocks past the result limit. Stopping early would tell the server roughly how many logs match.
     for (const piece of piecesOf(range)) {
       for (const block of await this.store.withReceipts(latest, piece)) {
-        logs = logs.length > MAX_LOGS ? logs : logs.concat(filter.select(block));
+        try {
+          logs = failure || logs.length > MAX_LOGS ? logs : logs.concat(filter.select(block, size));
+        } catch (error) {
+          failure = error;
+        }
+        if (block.rawBytes > LARGE_BLOCK_BYTES) {
+          await new Promise<void>(afterPendingEvents);
+        }
       }
     }
-    if (logs.length > MAX_LOGS) {
-      throw failed(`query returned more than ${MAX_LOGS} results: ${askForAtMost(Math.ceil(sizeOf(range) / 2))}.`);
+    if (logs.length > MAX_LOGS || (size.isExceeded && sizeOf(range) > 1)) {
+      const limit = size.isExceeded ? `${MAX_ANSWER_MEBIBYTES} MiB of logs` : `${MAX_LOGS} results`;
+      throw failed(`query returned more than ${limit}: ${askForAtMost(Math.ceil(sizeOf(range) / 2))}.`);
+    }
+    if (failure) {
+      throw failure;
     }
     return logs;
   }

@@ -3,11 +3,12 @@ import { randomBytes } from '@noble/hashes/utils.js';
 import type { Block } from '../../read/account.js';
 import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
+import { AnswerSize } from '../blocks/answer-size.js';
 import { ALIGNED, piecesOf } from '../blocks/block-range.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import { quantity } from '../rpc/parameters.js';
-import { failed, invalid } from '../rpc/rpc-error.js';
+import { failed, invalid, TooLarge } from '../rpc/rpc-error.js';
 import type { History } from './history.js';
 import type { LogFilter } from './log-filter.js';
 
@@ -18,7 +19,7 @@ const MAX_BLOCKS = 2 * ALIGNED;
 const MAX_ITEMS = 10_000;
 
 /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
-type Items = () => unknown[];
+type Items = (size: AnswerSize) => unknown[];
 
 /**
  * Returns the filter's results for each of these consecutive blocks, which must lie within one aligned 64-block range.
@@ -72,14 +73,14 @@ export class Filter {
       history.keepFollowing(latest);
       const range = { first: headers[0].number, last: headers[headers.length - 1].number };
       const found = await blocks.store.withReceipts(latest, range);
-      return found.map((block) => () => (filter.covers(block.header.number) ? filter.select(block) : []));
+      return found.map((block) => (size) => (filter.covers(block.header.number) ? filter.select(block, size) : []));
     };
     return new Filter(history, start, content, filter);
   }
 
   /**
-   * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results: the
-   * next poll returns them.
+   * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results,
+   * unless it says "filter not found".
    */
   changes(): Promise<unknown[]> {
     return this.polling.run(async () => {
@@ -88,32 +89,47 @@ export class Filter {
         this.delivered = [{ block: latest, logs: NONE }];
         throw failed('filter not found: it has missed more blocks than are available without an upstream.');
       }
-      const kept = [...this.delivered];
-      let changes: unknown[] = [];
-      while (kept.length > 0 && !(await this.verifyCanonical(kept[kept.length - 1].block, latest))) {
-        changes = [
-          ...kept
-            .pop()!
-            .logs()
-            .map((log) => ({ ...(log as Json), removed: true })),
-          ...changes,
-        ];
-      }
-      const first =
-        kept.length > 0 ? kept.at(-1)!.block.number + 1 : Math.min(this.delivered[0].block.number, latest.number);
-      const maxSize = changes.length + MAX_ITEMS;
-      for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MAX_BLOCKS - 1) })) {
-        const headers = await this.names.chain.headers(latest, piece);
-        const items = await this.content(latest, headers);
-        for (let i = 0; i < headers.length && changes.length < maxSize; i++) {
-          const made = items[i]();
-          changes = changes.concat(made);
-          kept.push({ block: headers[i], logs: this.logs && made.length > 0 ? items[i] : NONE });
+      try {
+        return await this.changesUpTo(latest);
+      } catch (error) {
+        if (!(error instanceof TooLarge)) {
+          throw error;
         }
+        // Every later poll would fail at the same block.
+        this.delivered = [{ block: latest, logs: NONE }];
+        throw failed(`filter not found: it has skipped blocks. ${error.message}`);
       }
-      this.delivered = kept.slice(-MAX_BLOCKS);
-      return changes;
     });
+  }
+
+  private async changesUpTo(latest: Block): Promise<unknown[]> {
+    const kept = [...this.delivered];
+    const removed: Items[] = [];
+    while (kept.length > 0 && !(await this.verifyCanonical(kept[kept.length - 1].block, latest))) {
+      removed.unshift(kept.pop()!.logs);
+    }
+    const first =
+      kept.length > 0 ? kept.at(-1)!.block.number + 1 : Math.min(this.delivered[0].block.number, latest.number);
+    // All blocks are fetched first, since too many matches must not change the traffic.
+    const headers: BlockHeader[] = [];
+    const items: Items[] = [];
+    for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MAX_BLOCKS - 1) })) {
+      const some = await this.names.chain.headers(latest, piece);
+      headers.push(...some);
+      items.push(...(await this.content(latest, some)));
+    }
+    const size = new AnswerSize();
+    let changes: unknown[] = removed
+      .flatMap((logs) => logs(size))
+      .map((log) => Object.assign(log as Json, { removed: true }));
+    const maxLength = changes.length + MAX_ITEMS;
+    for (let i = 0; i < headers.length && changes.length < maxLength && (i === 0 || !size.isLarge); i++) {
+      const made = items[i](size);
+      changes = changes.concat(made);
+      kept.push({ block: headers[i], logs: this.logs && made.length > 0 ? items[i] : NONE });
+    }
+    this.delivered = kept.slice(-MAX_BLOCKS);
+    return changes;
   }
 
   private async verifyCanonical({ number, hash }: Block, latest: Block): Promise<boolean> {

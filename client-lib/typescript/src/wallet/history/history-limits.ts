@@ -12,6 +12,8 @@ export interface HistoryLimits {
    * from the user's light client or execution client.
    */
   readonly historyBlocks: number;
+  /** The memory for a cache of blocks, in MiB. */
+  readonly blockMemory: number;
   /**
    * Whether a transaction that is not found yields null instead of an error, although it may just be older than the
    * searched blocks.

@@ -1,5 +1,6 @@
 import type { Block } from '../../read/account.js';
 import { BlobPrices } from '../blocks/blob-prices.js';
+import { BlockMemory } from '../blocks/block-memory.js';
 import { BlockStore } from '../blocks/block-store.js';
 import { ChainBlocks } from '../blocks/chain-blocks.js';
 import { Fees } from '../blocks/fees.js';
@@ -13,6 +14,7 @@ import { BlockQueries } from './block-queries.js';
 import type { HistoryLimits } from './history-limits.js';
 import { PublicLogs } from './public-logs.js';
 import type { SentStore } from './sent-store.js';
+import { asOwn } from './sent-transaction.js';
 import { TransactionQueries } from './transaction-queries.js';
 
 /**
@@ -36,10 +38,16 @@ export class History {
   ) {
     const { chain, parties, trust, upstream } = names;
     const blobPrices = new BlobPrices(chainId, () => parties.chain().blobs, !trust.hasSource);
-    const older = upstream && new BlockStore(chain, upstream, limits.searchBlocks);
+    const memory = new BlockMemory(limits.blockMemory * 2 ** 20, () =>
+      sent
+        .all()
+        .filter(({ isSettled }) => !isSettled)
+        .map(asOwn),
+    );
+    const older = upstream && new BlockStore(chain, upstream, limits.searchBlocks, memory);
     this.store = new ChainBlocks(
       chain,
-      new PartyBlocks(parties, chain, blobPrices, older, limits.searchBlocks, clock),
+      new PartyBlocks(parties, chain, blobPrices, older, limits.searchBlocks, memory, clock),
       older,
     );
     this.blocks = new BlockQueries(

@@ -1,3 +1,4 @@
+import type { AnswerSize } from '../blocks/answer-size.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import type { Hex } from '../../hex.js';
@@ -34,8 +35,8 @@ export class LogFilter {
   }
 
   /** Returns the block's logs that match this filter's addresses and topics. */
-  select(block: BlockReceipts): Json[] {
-    return block.logs().filter((log) => this.matches(log));
+  select(block: BlockReceipts, size: AnswerSize): Json[] {
+    return block.logs((log) => this.matches(log), size);
   }
 
   matches({ address, topics }: Json): boolean {

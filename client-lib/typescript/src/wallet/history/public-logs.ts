@@ -1,5 +1,6 @@
 import type { Block } from '../../read/account.js';
 import { Turns } from '../../turns.js';
+import { AnswerSize } from '../blocks/answer-size.js';
 import { ALIGNED, type Range, sizeOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
@@ -84,10 +85,11 @@ export class PublicLogs {
     // Only cached ones are taken, since a fetch would show the parties that the pool is used.
     const verified = cached();
     const overruled = new Set(verified.map(({ header }) => header.number));
+    const size = new AnswerSize();
     const wanted = search.found
       .flat()
       .filter(({ number, json }) => !overruled.has(number) && filter.matches(JSON.parse(json)))
-      .concat(verified.flatMap((block) => filter.select(block)).map(publicLogOf));
+      .concat(verified.flatMap((block) => filter.select(block, size)).map(publicLogOf));
     if (bytesOfLogs(wanted) > MAX_ANSWER_BYTES) {
       throw tooMany(MAX_ANSWER_BYTES);
     }

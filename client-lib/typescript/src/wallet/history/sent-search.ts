@@ -1,14 +1,13 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { ALIGNED, piecesOf } from '../blocks/block-range.js';
+import type { BlockReceipts } from '../blocks/block-receipts.js';
 import { within } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { notCachedError } from '../blocks/header-chain.js';
-import type { Transaction } from '../blocks/transaction.js';
-import type { VerifiedBlock } from '../blocks/verified-block.js';
 import type { BlockQueries } from './block-queries.js';
 import type { SentStore } from './sent-store.js';
-import { isDeep, NONE, outcomeOf, type SentTransaction } from './sent-transaction.js';
+import { asOwn, isDeep, NONE, outcomeOf, type SentTransaction } from './sent-transaction.js';
 
 /**
  * The search for a transaction starts this many blocks before the submission, since a lagging node may accept a
@@ -116,7 +115,7 @@ export class SentSearch {
    */
   private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
     for (const found of await this.blocks.store.suffix(latest)) {
-      if (indexIn(found.block, one) >= 0) {
+      if (found.block.transactions.indexOfOwn(asOwn(one)) >= 0) {
         return this.search(one, found.header.number, latest);
       }
     }
@@ -145,13 +144,12 @@ export class SentSearch {
   private async search(from: SentTransaction, first: number, latest: Block): Promise<SentTransaction> {
     let one = from;
     for (const piece of piecesOf({ first, last: latest.number })) {
-      for (const block of await this.blocks.store.blocksSinceSent(latest, piece)) {
+      for (const { block, receipts } of await this.blocks.store.blocksSinceSent(latest, piece)) {
         const { number, hash } = block.header;
-        const index = indexIn(block, one);
+        const index = block.transactions.indexOfOwn(asOwn(one));
         one = { ...one, searched: { number, hash } };
         if (index >= 0) {
-          const outcome = outcomeOf(await this.blocks.store.receiptsSinceSent(latest, piece, number), index);
-          return this.saveFound({ ...one, outcome }, block.transactions[index]);
+          return this.saveFound(one, await receipts(), index);
         }
       }
       this.sent.update(one);
@@ -163,7 +161,14 @@ export class SentSearch {
    * Saves what has used a transaction's nonce. That is the user's own from now on, and pending again after a reorg.
    * Libraries ask for a replacement's receipt, and a search for its hash would show the parties when it was mined.
    */
-  private saveFound(found: SentTransaction, mined: Transaction): SentTransaction {
+  private saveFound(searched: SentTransaction, block: BlockReceipts, index: number): SentTransaction {
+    const mined = block.block.transactions.at(index);
+    if (mined.hash !== searched.hash && !block.hasReceipt(index)) {
+      const replaced = { ...searched, outcome: NONE };
+      this.sent.update(replaced);
+      return replaced;
+    }
+    const found = { ...searched, outcome: outcomeOf(block, index) };
     const one = mined.hash === found.hash ? found : { ...found, outcome: NONE };
     const last = this.sent.withNonce(mined.sender, Number(mined.nonce));
     if (last?.hash !== mined.hash || last.isDropped) {
@@ -172,12 +177,4 @@ export class SentSearch {
     this.sent.update(one);
     return { ...one, sequence: (this.sent.find(one.hash) ?? one).sequence };
   }
-}
-
-/** Returns the position of a transaction or its replacement in a block, or -1. */
-function indexIn({ transactions }: VerifiedBlock, { hash, pending }: SentTransaction): number {
-  const index = transactions.findIndex((one) => one.hash === hash);
-  return index >= 0
-    ? index
-    : transactions.findIndex((one) => one.nonce === pending?.nonce && one.sender === pending.from);
 }

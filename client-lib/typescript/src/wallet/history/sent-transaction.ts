@@ -1,5 +1,6 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
+import type { OwnTransaction } from '../blocks/block-memory.js';
 import { ALIGNED } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
@@ -34,7 +35,7 @@ export function outcomeOf(receipts: BlockReceipts, index: number): Outcome {
   return {
     transaction: receipts.block.transaction(index),
     receipt: receipts.receipt(index),
-    block: receipts.block.json(false),
+    block: receipts.block.transactions.hasHashes ? receipts.block.json(false) : undefined,
   };
 }
 
@@ -76,6 +77,10 @@ export interface SentTransaction {
    * Whether the block in which the transaction was mined or replaced has enough confirmations to be treated as final.
    */
   readonly isSettled?: boolean | undefined;
+}
+
+export function asOwn({ hash, pending }: SentTransaction): OwnTransaction {
+  return { hash, nonce: pending?.nonce, from: pending?.from };
 }
 
 /** Returns how many blocks ago a transaction was last sent. */

@@ -88,7 +88,8 @@ export class TransactionQueries {
     if (own !== undefined && this.sent.isPending(own, latest)) {
       return { transaction: own.pending ?? null, receipt: null };
     }
-    const isAbsent = own !== undefined || this.searchedFrom(latest) === 0 || this.blocks.limits.nullReceipts;
+    const isExhaustive = this.searchedFrom(latest) === 0 && !store.parties.memory.hasGaps;
+    const isAbsent = own !== undefined || isExhaustive || this.blocks.limits.nullReceipts;
     return isAbsent ? NONE : undefined;
   }
 
@@ -144,9 +145,10 @@ export class TransactionQueries {
     const searched = store.chain.hasCoverTraffic
       ? 'the blocks that cover traffic has cached'
       : `the last ${count} blocks (searchBlocks; more than 256 need an upstream)`;
+    const gaps = store.parties.memory.hasGaps ? " Blocks that do not fit into 'blockMemory' were left out." : '';
     return failed(
       `The transaction is not in ${searched}, and was not sent through this provider. It may be pending, or older. To get ` +
-        'null instead, set nullReceipts.',
+        `null instead, set nullReceipts.${gaps}`,
     );
   }
 }
@@ -157,8 +159,9 @@ function outcomeIn(
   counts: (block: BlockReceipts) => boolean = () => true,
 ): Outcome | undefined {
   for (const block of searched) {
-    const index = block.block.transactions.findIndex((one) => one.hash === hash);
+    const index = block.block.transactions.publicHashes.indexOf(hash);
     if (index >= 0 && counts(block)) {
+      block.requireWhole();
       return outcomeOf(block, index);
     }
   }

@@ -44,7 +44,7 @@ const BLOCKS = ofBlock(
   (by) => `eth_getBlockBy${by}`,
   async (block, whole) => {
     if (flagOf(whole)) {
-      await block.recoverSenders();
+      await block.transactions.recoverSenders();
     }
     return block.json(flagOf(whole));
   },
@@ -90,8 +90,7 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
   },
   async eth_getBlockReceipts({ blocks }, [name]) {
     const found = await blocks.receipts(blockNameOf(name));
-    await found?.block.recoverSenders();
-    return found?.block.transactions.map((_, index) => found.receipt(index)) ?? null;
+    return found?.receipts() ?? null;
   },
   async eth_getTransactionByHash({ transactions }, [given], mempool) {
     const hash = hashOf('hash', given);

@@ -37,6 +37,13 @@ export class Overdue extends ProviderError {
   }
 }
 
+/** The error of a request for blocks or logs that do not fit into memory. Asking again does not help. */
+export class TooLarge extends ProviderError {
+  constructor(message: string) {
+    super(CODE.failed, message);
+  }
+}
+
 export function invalid(message: string): ProviderError {
   return new ProviderError(CODE.invalidParameters, message);
 }

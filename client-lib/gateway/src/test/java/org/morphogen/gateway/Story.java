@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.blocks.BlockMemory;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.ChainId;
@@ -89,6 +90,7 @@ final class Story implements AutoCloseable {
     private final ObjectNode settings = JSON.createObjectNode();
     private final Subscriptions subscriptions;
     private final List<Thread> flights = new CopyOnWriteArrayList<>();
+    private volatile String filter = "";
     private volatile String source = "honest";
     private volatile JsonNode relayReply = JSON.createObjectNode().put("result", "0x");
     private volatile JsonNode relayChain = JSON.nullNode();
@@ -168,6 +170,7 @@ final class Story implements AutoCloseable {
                 new HistoryLimits(
                         settings.path("searchBlocks").asInt(256),
                         settings.path("historyBlocks").asInt(8192),
+                        settings.path("blockMemory").asInt(BlockMemory.DEFAULT_MEBIBYTES),
                         settings.path("nullReceipts").asBoolean(),
                         LogContract.parseAll(settings.path("publicLogs")
                                 .valueStream()
@@ -267,7 +270,7 @@ final class Story implements AutoCloseable {
             case "upstreamSaw" -> storyUpstream.requireSeen(value);
             case "wait" -> pass(value.asLong());
             case "sleep" -> {
-                IntStream.range(0, value.asInt()).forEach(_ -> chain.mine(JSON.createObjectNode()));
+                IntStream.range(0, value.asInt()).forEach(_ -> chain.mine(step));
                 (step.path("stopsClock").asBoolean() ? wallOffset : millis).addAndGet(12_000 * value.asLong());
                 pass(0);
             }
@@ -522,6 +525,9 @@ final class Story implements AutoCloseable {
         if (step.has("other")) {
             seenByOther.add(reply.toString());
         }
+        if (step.at("/call/0").asText().equals("eth_newFilter")) {
+            filter = reply.path("result").asText();
+        }
         if (step.has("after")) {
             assertThat(parties.waves).as(what).hasSize(step.path("after").asInt());
         }
@@ -607,6 +613,7 @@ final class Story implements AutoCloseable {
         return switch (text.isEmpty() ? ' ' : text.charAt(0)) {
             case '@' -> "0x" + text.substring(1).repeat(20);
             case '#' -> chain.block(text.substring(1)).header.block().hash().toString();
+            case '!' -> filter;
             case '%' -> word(Long.parseLong(text.substring(1))).toString();
             default -> text;
         };

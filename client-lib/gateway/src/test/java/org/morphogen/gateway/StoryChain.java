@@ -8,7 +8,6 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,6 +22,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.runtime.ethereum.HeaderFields;
+import org.morphogen.runtime.ethereum.ListTrie;
 import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.ChangeList;
 
@@ -30,7 +30,6 @@ import org.morphogen.trie.ChangeList;
 final class StoryChain {
     static final Instant GENESIS = Instant.parse("2026-06-01T00:00:00Z");
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final JsonNode BODY = Story.read(Story.VECTORS.resolve("story-body.json"));
 
     private final Map<String, Block> byLabel = new ConcurrentHashMap<>();
     private final Map<Bytes32, Block> byHash = new ConcurrentHashMap<>();
@@ -60,9 +59,10 @@ final class StoryChain {
 
         /** Returns the block with its receipts as a party sends it. */
         byte[] asSent() {
-            boolean hasBody = plan.has("body");
-            byte[] transactions = hasBody ? Rlp.list(Hex.bytes(BODY.path("rawTransaction"))) : Rlp.list();
-            byte[] receipts = hasBody ? Rlp.list(Rlp.string(Hex.bytes(BODY.path("rawReceipt")))) : Rlp.list();
+            StoryBody body = new StoryBody(plan);
+            byte[] transactions = Rlp.list(body.rawTransactions.toArray(byte[][]::new));
+            byte[] receipts =
+                    Rlp.list(body.rawReceipts.stream().map(Rlp::string).toArray(byte[][]::new));
             return Rlp.list(Rlp.list(header.rlp(), transactions, Rlp.list(), Rlp.list()), receipts);
         }
 
@@ -153,9 +153,10 @@ final class StoryChain {
                 "extraData", label.getBytes(StandardCharsets.UTF_8),
                 "blockAccessListHash", Keccak256.of(list).bytes()));
         values.put("baseFeePerGas", unsigned(plan.path("baseFee").asLong()));
-        for (String root : List.of("transactionsRoot", "receiptsRoot")) {
-            values.put(root, plan.has("body") ? Hex.bytes(BODY.path(root)) : AccountLeaf.EMPTY_ROOT.bytes());
-        }
+        StoryBody body = new StoryBody(plan);
+        values.put("transactionsRoot", ListTrie.root(body.rawTransactions).bytes());
+        values.put("receiptsRoot", ListTrie.root(body.rawReceipts).bytes());
+        values.put("gasUsed", unsigned(body.gasUsed));
         plan.path("header").forEachEntry((name, value) -> values.put(name, Hex.bytes(value)));
         int fields = plan.path("fields")
                 .asInt(parent.map(one -> one.header.fields().size()).orElse(0));
@@ -213,12 +214,9 @@ final class StoryChain {
                         .filter(block -> name.equals(Hex.of(block.header.block().number())))
                         .findFirst();
         return found.map(block -> method.equals("eth_getBlockReceipts")
-                        ? part(block, "receipts")
-                        : HeaderJson.of(block.header).<JsonNode>set("transactions", part(block, "transactions")))
+                        ? new StoryBody(block.plan).receipts
+                        : HeaderJson.of(block.header)
+                                .<JsonNode>set("transactions", new StoryBody(block.plan).transactions))
                 .orElse(JSON.nullNode());
-    }
-
-    private static JsonNode part(Block block, String name) {
-        return block.plan.has("body") ? BODY.path(name) : JSON.arrayNode();
     }
 }

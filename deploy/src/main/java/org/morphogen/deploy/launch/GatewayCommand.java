@@ -18,6 +18,7 @@ import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
+import org.morphogen.gateway.blocks.BlockMemory;
 import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.disk.UrlSecret;
@@ -201,6 +202,13 @@ final class GatewayCommand implements Callable<Integer> {
     private int searchBlocks = HistoryLimits.USUAL.searchBlocks();
 
     @Option(
+            names = "--block-memory",
+            paramLabel = "MIB",
+            description = "Memory for cached blocks and receipts, in MiB. Default: " + BlockMemory.DEFAULT_MEBIBYTES
+                    + ", or a sixth of the heap if that is less.")
+    private int blockMemory = HistoryLimits.USUAL.blockMemory();
+
+    @Option(
             names = "--history-blocks",
             paramLabel = "N",
             description = "Number of past blocks that can be verified by their parent hashes; --headers lifts this"
@@ -298,6 +306,10 @@ final class GatewayCommand implements Callable<Integer> {
                 "--search-blocks: must be from 1 to " + MAX_SEARCH_BLOCKS + ".");
         require(historyBlocks >= searchBlocks, "--history-blocks: must be at least --search-blocks.");
         require(
+                blockMemory > 0 && blockMemory <= BlockMemory.maxMebibytes(),
+                "--block-memory: must be from 1 to " + BlockMemory.maxMebibytes()
+                        + ", a sixth of the heap. For more, raise the heap, as with MORPHOGEN_JAVA_OPTS=-Xmx4g.");
+        require(
                 cover == null || (cover >= 1 && cover <= MAX_COVER_SECONDS),
                 "--cover: must be from 1 to " + MAX_COVER_SECONDS + " seconds. Leave it out for no cover traffic.");
         require(
@@ -351,7 +363,8 @@ final class GatewayCommand implements Callable<Integer> {
                         Route.stretched(HeadSettings.USUAL.timeout(), client.proxy()),
                         trustsChangeLists,
                         Optional.ofNullable(cover).map(Duration::ofSeconds)),
-                new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)),
+                new HistoryLimits(
+                        searchBlocks, historyBlocks, blockMemory, nullReceipts, LogContract.parseAll(publicLogs)),
                 ContractList.load(publicContracts));
     }
 

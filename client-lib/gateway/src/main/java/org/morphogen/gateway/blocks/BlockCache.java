@@ -1,41 +1,40 @@
 package org.morphogen.gateway.blocks;
 
-import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.cache.Recent;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Caches blocks from the upstream, in aligned ranges of 64. The cache evicts only whole ranges, because a partial
- * refetch would show the provider which blocks the user wants. The cache never evicts recent ranges, because a refetch
+ * Caches blocks from the upstream, in aligned ranges of 64. The cache drops only whole ranges, because a partial
+ * refetch would show the provider which blocks the user wants. The cache never drops recent ranges, because a refetch
  * for the user's receipt would show the provider when the user's transaction was mined. Thread-safe.
  */
 final class BlockCache {
-    /** Estimates memory use: a mainnet block with its receipts takes about gasUsed / GAS_PER_BYTE bytes. */
-    private static final int GAS_PER_BYTE = 64;
-
-    private static final long MAX_OLD_BYTES = Runtime.getRuntime().maxMemory() / 3;
     /** Maximum number of cached blocks per range of 64 block numbers, with room for reorged blocks. */
     private static final int MAX_IN_RANGE = 2 * BlockRange.ALIGNED;
 
-    private record Entry(VerifiedBlock block, Optional<BlockReceipts> receipts, long bytes) {}
+    private record Entry(VerifiedBlock block, Optional<BlockReceipts> receipts) {}
 
     /** Cached ranges of 64 blocks, keyed by their first block number, in insertion order. */
     private final Map<Long, Recent<Bytes32, Entry>> ranges = new LinkedHashMap<>();
 
     private final int maxOldRanges;
+    private final BlockMemory memory;
     private final LongPredicate isRecent;
 
     /**
      * @param searchBlocks maximum number of consecutive blocks in a search for a transaction or logs. The cache has
      *     room for one such search, plus two 64-block ranges for misalignment and new blocks
      */
-    BlockCache(int searchBlocks, LongPredicate isRecent) {
+    BlockCache(int searchBlocks, BlockMemory memory, LongPredicate isRecent) {
+        this.memory = memory;
         this.maxOldRanges = Math.ceilDiv(searchBlocks, BlockRange.ALIGNED) + 2;
         this.isRecent = isRecent;
     }
@@ -55,29 +54,32 @@ final class BlockCache {
 
     synchronized void add(VerifiedBlock block, Optional<BlockReceipts> receipts) {
         long growing = rangeOf(block.header());
-        long gas = HeaderJson.number(block.header(), "gasUsed")
-                .orElse(BigInteger.ZERO)
-                .longValue();
-        ranges.computeIfAbsent(growing, _ -> new Recent<>(MAX_IN_RANGE))
-                .add(block.hash(), new Entry(block, receipts, gas / GAS_PER_BYTE));
-        List<Long> old =
-                ranges.keySet().stream().filter(first -> !isRecent.test(first)).toList();
-        long bytes = old.stream().mapToLong(this::bytesOf).sum();
-        int count = old.size();
-        for (long first : old) {
-            if (first != growing && (count > maxOldRanges || bytes > MAX_OLD_BYTES)) {
-                bytes -= bytesOf(first);
-                count--;
+        ranges.computeIfAbsent(growing, _ -> new Recent<>(MAX_IN_RANGE)).add(block.hash(), new Entry(block, receipts));
+        List<Long> recent = ranges.keySet().stream().filter(isRecent::test).toList();
+        memory.fit(blocksOf(recent), memory.maxBytes());
+        List<Long> old = new ArrayList<>(ranges.keySet());
+        old.removeAll(recent);
+        for (Long first : List.copyOf(old)) {
+            boolean isFull = BlockMemory.bytesOf(blocksOf(old)) > memory.maxBytes();
+            if (first != growing && (isFull || old.size() > maxOldRanges)) {
+                if (isFull) {
+                    // A request that still waits for the rest of this range would keep its blocks alive.
+                    memory.fit(blocksOf(List.of(first)), memory.maxRangeBytes());
+                }
+                old.remove(first);
                 ranges.remove(first);
             }
         }
+        memory.fit(blocksOf(old), memory.maxBytes());
     }
 
-    private long bytesOf(long first) {
-        return Optional.ofNullable(ranges.get(first)).stream()
+    private List<BlockMemory.Evictable> blocksOf(List<Long> firsts) {
+        return firsts.stream()
+                .flatMap(first -> Stream.ofNullable(ranges.get(first)))
                 .flatMap(range -> range.all().stream())
-                .mapToLong(Entry::bytes)
-                .sum();
+                .<BlockMemory.Evictable>map(
+                        one -> one.receipts().isPresent() ? one.receipts().get() : one.block())
+                .toList();
     }
 
     private static long rangeOf(BlockHeader header) {

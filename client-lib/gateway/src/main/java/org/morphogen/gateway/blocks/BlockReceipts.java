@@ -2,11 +2,12 @@ package org.morphogen.gateway.blocks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Streams;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
@@ -14,21 +15,23 @@ import org.morphogen.gateway.blocks.RlpShape.ListOf;
 import org.morphogen.gateway.blocks.RlpShape.Scalar;
 import org.morphogen.gateway.blocks.RlpShape.Struct;
 import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.RlpReader;
 
 /**
  * A block and its receipts, verified against the header's receiptsRoot. Receipt fields that the root does not cover,
- * such as gasUsed and logIndex, are computed locally. Immutable.
+ * such as gasUsed and logIndex, are computed locally. Thread-safe.
  */
-public final class BlockReceipts {
+public final class BlockReceipts implements BlockMemory.Evictable {
     private static final Struct LOG = Struct.of(
             "address topics data",
             Map.of("address", Scalar.BYTES, "topics", new ListOf(Scalar.BYTES), "data", Scalar.BYTES));
+    private static final Struct LOG_WITHOUT_DATA = LOG.first(2);
     private static final Struct RECEIPT = Struct.of(
             "status cumulativeGasUsed logsBloom logs", Map.of("logsBloom", Scalar.BYTES, "logs", new ListOf(LOG)));
 
     private final VerifiedBlock block;
-    private final List<byte[]> receipts;
+    private final PackedList packed;
     private final int[] firstLogs;
     private final long[] gasBefore;
     private final Optional<BigInteger> blobPrice;
@@ -51,7 +54,7 @@ public final class BlockReceipts {
     private static List<JsonNode> statedPrices(VerifiedBlock block, JsonNode sent) {
         return IntStream.range(0, block.transactions().size())
                 .filter(i ->
-                        block.transactions().get(i).hasBlobs() && sent.path(i).hasNonNull("blobGasPrice"))
+                        block.typeAt(i) == Transaction.BLOB_TYPE && sent.path(i).hasNonNull("blobGasPrice"))
                 .mapToObj(i -> sent.path(i).path("blobGasPrice"))
                 .toList();
     }
@@ -64,8 +67,8 @@ public final class BlockReceipts {
         RlpReader parts = new RlpReader(rlp).list();
         VerifiedBlock block = VerifiedBlock.ofRlp(header, parts.list());
         RlpReader listed = parts.list();
-        List<byte[]> receipts = block.transactions().stream()
-                .map(_ -> Transaction.untyped(listed.string()))
+        List<byte[]> receipts = IntStream.range(0, block.transactions().size())
+                .mapToObj(_ -> Transaction.untyped(listed.string()))
                 .toList();
         return new BlockReceipts(block, receipts, blobPrices.of(header));
     }
@@ -77,10 +80,11 @@ public final class BlockReceipts {
         VerifiedBlock.requireRoot(
                 HeaderJson.of(block.header()),
                 "receipts",
-                Streams.zip(block.transactions().stream(), receipts.stream(), Transaction::typed)
+                IntStream.range(0, receipts.size())
+                        .mapToObj(i -> Transaction.typed(block.typeAt(i), receipts.get(i)))
                         .toList());
         this.block = block;
-        this.receipts = receipts;
+        this.packed = new PackedList(receipts, block.number());
         this.blobPrice = blobPrice;
         this.firstLogs = new int[receipts.size() + 1];
         this.gasBefore = new long[receipts.size() + 1];
@@ -96,6 +100,48 @@ public final class BlockReceipts {
         }
     }
 
+    @Override
+    public long number() {
+        return block.number();
+    }
+
+    long rawBytes() {
+        return block.size() + packed.rawBytes();
+    }
+
+    @Override
+    public long bytes() {
+        return block.bytes() + packed.bytes() + (long) firstLogs.length * (Integer.BYTES + Long.BYTES);
+    }
+
+    @Override
+    public long evictableBytes() {
+        return block.evictableBytes() + packed.bytes();
+    }
+
+    boolean isWhole() {
+        return packed.isWhole() && block.transactions().isWhole();
+    }
+
+    /** Throws after an eviction, whatever that has spared. */
+    public void requireWhole() {
+        packed.requireWhole();
+        block.transactions().requireWhole();
+    }
+
+    public boolean hasReceipt(int index) {
+        return packed.has(index);
+    }
+
+    @Override
+    public void evict(List<Transaction> own) {
+        if (packed.isWhole()) {
+            packed.evict(block.transactions().candidatesFor(own));
+        } else {
+            block.evict(own);
+        }
+    }
+
     /** Returns the gas used by the transaction at this index of the block. */
     long gasUsed(int index) {
         return gasBefore[index + 1] - gasBefore[index];
@@ -107,8 +153,46 @@ public final class BlockReceipts {
 
     /** Returns a transaction's receipt in the format of eth_getTransactionReceipt. */
     public ObjectNode receipt(int index) {
-        ObjectNode transaction = block.transaction(index);
-        ObjectNode receipt = decoded(index);
+        return decoded(index, block.transactions().at(index), packed.at(index));
+    }
+
+    /** Answers eth_getBlockReceipts. */
+    public List<JsonNode> receipts() {
+        requireWhole();
+        List<Transaction> transactions = block.transactions().all();
+        try (AnswerSize size = new AnswerSize()) {
+            size.add(firstLogs[transactions.size()], packed.rawBytes());
+            List<JsonNode> all = new ArrayList<>();
+            packed.forEach((rlp, index) -> all.add(decoded(index, transactions.get(index), rlp)));
+            return all;
+        }
+    }
+
+    /** Returns the logs whose address and topics match, in their order. The data of the others is never decoded. */
+    public List<JsonNode> logs(Predicate<JsonNode> matches, AnswerSize size) {
+        requireWhole();
+        List<JsonNode> found = new ArrayList<>();
+        packed.forEach((receipt, index) -> {
+            RlpReader logs = logsOf(receipt);
+            for (int position = 0; logs.hasNext(); position++) {
+                int start = logs.position();
+                if (matches.test(LOG_WITHOUT_DATA.decode(logs))) {
+                    size.add(1, logs.position() - start);
+                    ObjectNode log = LOG.decode(new RlpReader(receipt, start, logs.position()));
+                    found.add(withPosition(log, index, block.transactions().hashAt(index), position));
+                }
+            }
+        });
+        return found;
+    }
+
+    private ObjectNode decoded(int index, Transaction signed, byte[] rlp) {
+        ObjectNode transaction = block.transaction(index, signed);
+        ObjectNode receipt = RECEIPT.decode(new RlpReader(rlp));
+        int position = 0;
+        for (JsonNode log : receipt.path("logs")) {
+            var _ = withPosition((ObjectNode) log, index, signed.hash(), position++);
+        }
         Stream.of("blockHash", "blockNumber", "transactionIndex", "from", "to", "type")
                 .forEach(name -> receipt.set(name, transaction.get(name)));
         receipt.put("transactionHash", transaction.path("hash").asText())
@@ -116,7 +200,7 @@ public final class BlockReceipts {
                 .put("gasUsed", Hex.of(gasUsed(index)))
                 .putNull("contractAddress");
         if (transaction.path("to").isNull()) {
-            receipt.put("contractAddress", block.transactions().get(index).contractAddress());
+            receipt.put("contractAddress", signed.contractAddress());
         }
         int blobs = transaction.path("blobVersionedHashes").size();
         if (blobs > 0) {
@@ -126,24 +210,16 @@ public final class BlockReceipts {
         return receipt;
     }
 
-    /** Returns all logs of the block, in their order. */
-    public Stream<JsonNode> logs() {
-        return IntStream.range(0, receipts.size())
-                .mapToObj(this::decoded)
-                .flatMap(receipt -> receipt.path("logs").valueStream());
+    private ObjectNode withPosition(ObjectNode log, int index, Bytes32 transaction, int position) {
+        return block.withBlockPosition(log, index)
+                .put("transactionHash", transaction.toString())
+                .put("logIndex", Hex.of(firstLogs[index] + position))
+                .put("removed", false);
     }
 
-    private ObjectNode decoded(int index) {
-        ObjectNode receipt = RECEIPT.decode(new RlpReader(receipts.get(index)));
-        int logIndex = firstLogs[index];
-        for (JsonNode log : receipt.path("logs")) {
-            block.withBlockPosition((ObjectNode) log, index)
-                    .put(
-                            "transactionHash",
-                            block.transactions().get(index).hash().toString())
-                    .put("logIndex", Hex.of(logIndex++))
-                    .put("removed", false);
-        }
-        return receipt;
+    private static RlpReader logsOf(byte[] receipt) {
+        RlpReader fields = new RlpReader(receipt).list();
+        IntStream.range(0, RECEIPT.names().indexOf("logs")).forEach(_ -> fields.skip());
+        return fields.list();
     }
 }

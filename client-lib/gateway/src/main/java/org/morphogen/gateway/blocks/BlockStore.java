@@ -33,11 +33,9 @@ public final class BlockStore {
      */
     private final Recent<Bytes32, Index> indexes;
 
-    private record Index(BlockInfo block, List<Bytes32> transactions) {
+    private record Index(BlockInfo block, HashList transactions) {
         static Index of(VerifiedBlock block) {
-            return new Index(
-                    block.header().block(),
-                    block.transactions().stream().map(Transaction::hash).toList());
+            return new Index(block.header().block(), block.transactions().publicHashes());
         }
     }
 
@@ -53,13 +51,17 @@ public final class BlockStore {
     }
 
     /** @param searchBlocks maximum number of blocks that a transaction search or a request for logs may span */
-    public BlockStore(HeaderChain chain, Upstream upstream, int searchBlocks) {
+    public BlockStore(HeaderChain chain, Upstream upstream, int searchBlocks, BlockMemory memory) {
         this.chain = chain;
         this.upstream = upstream;
-        this.cache = new BlockCache(searchBlocks, upstream::isRecent);
+        this.cache = new BlockCache(searchBlocks, memory, upstream::isRecent);
         this.bodies = new BlockFetcher<>(upstream, false, cache::body, this::fetchBody);
         this.receipts = new BlockFetcher<>(upstream, true, cache::receipts, this::fetchReceipts);
-        this.indexes = new Recent<>(2 * searchBlocks + 5 * BlockRange.ALIGNED);
+        // The minimum weight bounds their number.
+        long minBytes = Math.ceilDiv(memory.maxRangeBytes(), 2 * searchBlocks + 5 * BlockRange.ALIGNED);
+        this.indexes = new Recent<>(
+                memory.maxRangeBytes(),
+                index -> Math.max(minBytes, index.transactions().bytes()));
     }
 
     /** Returns a block with its receipts if both are cached. */
@@ -91,8 +93,8 @@ public final class BlockStore {
 
     private VerifiedBlock fetchBody(BlockHeader header) throws InterruptedException {
         VerifiedBlock block = upstream.block(header);
-        cache.add(block, Optional.empty());
         indexes.add(block.hash(), Index.of(block));
+        cache.add(block, Optional.empty());
         return block;
     }
 
@@ -219,7 +221,7 @@ public final class BlockStore {
 
     private static Stream<BlockInfo> blocksWith(Bytes32 transaction, Stream<Index> candidates) {
         return candidates
-                .filter(index -> index.transactions().contains(transaction))
+                .filter(index -> index.transactions().indexOf(transaction) >= 0)
                 .map(Index::block);
     }
 }

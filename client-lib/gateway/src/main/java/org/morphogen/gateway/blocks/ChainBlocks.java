@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.PartyBlocks.Purpose;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -16,6 +17,13 @@ import org.morphogen.snapshot.BlockInfo;
  * the blocks. Thread-safe.
  */
 public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<BlockStore> upstream) {
+    /** A block that is searched for the user's transaction. The upstream is asked for old receipts only after a match. */
+    public record SearchedBlock(VerifiedBlock block, Optional<BlockReceipts> receipts) {
+        SearchedBlock(BlockReceipts found) {
+            this(found.block(), Optional.of(found));
+        }
+    }
+
     public boolean areFromParties() {
         return parties.areServed();
     }
@@ -95,7 +103,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
      */
     public List<BlockReceipts> withReceipts(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         return isFromParties(latest, wanted.first())
-                ? parties.get(latest, wanted)
+                ? parties.get(latest, wanted, Purpose.RANGE)
                 : store().withReceipts(latest, wanted);
     }
 
@@ -104,7 +112,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
      * transaction hash fetches this whole range, so the parties cannot tell which block matched.
      */
     public List<BlockReceipts> suffix(BlockInfo latest) throws InterruptedException {
-        return parties.get(latest, new BlockRange(firstOfSuffix(latest), latest.number()));
+        return parties.get(latest, new BlockRange(firstOfSuffix(latest), latest.number()), Purpose.HASH);
     }
 
     /**
@@ -112,28 +120,22 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
      * if the parties cannot. {@code wanted} must lie within one aligned 64-block range, the unit in which blocks are
      * fetched.
      */
-    public List<VerifiedBlock> blocksSinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+    public List<SearchedBlock> blocksSinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         if (tryFetchOlderHeaders(latest, wanted.first())) {
-            return Lists.transform(parties.getOlder(latest, wanted), BlockReceipts::block);
+            return Lists.transform(parties.getOlder(latest, wanted), SearchedBlock::new);
         }
         return isFromParties(latest, wanted.first())
-                ? Lists.transform(parties.get(latest, wanted), BlockReceipts::block)
-                : store().blocksToSearch(latest, wanted);
+                ? Lists.transform(parties.get(latest, wanted, Purpose.OWN_TRANSACTION), SearchedBlock::new)
+                : Lists.transform(
+                        store().blocksToSearch(latest, wanted), block -> new SearchedBlock(block, Optional.empty()));
     }
 
-    /**
-     * Returns the receipts of block {@code number}, after a search of the range {@code searched} found the user's
-     * transaction in that block. Uses the same source as the search: the parties or the upstream.
-     */
-    public BlockReceipts receiptsSinceSent(BlockInfo latest, BlockRange searched, long number)
-            throws InterruptedException {
-        BlockRange found = new BlockRange(number, number);
-        if (tryFetchOlderHeaders(latest, searched.first())) {
-            return parties.getOlder(latest, found).getFirst();
-        }
-        return isFromParties(latest, searched.first())
-                ? blockWithReceipts(latest, number)
-                : store().withReceipts(latest, found).getFirst();
+    /** Returns the receipts of a block in which the user's transaction was found, from the same source as the block. */
+    public BlockReceipts receiptsOf(BlockInfo latest, SearchedBlock found) throws InterruptedException {
+        long number = found.block().number();
+        return found.receipts().isPresent()
+                ? found.receipts().get()
+                : store().withReceipts(latest, new BlockRange(number, number)).getFirst();
     }
 
     /**
@@ -190,6 +192,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
                         Optional.ofNullable(ofParties.get(header.block().hash()))
                                 .or(() -> upstream.flatMap(store -> store.cached(header)))
                                 .stream())
+                .filter(BlockReceipts::isWhole)
                 .toList();
     }
 

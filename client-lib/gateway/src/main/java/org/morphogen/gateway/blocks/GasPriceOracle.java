@@ -3,31 +3,27 @@ package org.morphogen.gateway.blocks;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Suggests priority fees (tips) from recent blocks, with the algorithm and defaults of geth's gas price oracle. */
 final class GasPriceOracle {
     /** Number of recent blocks sampled for a priority fee suggestion. */
     static final int BLOCKS = 20;
 
-    private static final int SAMPLES_PER_BLOCK = 3;
     private static final int PERCENTILE = 60;
-    private static final BigInteger MIN_SAMPLED_TIP = BigInteger.TWO;
     /** The priority fee assumed for a block with no transaction to sample: geth's minimum for inclusion, in wei. */
     private static final BigInteger DEFAULT_TIP = BigInteger.valueOf(1_000_000);
 
     private static final BigInteger MAX_TIP = BigInteger.valueOf(500_000_000_000L);
-
-    private record Paid(int index, BigInteger tip) {}
 
     private GasPriceOracle() {}
 
     /** Returns the suggested priority fee: the 60th percentile of these blocks' lowest tips, at most 500 gwei. */
     static BigInteger suggestedTip(List<BlockReceipts> blocks) {
         List<BigInteger> tips = blocks.stream()
-                .flatMap(one -> lowestTips(one.block()).stream())
+                .map(one -> one.block().tips().sampleLowest())
+                .flatMap(lowest -> lowest.isEmpty() ? Stream.of(DEFAULT_TIP) : lowest.stream())
                 .sorted()
                 .toList();
         return tips.isEmpty()
@@ -35,24 +31,12 @@ final class GasPriceOracle {
                 : tips.get((tips.size() - 1) * PERCENTILE / 100).min(MAX_TIP);
     }
 
-    /** Samples a block's lowest tips. Skips the fee recipient's own transactions, which do not reflect the market. */
-    private static List<BigInteger> lowestTips(VerifiedBlock block) {
-        String builder = HeaderJson.of(block.header()).path("miner").asText();
-        List<BigInteger> lowestTips = sortedByTip(block).stream()
-                .filter(paid -> paid.tip().compareTo(MIN_SAMPLED_TIP) >= 0
-                        && !block.transactions().get(paid.index()).sender().equals(builder))
-                .limit(SAMPLES_PER_BLOCK)
-                .map(Paid::tip)
-                .toList();
-        return lowestTips.isEmpty() ? List.of(DEFAULT_TIP) : lowestTips;
-    }
-
     /**
      * Returns a block's {@code reward} entry for eth_feeHistory: the tips at ascending percentiles, weighted by gas
      * used.
      */
     static List<BigInteger> rewards(BlockReceipts block, List<Double> percentiles) {
-        List<Paid> paid = sortedByTip(block.block());
+        List<BlockTips.Paid> paid = block.block().tips().ascending();
         if (paid.isEmpty()) {
             return Collections.nCopies(percentiles.size(), BigInteger.ZERO);
         }
@@ -68,14 +52,5 @@ final class GasPriceOracle {
             rewards.add(paid.get(at).tip());
         }
         return rewards;
-    }
-
-    private static List<Paid> sortedByTip(VerifiedBlock block) {
-        BigInteger baseFee = HeaderJson.baseFee(block.header());
-        return IntStream.range(0, block.transactions().size())
-                .mapToObj(i ->
-                        new Paid(i, block.transactions().get(i).tip(baseFee).max(BigInteger.ZERO)))
-                .sorted(Comparator.comparing(Paid::tip))
-                .toList();
     }
 }

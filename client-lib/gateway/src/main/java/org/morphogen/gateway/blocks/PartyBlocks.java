@@ -10,15 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.morphogen.client.proof.BlockHeader;
-import org.morphogen.gateway.cache.Recent;
-import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.rlp.RlpException;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -34,7 +28,7 @@ public final class PartyBlocks {
     public static final int MAX_WAVE_BLOCK_INTERVAL = 32;
     /** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
     private static final int MIN_FOLLOWED_BLOCKS = GasPriceOracle.BLOCKS + 1;
-    /** Maximum number of recent blocks to fetch from the parties and cache: about 100 MB of memory on mainnet. */
+    /** Maximum number of recent blocks to fetch from the parties and cache. */
     static final int MAX_SUFFIX = 256;
     /**
      * Initial number of recent blocks to cache: enough for one eth_getFilterChanges response. The cache grows if the
@@ -52,18 +46,18 @@ public final class PartyBlocks {
 
     private final PartyHistory parties;
     private final HeaderChain chain;
-    private final BlobPrices blobPrices;
-    private final Optional<BlockStore> upstream;
+    private final BlockDownload download;
+    private final BlockMemory memory;
     private final MonotonicClock clock;
     private final int reach;
 
     private final Map<Bytes32, BlockReceipts> blocks = new HashMap<>();
     private final Map<Bytes32, Attempt> attempts = new HashMap<>();
-    /** Caches the old blocks most recently downloaded to search for one of the user's transactions. */
-    private final Recent<Bytes32, BlockReceipts> searched = new Recent<>(BlockRange.ALIGNED);
 
     /** The block number at which prefetching starts. Reset when the wallet goes idle. */
     private long first = Long.MAX_VALUE;
+    /** The first block that is downloaded whatever its size. Only searches want those before it. */
+    private long firstNeeded = Long.MAX_VALUE;
 
     private int retainedBlocks = MIN_CACHED_BLOCKS;
     /** The number of the oldest block that the background prefetch currently covers. */
@@ -73,8 +67,18 @@ public final class PartyBlocks {
     /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
     private OptionalLong headersDue = OptionalLong.empty();
 
-    /** The retry state of a block whose fetch is in flight or has failed. */
-    private record Attempt(long number, int count, long retryNanos, CompletableFuture<Void> end) {}
+    /** Why blocks are wanted, which matters once a search has used up its bytes. */
+    enum Purpose {
+        /** The request then fails. */
+        RANGE,
+        /** The search takes the blocks that it has. */
+        HASH,
+        /** The download goes on. */
+        OWN_TRANSACTION
+    }
+
+    /** The state of a block whose fetch is in flight, has failed, or was skipped. */
+    private record Attempt(long number, int count, long retryNanos, CompletableFuture<Void> end, boolean isSkipped) {}
 
     /** @param upstream the fallback for blocks that neither party delivers */
     public PartyBlocks(
@@ -83,11 +87,12 @@ public final class PartyBlocks {
             BlobPrices blobPrices,
             Optional<BlockStore> upstream,
             int searchBlocks,
+            BlockMemory memory,
             MonotonicClock clock) {
         this.parties = parties;
         this.chain = chain;
-        this.blobPrices = blobPrices;
-        this.upstream = upstream;
+        this.download = new BlockDownload(parties, blobPrices, upstream, memory);
+        this.memory = memory;
         this.clock = clock;
         this.reach = reach(searchBlocks);
     }
@@ -101,6 +106,10 @@ public final class PartyBlocks {
 
     int reach() {
         return reach;
+    }
+
+    public BlockMemory memory() {
+        return memory;
     }
 
     boolean areServed() {
@@ -123,7 +132,7 @@ public final class PartyBlocks {
         }
         List<BlockHeader> headers = chain.headers(latest, new BlockRange(from, latest.number()));
         headersDue = OptionalLong.empty();
-        evict(headers);
+        dropOld(headers);
         return startFetches(headers, true);
     }
 
@@ -133,6 +142,7 @@ public final class PartyBlocks {
      */
     public synchronized void stopFollowing() {
         first = Long.MAX_VALUE;
+        firstNeeded = Long.MAX_VALUE;
     }
 
     /** Returns the number of the oldest block that the background prefetch covers. */
@@ -164,7 +174,8 @@ public final class PartyBlocks {
         newestFollowed = Math.max(newestFollowed, latest.number());
         // With cover traffic, "latest" may be an older, aligned block, whose fees need the blocks before it.
         long lag = chain.hasCoverTraffic() ? latest.number() % MAX_WAVE_BLOCK_INTERVAL : 0;
-        first = Math.min(first, latest.number() - lag - MIN_FOLLOWED_BLOCKS + 1);
+        firstNeeded = Math.min(firstNeeded, latest.number() - lag - MIN_FOLLOWED_BLOCKS + 1);
+        first = Math.min(first, firstNeeded);
         oldestFollowed = windowStart(latest);
         return oldestFollowed;
     }
@@ -174,7 +185,7 @@ public final class PartyBlocks {
         return Math.max(chain.hasCoverTraffic() ? oldestFollowed : 0, latest.number() - reach + 1);
     }
 
-    private synchronized void evict(List<BlockHeader> followed) {
+    private synchronized void dropOld(List<BlockHeader> followed) {
         long oldest = followed.getLast().block().number() - retainedBlocks - EVICTION_SLACK_BLOCKS;
         blocks.values().removeIf(one -> one.block().number() < oldest);
         attempts.values().removeIf(one -> one.number() < oldest);
@@ -196,16 +207,20 @@ public final class PartyBlocks {
      * Returns the wanted blocks with their receipts, oldest first. Each block must be prefetched, or recent enough to
      * download from the parties on demand.
      */
-    List<BlockReceipts> get(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+    List<BlockReceipts> get(BlockInfo latest, BlockRange wanted, Purpose purpose) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, wanted);
         if (!chain.hasCoverTraffic()) {
-            long from = widenTo(latest, wanted.first());
+            long from = widenTo(latest, wanted.first(), purpose);
             var _ = startFetches(chain.headers(latest, new BlockRange(from, latest.number())), false);
         }
         List<BlockReceipts> found = new ArrayList<>();
         for (BlockHeader header : headers) {
             SharedFetches.await(endOfAttempt(header));
-            found.add(cached(header).orElseThrow(() -> notSent(header, "Retrying in the background.")));
+            if (!isSkipped(header)) {
+                found.add(cached(header).orElseThrow(() -> download.notSent(header, "Retrying in the background.")));
+            } else if (purpose != Purpose.HASH) {
+                throw BlockMemory.evictedError(header.block().number());
+            }
         }
         return found;
     }
@@ -214,19 +229,28 @@ public final class PartyBlocks {
      * Extends the range of prefetched blocks back to block {@code number}. Rounds the range's length up to 64, 128 or
      * 256, so the parties cannot tell which block the user wants. Returns the range's first block number.
      */
-    private synchronized long widenTo(BlockInfo latest, long number) {
+    private synchronized long widenTo(BlockInfo latest, long number, Purpose purpose) {
         if (number < advanceTo(latest)) {
             int depth = Math.toIntExact(latest.number() - number + 1);
             int suffix = Math.min(reach, Math.max(BlockRange.ALIGNED, IntMath.ceilingPowerOfTwo(depth)));
             first = Math.min(first, latest.number() - suffix + 1);
             retainedBlocks = Math.max(retainedBlocks, suffix);
         }
-        return advanceTo(latest);
+        long from = advanceTo(latest);
+        if (purpose == Purpose.OWN_TRANSACTION && number < firstNeeded) {
+            firstNeeded = Math.min(firstNeeded, from);
+        }
+        return from;
     }
 
     private synchronized CompletableFuture<Void> endOfAttempt(BlockHeader header) {
         Attempt attempt = attempts.get(header.block().hash());
         return attempt == null ? CompletableFuture.completedFuture(null) : attempt.end();
+    }
+
+    private synchronized boolean isSkipped(BlockHeader header) {
+        Attempt attempt = attempts.get(header.block().hash());
+        return attempt != null && attempt.isSkipped();
     }
 
     private synchronized Optional<BlockReceipts> cached(BlockHeader header) {
@@ -244,60 +268,67 @@ public final class PartyBlocks {
      */
     private synchronized CompletableFuture<Void> startFetches(List<BlockHeader> headers, boolean retries) {
         long now = clock.nanos();
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        List<BlockHeader> due = new ArrayList<>();
-        for (BlockHeader header : headers.reversed()) {
-            Bytes32 hash = header.block().hash();
-            Attempt last = attempts.get(hash);
-            boolean isDue = last == null || (retries && last.end().isDone() && now - last.retryNanos() >= 0);
-            if (isDue && !blocks.containsKey(hash)) {
+        List<BlockHeader> due = headers.reversed().stream()
+                .filter(header -> isDue(header, retries, now))
+                .toList();
+        CompletableFuture<Void> before = CompletableFuture.completedFuture(null);
+        for (List<BlockHeader> step : memory.steps(due)) {
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            for (BlockHeader header : step) {
+                Attempt last = attempts.get(header.block().hash());
                 int count = last == null ? 0 : last.count() + 1;
                 long retry = now + (FIRST_RETRY.toNanos() << Math.min(count, MAX_DOUBLINGS));
-                attempts.put(hash, new Attempt(header.block().number(), count, retry, end));
-                due.add(header);
+                attempts.put(header.block().hash(), new Attempt(header.block().number(), count, retry, end, false));
             }
+            var _ = before.thenRun(() -> Thread.ofVirtual().name("party-blocks").start(() -> fetch(step, end)));
+            before = end;
         }
-        if (due.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+        return before;
+    }
+
+    private synchronized boolean isDue(BlockHeader header, boolean retries, long now) {
+        Attempt last = attempts.get(header.block().hash());
+        if (last == null) {
+            return !blocks.containsKey(header.block().hash());
         }
-        Thread.ofVirtual().name("party-blocks").start(() -> {
-            try {
-                fetch(due, /* isApart= */ false, this::keep);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } finally {
-                end.complete(null);
+        return last.isSkipped()
+                ? last.number() >= firstNeeded
+                : retries && last.end().isDone() && now - last.retryNanos() >= 0;
+    }
+
+    private void fetch(List<BlockHeader> step, CompletableFuture<Void> end) {
+        try {
+            List<BlockHeader> wanted =
+                    step.stream().filter(header -> !trySkip(header.block())).toList();
+            if (!wanted.isEmpty()) {
+                download.fetch(wanted, /* isApart= */ false, this::keep);
             }
-        });
-        return end;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            end.complete(null);
+        }
+    }
+
+    /** Gives a block up if only a search wants it, and the blocks after it have used up that search's bytes. */
+    private synchronized boolean trySkip(BlockInfo block) {
+        Attempt attempt = attempts.get(block.hash());
+        long searchedBytes = blocks.values().stream()
+                .filter(one -> one.number() > block.number() && one.number() < firstNeeded)
+                .mapToLong(BlockReceipts::rawBytes)
+                .sum();
+        if (attempt == null || searchedBytes <= memory.maxSearchBytes()) {
+            return false;
+        }
+        attempts.put(block.hash(), new Attempt(block.number(), attempt.count(), 0, attempt.end(), true));
+        memory.noteGap();
+        return true;
     }
 
     private synchronized void keep(BlockReceipts block) {
         blocks.put(block.block().hash(), block);
         attempts.remove(block.block().hash());
-    }
-
-    private void fetch(List<BlockHeader> headers, boolean isApart, Consumer<BlockReceipts> keep)
-            throws InterruptedException {
-        List<BlockHeader> missing = new CopyOnWriteArrayList<>(headers);
-        parties.fetchBlocks(headers, isApart, (header, rlp) -> {
-            try {
-                keep.accept(BlockReceipts.ofRlp(header, rlp, blobPrices));
-                return missing.remove(header);
-            } catch (IllegalArgumentException | RlpException e) {
-                return false;
-            }
-        });
-        if (upstream.isPresent()) {
-            var _ = Upstream.forAll(missing, header -> {
-                try {
-                    keep.accept(upstream.get().singleWithReceipts(header));
-                    return true;
-                } catch (RpcError e) {
-                    return false;
-                }
-            });
-        }
+        memory.fit(blocks.values(), memory.maxBytes());
     }
 
     /**
@@ -306,26 +337,11 @@ public final class PartyBlocks {
      */
     List<BlockReceipts> getOlder(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, BlockRange.around(wanted.first(), latest.number()));
-        Map<Bytes32, BlockReceipts> found = new ConcurrentHashMap<>(searched.entries());
-        List<BlockHeader> missing = headers.stream()
-                .filter(one -> !found.containsKey(one.block().hash()))
-                .toList();
-        fetch(
-                missing,
-                /* isApart= */ true,
-                block -> found.put(
-                        block.block().hash(), searched.add(block.block().hash(), block)));
+        Map<Bytes32, BlockReceipts> found = download.fetchOlder(headers);
         return headers.stream()
                 .filter(header -> wanted.contains(header.block().number()))
                 .map(header -> Optional.ofNullable(found.get(header.block().hash()))
-                        .orElseThrow(() -> notSent(header, "Try again.")))
+                        .orElseThrow(() -> download.notSent(header, "Try again.")))
                 .toList();
-    }
-
-    private RpcError notSent(BlockHeader header, String advice) {
-        return RpcError.overdue(
-                "Neither party has sent block " + header.block().number() + " with receipts that match its header"
-                        + (upstream.isPresent() ? ", nor has --upstream. " : ". ") + advice
-                        + " If it persists, inform both operators; if the chain has forked, upgrade Morphogen.");
     }
 }

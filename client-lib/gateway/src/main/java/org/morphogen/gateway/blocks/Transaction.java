@@ -26,7 +26,7 @@ import org.morphogen.rlp.RlpReader;
 /** A signed transaction, stored in its canonical (EIP-2718) encoding. Immutable. */
 public final class Transaction {
     private static final String ZERO_ADDRESS = "0x" + "0".repeat(40);
-    private static final int BLOB_TYPE = 3;
+    static final int BLOB_TYPE = 3;
     private static final int SIGNATURE_FIELDS = 3;
     /** The smallest {@code v} of a replay-protected legacy transaction (EIP-155). */
     private static final BigInteger FIRST_PROTECTED_V = BigInteger.valueOf(35);
@@ -60,12 +60,17 @@ public final class Transaction {
     private final byte[] rlp;
     private final Bytes32 hash;
     private final BigInteger nonce;
-    private final Supplier<String> sender = Suppliers.memoize(this::senderOrZeroAddress);
+    private final Supplier<String> sender;
 
     private Transaction(int type, byte[] rlp) {
+        this(type, rlp, Optional.empty());
+    }
+
+    private Transaction(int type, byte[] rlp, Optional<String> knownSender) {
+        this.sender = Suppliers.memoize(() -> knownSender.orElseGet(this::senderOrZeroAddress));
         this.type = type;
         this.rlp = rlp;
-        this.hash = Keccak256.of(typed(rlp));
+        this.hash = Keccak256.of(typed(type, rlp));
         this.nonce =
                 Hex.number(shapeOf(type).first(2).decode(new RlpReader(rlp)).path("nonce"));
     }
@@ -87,8 +92,8 @@ public final class Transaction {
     }
 
     /** Decodes a transaction from its EIP-2718 encoding, as stored in the transactions trie. */
-    static Transaction ofRaw(byte[] raw) {
-        return new Transaction(typeOf(raw), untyped(raw));
+    static Transaction ofRaw(byte[] raw, Optional<String> knownSender) {
+        return new Transaction(typeOf(raw), untyped(raw), knownSender);
     }
 
     private static int typeOf(byte[] raw) {
@@ -129,8 +134,8 @@ public final class Transaction {
         return sender.get();
     }
 
-    boolean hasBlobs() {
-        return type == BLOB_TYPE;
+    int type() {
+        return type;
     }
 
     /** Returns the effective priority fee per gas at this base fee (EIP-1559). */
@@ -151,7 +156,7 @@ public final class Transaction {
 
     /** Returns the EIP-2718 encoding, whose keccak256 is the transaction hash. */
     public byte[] raw() {
-        return typed(rlp);
+        return typed(type, rlp);
     }
 
     /** Returns the encoding used in a block body, where a typed transaction is wrapped in an RLP string. */
@@ -159,8 +164,8 @@ public final class Transaction {
         return type == 0 ? raw() : Rlp.string(raw());
     }
 
-    /** Prepends this transaction's EIP-2718 type byte to a payload. Legacy transactions have none. */
-    byte[] typed(byte[] bytes) {
+    /** Prepends an EIP-2718 type byte to a payload. Legacy transactions have none. */
+    static byte[] typed(int type, byte[] bytes) {
         return Bytes.concat(type == 0 ? new byte[0] : new byte[] {(byte) type}, bytes);
     }
 
@@ -237,7 +242,7 @@ public final class Transaction {
                 ? !Hex.number(fields.path("v")).testBit(0)
                 : Hex.number(fields.path("yParity")).testBit(0);
         return Secp256k1.signer(
-                Keccak256.of(typed(message)), oddY, Hex.number(fields.path("r")), Hex.number(fields.path("s")));
+                Keccak256.of(typed(type, message)), oddY, Hex.number(fields.path("r")), Hex.number(fields.path("s")));
     }
 
     /** Returns the CREATE address for this transaction's sender and nonce. */

@@ -3,13 +3,15 @@ package org.morphogen.gateway.blocks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Bytes;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.RlpShape.ListOf;
 import org.morphogen.gateway.blocks.RlpShape.Scalar;
@@ -21,8 +23,8 @@ import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpReader;
 import org.morphogen.runtime.ethereum.ListTrie;
 
-/** A block whose transactions and withdrawals are those that its header commits to. Immutable. */
-public final class VerifiedBlock {
+/** A block whose transactions and withdrawals are those that its header commits to. Thread-safe. */
+public final class VerifiedBlock implements BlockMemory.Evictable {
     private static final Struct WITHDRAWAL =
             Struct.of("index validatorIndex address amount", Map.of("address", Scalar.BYTES));
 
@@ -33,7 +35,10 @@ public final class VerifiedBlock {
     private static final int MAX_ITEMS = 1 << 17;
 
     private final BlockHeader header;
-    private final List<Transaction> transactions;
+    private final BlockTransactions transactions;
+    private final BlockTips tips;
+    private final byte[] types;
+    private final int size;
     private final Optional<byte[]> withdrawals;
 
     /** Verifies a JSON-RPC block's body against the header's roots; throws IllegalArgumentException on a mismatch. */
@@ -62,13 +67,17 @@ public final class VerifiedBlock {
                 encodedWithdrawals.add(listed.item());
             }
         }
-        return new VerifiedBlock(header, raw.stream().map(Transaction::ofRaw).toList(), encodedWithdrawals);
+        return new VerifiedBlock(
+                header,
+                raw.stream()
+                        .map(one -> Transaction.ofRaw(one, Optional.empty()))
+                        .toList(),
+                encodedWithdrawals);
     }
 
     private VerifiedBlock(BlockHeader header, List<Transaction> transactions, List<byte[]> encodedWithdrawals) {
         ObjectNode fields = HeaderJson.of(header);
         this.header = header;
-        this.transactions = transactions;
         requireRoot(
                 fields,
                 "transactions",
@@ -79,6 +88,16 @@ public final class VerifiedBlock {
         if (!Hex.hash(fields.path("sha3Uncles")).equals(Keccak256.of(Rlp.list()))) {
             throw new IllegalArgumentException("blocks with uncles are not supported");
         }
+        this.transactions = new BlockTransactions(transactions, header.block().number());
+        this.tips = new BlockTips(header, transactions, this.transactions);
+        this.types = Bytes.toArray(Lists.transform(transactions, Transaction::type));
+        int listed = transactions.stream()
+                .mapToInt(one -> one.blockBodyEncoding().length)
+                .sum();
+        this.size = Rlp.listBytes(header.rlp().length
+                + Rlp.listBytes(listed)
+                + Rlp.listBytes(0)
+                + withdrawals.map(rlp -> rlp.length).orElse(0));
     }
 
     static void requireRoot(JsonNode header, String list, List<byte[]> values) {
@@ -91,6 +110,7 @@ public final class VerifiedBlock {
         return header;
     }
 
+    @Override
     public long number() {
         return header.block().number();
     }
@@ -99,41 +119,68 @@ public final class VerifiedBlock {
         return header.block().hash();
     }
 
-    public List<Transaction> transactions() {
+    public BlockTransactions transactions() {
         return transactions;
+    }
+
+    BlockTips tips() {
+        return tips;
+    }
+
+    /** Returns a transaction's type, which verifying the receipts needs even after an eviction. */
+    int typeAt(int index) {
+        return types[index];
+    }
+
+    /** Returns the length of the block's RLP. */
+    int size() {
+        return size;
+    }
+
+    @Override
+    public long bytes() {
+        return evictableBytes()
+                + tips.bytes()
+                + types.length
+                + withdrawals.map(rlp -> rlp.length).orElse(0);
+    }
+
+    @Override
+    public long evictableBytes() {
+        return transactions.bytes();
+    }
+
+    @Override
+    public void evict(List<Transaction> own) {
+        var _ = tips.sampleLowest();
+        transactions.evict(own);
     }
 
     /** Returns the block in the format of eth_getBlockByNumber, with full transactions or only their hashes. */
     public ObjectNode json(boolean fullTransactions) {
         ObjectNode json = HeaderJson.of(header).put("size", Hex.of(size()));
         ArrayNode listed = json.putArray("transactions");
-        for (int i = 0; i < transactions.size(); i++) {
-            listed.add(
-                    fullTransactions
-                            ? transaction(i)
-                            : TextNode.valueOf(transactions.get(i).hash().toString()));
+        if (fullTransactions) {
+            transactions.all().forEach(one -> listed.add(transaction(listed.size(), one)));
+        } else {
+            IntStream.range(0, transactions.size())
+                    .forEach(i -> listed.add(transactions.hashAt(i).toString()));
         }
         json.putArray("uncles");
         withdrawals.ifPresent(rlp -> json.set("withdrawals", new ListOf(WITHDRAWAL).decode(new RlpReader(rlp))));
         return json;
     }
 
-    private int size() {
-        int listed = transactions.stream()
-                .mapToInt(one -> one.blockBodyEncoding().length)
-                .sum();
-        return Rlp.listBytes(header.rlp().length
-                + Rlp.listBytes(listed)
-                + Rlp.listBytes(0)
-                + withdrawals.map(rlp -> rlp.length).orElse(0));
-    }
-
     /** Returns a mined transaction in JSON-RPC form, with the effective gas price as its gasPrice. */
     public ObjectNode transaction(int index) {
-        ObjectNode json = withBlockPosition(transactions.get(index).json(), index);
+        return transaction(index, transactions.at(index));
+    }
+
+    ObjectNode transaction(int index, Transaction signed) {
+        ObjectNode json = withBlockPosition(signed.json(), index);
         if (json.has("maxFeePerGas")) {
             BigInteger baseFee = HeaderJson.baseFee(header);
-            json.put("gasPrice", Hex.of(baseFee.add(transactions.get(index).tip(baseFee))));
+            json.put("gasPrice", Hex.of(baseFee.add(signed.tip(baseFee))));
         }
         return json;
     }

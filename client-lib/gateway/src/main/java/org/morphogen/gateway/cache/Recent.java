@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * A bounded cache with FIFO eviction. With LRU eviction, a server could infer from refetches which entries the user has
@@ -12,10 +13,18 @@ import java.util.function.Predicate;
  */
 public final class Recent<K, V> {
     private final SequencedMap<K, V> entries = new LinkedHashMap<>();
-    private final int maxSize;
+    private final long maxWeight;
+    private final ToLongFunction<V> weigh;
+    private long weight;
 
     public Recent(int maxSize) {
-        this.maxSize = maxSize;
+        this(maxSize, _ -> 1);
+    }
+
+    /** @param maxWeight the greatest sum of the entries' weights; the newest entry always stays */
+    public Recent(long maxWeight, ToLongFunction<V> weigh) {
+        this.maxWeight = maxWeight;
+        this.weigh = weigh;
     }
 
     public synchronized Optional<V> find(K key) {
@@ -24,9 +33,10 @@ public final class Recent<K, V> {
 
     /** Adds an entry as the newest, and returns its value. */
     public synchronized V add(K key, V value) {
-        entries.putLast(key, value);
-        if (entries.size() > maxSize) {
-            entries.pollFirstEntry();
+        V replaced = entries.putLast(key, value);
+        weight += weigh.applyAsLong(value) - (replaced == null ? 0 : weigh.applyAsLong(replaced));
+        while (weight > maxWeight && entries.size() > 1) {
+            weight -= weigh.applyAsLong(entries.pollFirstEntry().getValue());
         }
         return value;
     }
@@ -47,5 +57,6 @@ public final class Recent<K, V> {
 
     public synchronized void removeIf(Predicate<V> condition) {
         entries.values().removeIf(condition);
+        weight = entries.values().stream().mapToLong(weigh).sum();
     }
 }

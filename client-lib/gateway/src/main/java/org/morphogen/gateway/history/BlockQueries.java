@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.AnswerSize;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.ChainBlocks;
@@ -34,11 +35,11 @@ public record BlockQueries(
             return Optional.empty();
         }
         ResolvedBlock resolved = found.get();
-        return Optional.of(
-                resolved.taggedHeader().isPresent()
-                        ? store.tagged(
-                                resolved.latest(), resolved.taggedHeader().get())
-                        : store.block(resolved.latest(), resolved.number()));
+        VerifiedBlock block = resolved.taggedHeader().isPresent()
+                ? store.tagged(resolved.latest(), resolved.taggedHeader().get())
+                : store.block(resolved.latest(), resolved.number());
+        block.transactions().requireWhole();
+        return Optional.of(block);
     }
 
     /**
@@ -170,8 +171,9 @@ public record BlockQueries(
     /** Answers eth_getLogs. */
     public List<JsonNode> logs(LogFilter filter) throws InterruptedException {
         if (filter.block().isPresent()) {
-            return filter.select(receipts(new BlockName.OfHash(filter.block().get()))
-                    .orElseThrow(() -> RpcError.failed("unknown block")));
+            return filter.select(
+                    List.of(receipts(new BlockName.OfHash(filter.block().get()))
+                            .orElseThrow(() -> RpcError.failed("unknown block"))));
         }
         BlockInfo latest = filter.to() instanceof BlockName.Tag
                 ? names.head().latest()
@@ -192,16 +194,32 @@ public record BlockQueries(
                     + " --public-logs.");
         }
         requireReach(latest, range.first());
+        try (AnswerSize size = new AnswerSize()) {
+            return logsIn(latest, range, filter, size);
+        }
+    }
+
+    private List<JsonNode> logsIn(BlockInfo latest, BlockRange range, LogFilter filter, AnswerSize size)
+            throws InterruptedException {
         List<JsonNode> logs = new ArrayList<>();
+        Optional<RpcError> failure = Optional.empty();
         // Keep fetching blocks past the result limit. Stopping early would tell the server roughly how many logs match.
         for (BlockRange piece : range.pieces()) {
             for (BlockReceipts block : store.withReceipts(latest, piece)) {
-                logs.addAll(logs.size() > MAX_LOGS ? List.of() : filter.select(block));
+                try {
+                    logs.addAll(failure.isPresent() || logs.size() > MAX_LOGS ? List.of() : filter.select(block, size));
+                } catch (RpcError e) {
+                    failure = Optional.of(e);
+                }
             }
         }
-        if (logs.size() > MAX_LOGS) {
-            throw RpcError.failed("query returned more than " + MAX_LOGS + " results: "
-                    + askForAtMost(Math.ceilDiv(range.size(), 2)) + ".");
+        if (logs.size() > MAX_LOGS || (size.isExceeded() && range.size() > 1)) {
+            String limit = size.isExceeded() ? AnswerSize.MAX_MEBIBYTES + " MiB of logs" : MAX_LOGS + " results";
+            throw RpcError.failed(
+                    "query returned more than " + limit + ": " + askForAtMost(Math.ceilDiv(range.size(), 2)) + ".");
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
         }
         return logs;
     }

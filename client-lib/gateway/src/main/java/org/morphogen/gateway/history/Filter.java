@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.AnswerSize;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.head.ChainHead;
@@ -32,6 +34,7 @@ public final class Filter {
 
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int ID_BITS = 127;
+    private static final Items NONE = _ -> List.of();
 
     private final HeaderChain chain;
     private final Optional<LogFilter> logs;
@@ -51,7 +54,7 @@ public final class Filter {
 
     /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
     interface Items {
-        List<JsonNode> make();
+        List<JsonNode> make(AnswerSize size);
     }
 
     private record Delivered(BlockInfo block, Items items) {}
@@ -70,7 +73,7 @@ public final class Filter {
         this.logs = logs;
         this.chain = chain;
         this.content = content;
-        this.delivered = List.of(new Delivered(start, List::of));
+        this.delivered = List.of(new Delivered(start, NONE));
     }
 
     /** Returns an id for a filter or a subscription that no other caller can guess. */
@@ -81,7 +84,7 @@ public final class Filter {
     /** Creates a filter for new blocks, which reports each as {@code item(header)}. */
     public static Filter ofHeaders(History history, Function<BlockHeader, JsonNode> item) throws InterruptedException {
         Content content = (_, headers) -> headers.stream()
-                .<Items>map(header -> () -> List.of(item.apply(header)))
+                .<Items>map(header -> _ -> List.of(item.apply(header)))
                 .toList();
         NamedBlocks names = history.blocks().names();
         return new Filter(names.chain(), names.head().latest(), Optional.empty(), history::canResumeAfter, content);
@@ -101,7 +104,8 @@ public final class Filter {
                     headers.getFirst().block().number(),
                     headers.getLast().block().number());
             return history.blocks().store().withReceipts(latest, range).stream()
-                    .<Items>map(block -> () -> logs.covers(block.block().number()) ? logs.select(block) : List.of())
+                    .<Items>map(
+                            block -> size -> logs.covers(block.block().number()) ? logs.select(block, size) : List.of())
                     .toList();
         });
     }
@@ -112,15 +116,15 @@ public final class Filter {
     }
 
     /**
-     * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results: the
-     * next poll returns them.
+     * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results,
+     * unless it says "filter not found".
      */
     public List<JsonNode> changes(ChainHead head) throws InterruptedException {
         polling.lockInterruptibly();
         try {
             BlockInfo latest = head.latest();
             if (!canResumeAfter.test(latest, delivered.getLast().block().number())) {
-                delivered = List.of(new Delivered(latest, List::of));
+                delivered = List.of(new Delivered(latest, NONE));
                 throw RpcError.failed(
                         "filter not found: it has missed more blocks than are available without --upstream.");
             }
@@ -131,27 +135,44 @@ public final class Filter {
     }
 
     List<JsonNode> changes(BlockInfo latest) throws InterruptedException {
+        try (AnswerSize size = new AnswerSize()) {
+            return changesUpTo(latest, size);
+        } catch (RpcError e) {
+            if (!e.isTooLarge()) {
+                throw e;
+            }
+            // Every later poll would fail at the same block.
+            delivered = List.of(new Delivered(latest, NONE));
+            throw RpcError.failed("filter not found: it has skipped blocks. " + e.text());
+        }
+    }
+
+    private List<JsonNode> changesUpTo(BlockInfo latest, AnswerSize size) throws InterruptedException {
         List<Delivered> kept = new ArrayList<>(delivered);
-        List<JsonNode> changes = new ArrayList<>();
+        List<Items> removed = new ArrayList<>();
         while (!kept.isEmpty() && !verifyCanonical(kept.getLast().block(), latest)) {
-            changes.addAll(
-                    0,
-                    kept.removeLast().items().make().stream()
-                            .filter(item -> item.has("removed"))
-                            .map(log -> log.<ObjectNode>deepCopy().put("removed", true))
-                            .toList());
+            removed.addFirst(kept.removeLast().items());
         }
         long first = kept.isEmpty()
                 ? Math.min(delivered.getFirst().block().number(), latest.number())
                 : kept.getLast().block().number() + 1;
-        int maxSize = changes.size() + MAX_ITEMS;
+        // All blocks are fetched first, since too many matches must not change the traffic.
+        List<BlockHeader> headers = new ArrayList<>();
+        List<Items> items = new ArrayList<>();
         for (BlockRange piece : new BlockRange(first, Math.min(latest.number(), first + MAX_BLOCKS - 1)).pieces()) {
-            List<BlockHeader> headers = chain.headers(latest, piece);
-            List<Items> items = content.of(latest, headers);
-            for (int i = 0; i < headers.size() && changes.size() < maxSize; i++) {
-                boolean hasAny = changes.addAll(items.get(i).make());
-                kept.add(new Delivered(headers.get(i).block(), hasAny ? items.get(i) : List::of));
-            }
+            List<BlockHeader> some = chain.headers(latest, piece);
+            headers.addAll(some);
+            items.addAll(content.of(latest, some));
+        }
+        List<JsonNode> changes = removed.stream()
+                .flatMap(one -> one.make(size).stream())
+                .filter(item -> item.has("removed"))
+                .map(log -> ((ObjectNode) log).put("removed", true))
+                .collect(Collectors.toCollection(ArrayList::new));
+        int maxSize = changes.size() + MAX_ITEMS;
+        for (int i = 0; i < headers.size() && changes.size() < maxSize && (i == 0 || !size.isLarge()); i++) {
+            boolean hasAny = changes.addAll(items.get(i).make(size));
+            kept.add(new Delivered(headers.get(i).block(), hasAny ? items.get(i) : NONE));
         }
         delivered = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));
         return changes;

@@ -3,6 +3,7 @@ package org.morphogen.gateway.history;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.morphogen.gateway.blocks.BlobPrices;
+import org.morphogen.gateway.blocks.BlockMemory;
 import org.morphogen.gateway.blocks.BlockStore;
 import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.Fees;
@@ -30,9 +31,18 @@ public final class History {
         HeaderChain chain = names.chain();
         BlobPrices blobPrices = new BlobPrices(
                 chainId, () -> names.parties().chain().blobs(), !names.trust().hasSources());
-        Optional<BlockStore> older = names.upstream().map(node -> new BlockStore(chain, node, limits.searchBlocks()));
+        BlockMemory memory = new BlockMemory(
+                (long) limits.blockMemory() << 20,
+                () -> sent.all().stream()
+                        .filter(one -> !one.isSettled())
+                        .map(SentTransaction::transaction)
+                        .toList());
+        Optional<BlockStore> older =
+                names.upstream().map(node -> new BlockStore(chain, node, limits.searchBlocks(), memory));
         ChainBlocks store = new ChainBlocks(
-                chain, new PartyBlocks(names.parties(), chain, blobPrices, older, limits.searchBlocks(), clock), older);
+                chain,
+                new PartyBlocks(names.parties(), chain, blobPrices, older, limits.searchBlocks(), memory, clock),
+                older);
         this.usage = usage;
         this.blocks = new BlockQueries(
                 names, store, sent, limits, names.upstream().map(node -> new PublicLogs(node, chain, limits)));

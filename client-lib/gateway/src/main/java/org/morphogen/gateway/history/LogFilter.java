@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.morphogen.gateway.blocks.AnswerSize;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.rpc.BlockName;
 import org.morphogen.gateway.rpc.Hex;
@@ -62,8 +63,15 @@ public record LogFilter(
     }
 
     /** Returns the block's logs that match this filter's addresses and topics. */
-    List<JsonNode> select(BlockReceipts receipts) {
-        return receipts.logs().filter(this::matches).toList();
+    List<JsonNode> select(BlockReceipts receipts, AnswerSize size) {
+        return receipts.logs(this::matches, size);
+    }
+
+    /** Returns the matching logs of these blocks, as one answer. */
+    List<JsonNode> select(List<BlockReceipts> blocks) {
+        try (AnswerSize size = new AnswerSize()) {
+            return blocks.stream().flatMap(one -> select(one, size).stream()).toList();
+        }
     }
 
     /** Returns whether a block number lies between fromBlock and toBlock. A bound given as a tag is ignored. */

@@ -99,9 +99,7 @@ public final class PublicLogs {
         List<PublicLog> wanted = Stream.concat(
                         search.found.stream()
                                 .filter(log -> !overruled.contains(log.number()) && filter.matches(tree(log))),
-                        verified.stream()
-                                .flatMap(one -> filter.select(one).stream())
-                                .map(PublicLog::wrap))
+                        filter.select(verified).stream().map(PublicLog::wrap))
                 .sorted(PublicLog.ORDER)
                 .toList();
         if (PublicLog.bytesOf(wanted) > MAX_ANSWER_BYTES) {

@@ -1,7 +1,6 @@
 package org.morphogen.gateway.history;
 
 import com.google.common.base.Throwables;
-import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Striped;
 import java.time.Duration;
 import java.util.Objects;
@@ -140,8 +139,7 @@ final class SentSearch {
     private SentTransaction searchAfterGap(SentTransaction one, BlockInfo latest) throws InterruptedException {
         long number = store.suffix(latest).stream()
                 .map(BlockReceipts::block)
-                .filter(block ->
-                        block.transactions().stream().anyMatch(other -> other.conflictsWith(one.transaction())))
+                .filter(block -> block.transactions().indexOfOwn(one.transaction()) >= 0)
                 .findFirst()
                 .orElseThrow(() -> HeaderChain.notCachedError(
                         "The blocks since the transaction was sent are not all cached, and it is not in the"
@@ -172,8 +170,8 @@ final class SentSearch {
             throws InterruptedException {
         SentTransaction one = from;
         for (BlockRange piece : range.pieces()) {
-            for (VerifiedBlock block : store.blocksSinceSent(latest, piece)) {
-                one = searchBlock(one, block, latest, piece);
+            for (ChainBlocks.SearchedBlock block : store.blocksSinceSent(latest, piece)) {
+                one = searchBlock(one, block, latest);
                 if (one.outcome().isPresent()) {
                     sent.update(one, true);
                     return one;
@@ -184,20 +182,25 @@ final class SentSearch {
         return one;
     }
 
-    private SentTransaction searchBlock(SentTransaction one, VerifiedBlock block, BlockInfo latest, BlockRange piece)
+    private SentTransaction searchBlock(SentTransaction one, ChainBlocks.SearchedBlock next, BlockInfo latest)
             throws InterruptedException {
+        VerifiedBlock block = next.block();
         BlockInfo searched = block.header().block();
-        int index = Iterables.indexOf(block.transactions(), other -> other.conflictsWith(one.transaction()));
+        int index = block.transactions().indexOfOwn(one.transaction());
         if (index < 0) {
             return one.searched(searched, Optional.empty());
         }
-        BlockReceipts receipts = store.receiptsSinceSent(latest, piece, block.number());
-        SentTransaction found = one.searched(searched, Optional.of(SentTransaction.Outcome.of(receipts, index)));
-        Transaction mined = block.transactions().get(index);
-        sent.addMined(found, mined);
-        if (mined.hash().equals(one.transaction().hash())) {
-            return found.with(sent.find(mined.hash()).orElse(found).submission());
+        BlockReceipts receipts = store.receiptsOf(latest, next);
+        Transaction mined = block.transactions().at(index);
+        SentTransaction replaced = one.searched(searched, Optional.of(SentTransaction.Outcome.NONE));
+        boolean isReplaced = !mined.hash().equals(one.transaction().hash());
+        if (isReplaced && !receipts.hasReceipt(index)) {
+            return replaced;
         }
-        return one.searched(searched, Optional.of(SentTransaction.Outcome.NONE));
+        SentTransaction found = one.searched(searched, Optional.of(SentTransaction.Outcome.of(receipts, index)));
+        sent.addMined(found, mined);
+        return isReplaced
+                ? replaced
+                : found.with(sent.find(mined.hash()).orElse(found).submission());
     }
 }

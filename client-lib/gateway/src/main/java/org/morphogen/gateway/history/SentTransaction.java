@@ -78,7 +78,9 @@ record SentTransaction(
             return new Outcome(
                     block.block().transaction(index),
                     block.receipt(index),
-                    Optional.of(block.block().json(false)));
+                    Optional.of(block.block())
+                            .filter(one -> one.transactions().hasHashes())
+                            .map(one -> one.json(false)));
         }
 
         @Override

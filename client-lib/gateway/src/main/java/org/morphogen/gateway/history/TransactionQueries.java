@@ -2,11 +2,9 @@ package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
@@ -107,8 +105,9 @@ public final class TransactionQueries {
             return Optional.of(
                     new SentTransaction.Outcome(own.get().transaction().json(), NullNode.getInstance()));
         }
-        boolean isAbsent =
-                own.isPresent() || searchedFrom(latest) == 0 || blocks.limits().nullReceipts();
+        boolean isAbsent = own.isPresent()
+                || (searchedFrom(latest) == 0 && !hasGaps())
+                || blocks.limits().nullReceipts();
         return isAbsent ? Optional.of(SentTransaction.Outcome.NONE) : Optional.empty();
     }
 
@@ -151,30 +150,36 @@ public final class TransactionQueries {
                             .header(latest, block.number())
                             .block()
                             .equals(block)) {
-                return Optional.of(outcomeIn(block, hash, latest));
+                return outcomeIn(block, hash, latest);
             }
         }
         for (BlockRange range : searched.pieces().reversed()) {
             Optional<BlockInfo> block = blocks.store().find(latest, range, hash);
             if (block.isPresent()) {
-                return Optional.of(outcomeIn(block.get(), hash, latest));
+                return outcomeIn(block.get(), hash, latest);
             }
         }
         return Optional.empty();
     }
 
-    private SentTransaction.Outcome outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest)
+    private Optional<SentTransaction.Outcome> outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest)
             throws InterruptedException {
-        return outcomeIn(Stream.of(blocks.store().blockWithReceipts(latest, block.number())), hash)
-                .orElseThrow();
+        return outcomeIn(Stream.of(blocks.store().blockWithReceipts(latest, block.number())), hash);
     }
 
     private static Optional<SentTransaction.Outcome> outcomeIn(Stream<BlockReceipts> searched, Bytes32 hash) {
-        return searched.flatMap(block -> IntStream.of(Iterables.indexOf(
-                                block.block().transactions(), one -> one.hash().equals(hash)))
-                        .filter(index -> index >= 0)
-                        .mapToObj(index -> SentTransaction.Outcome.of(block, index)))
-                .findFirst();
+        for (BlockReceipts block : searched.toList()) {
+            int index = block.block().transactions().publicHashes().indexOf(hash);
+            if (index >= 0) {
+                block.requireWhole();
+                return Optional.of(SentTransaction.Outcome.of(block, index));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasGaps() {
+        return blocks.store().parties().memory().hasGaps();
     }
 
     /** Returns the oldest block to search for a transaction that this wallet did not send. */
@@ -196,7 +201,8 @@ public final class TransactionQueries {
                 : "the last " + searchedCount() + " blocks (--search-blocks; more than 256 need --upstream)";
         return RpcError.failed("The transaction is not in " + searched
                 + ", and was not sent through this gateway. It may be pending, or older."
-                + " To get null instead, start the gateway with --null-receipts.");
+                + " To get null instead, start the gateway with --null-receipts."
+                + (hasGaps() ? " Blocks that do not fit into --block-memory were left out." : ""));
     }
 
     private int searchedCount() {

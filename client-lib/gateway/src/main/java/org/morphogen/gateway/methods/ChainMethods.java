@@ -7,10 +7,8 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.BlockRange;
-import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.history.History;
@@ -80,7 +78,7 @@ public final class ChainMethods implements RpcMethods {
                 history.require(method)
                         .blocks()
                         .receipts(parameters.block(0))
-                        .map(ChainMethods::receipts)
+                        .map(block -> list(block.receipts()))
                         .orElse(JSON.nullNode());
             case "eth_getTransactionByHash" ->
                 mempool.unlessDropped(
@@ -114,12 +112,6 @@ public final class ChainMethods implements RpcMethods {
                 ? new BlockName.OfHash(Parameters.hash("block", parameters.at(0)))
                 : parameters.block(0);
         return history.require(method).blocks().block(name).map(answer).orElse(JSON.nullNode());
-    }
-
-    private static JsonNode receipts(BlockReceipts block) {
-        return list(IntStream.range(0, block.block().transactions().size())
-                .<JsonNode>mapToObj(block::receipt)
-                .toList());
     }
 
     private JsonNode feeHistory(History of, Parameters parameters) throws InterruptedException {

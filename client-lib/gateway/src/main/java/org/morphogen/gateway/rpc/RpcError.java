@@ -21,19 +21,25 @@ public final class RpcError extends RuntimeException {
 
     private final int code;
     private final String text;
-    private final boolean isOverdue;
+    private final Kind kind;
     private final transient Optional<JsonNode> data;
 
-    private RpcError(int code, String text, Optional<JsonNode> data) {
-        this(code, text, data, false);
+    private enum Kind {
+        OVERDUE,
+        TOO_LARGE,
+        OTHER
     }
 
-    private RpcError(int code, String text, Optional<JsonNode> data, boolean isOverdue) {
+    private RpcError(int code, String text, Optional<JsonNode> data) {
+        this(code, text, data, Kind.OTHER);
+    }
+
+    private RpcError(int code, String text, Optional<JsonNode> data, Kind kind) {
         super("JSON-RPC error " + code, null, false, false);
         this.code = code;
         this.text = text;
         this.data = data;
-        this.isOverdue = isOverdue;
+        this.kind = kind;
     }
 
     /** Returns a parse error (-32700) for invalid JSON. */
@@ -73,7 +79,12 @@ public final class RpcError extends RuntimeException {
 
     /** Returns the server error (-32000) of a request that lacks a new block or an answer of the parties. */
     public static RpcError overdue(String why) {
-        return new RpcError(SERVER, why, Optional.empty(), true);
+        return new RpcError(SERVER, why, Optional.empty(), Kind.OVERDUE);
+    }
+
+    /** Returns the server error (-32000) for blocks or logs that do not fit into memory. Asking again does not help. */
+    public static RpcError tooLarge(String why) {
+        return new RpcError(SERVER, why, Optional.empty(), Kind.TOO_LARGE);
     }
 
     /** Returns the error (4) of EIP-7966 for a transaction that was sent, but not mined in time. */
@@ -83,7 +94,11 @@ public final class RpcError extends RuntimeException {
 
     /** Returns whether a lost connection to a party would explain this error. */
     public boolean isOverdue() {
-        return isOverdue;
+        return kind == Kind.OVERDUE;
+    }
+
+    public boolean isTooLarge() {
+        return kind == Kind.TOO_LARGE;
     }
 
     /** Wraps the {@code error} object of another program's JSON-RPC response. */

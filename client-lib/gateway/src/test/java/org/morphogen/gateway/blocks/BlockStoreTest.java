@@ -16,6 +16,7 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 class BlockStoreTest {
+    private final BlockMemory memory = new BlockMemory(1 << 30, List::of);
     private final FakeChain node = new FakeChain(700);
     private final Upstream upstream = new Upstream(node, Duration.ZERO, 1);
 
@@ -26,7 +27,7 @@ class BlockStoreTest {
     }
 
     private List<String> requestsFor(long number) throws InterruptedException {
-        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 256);
+        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 256, memory);
         assertThat(store.block(node.newest(), number).header()).isEqualTo(node.header(number));
         return node.takeRequests();
     }
@@ -43,7 +44,7 @@ class BlockStoreTest {
         for (long first = 384; first < 640; first += BlockRange.ALIGNED) {
             Set<List<String>> requests = new HashSet<>();
             for (long number : List.of(first, first + 30, first + 63)) {
-                BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 64);
+                BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 64, memory);
                 for (BlockRange range : new BlockRange(256, 700).pieces().reversed()) {
                     var _ = store.find(node.newest(), range, Bytes32.ZERO);
                 }
@@ -62,7 +63,8 @@ class BlockStoreTest {
             JsonNode result = node.call(method, parameters);
             return fails.get() ? NullNode.getInstance() : result;
         };
-        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), new Upstream(failing, Duration.ZERO, 1), 256);
+        BlockStore store =
+                new BlockStore(chain(_ -> Optional.empty()), new Upstream(failing, Duration.ZERO, 1), 256, memory);
         BlockRange newest = new BlockRange(700, 700);
         assertThatThrownBy(() -> store.withReceipts(node.newest(), newest)).isInstanceOf(RpcError.class);
         var _ = node.takeRequests();
@@ -76,7 +78,7 @@ class BlockStoreTest {
 
     @Test
     void theNewestRangeOutlastsAWalkThroughOlderOnes() throws InterruptedException {
-        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 256);
+        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 256, memory);
         for (BlockRange range : new BlockRange(0, 700).pieces().reversed()) {
             assertThat(store.find(node.newest(), range, Bytes32.ZERO)).isEmpty();
         }

@@ -146,9 +146,7 @@ class BlockVectorsTest {
     private static JsonNode answers(BlockReceipts block) {
         return block.block()
                 .json(true)
-                .set(
-                        "logs",
-                        JsonNodeFactory.instance.arrayNode().addAll(block.logs().toList()));
+                .set("logs", JsonNodeFactory.instance.arrayNode().addAll(block.logs(_ -> true, new AnswerSize())));
     }
 
     /** Parties that send these blocks, by their numbers; without any, they serve none. */
@@ -182,7 +180,8 @@ class BlockVectorsTest {
         HeaderChain chain = new HeaderChain(Optional.empty(), _ -> Optional.empty());
         chain.add(HeaderJson.parse(recording.path("block")).orElseThrow());
         chain.add(HeaderJson.parse(recording.path("parent")).orElseThrow());
-        PartyBlocks blocks = new PartyBlocks(parties, chain, prices, Optional.empty(), 256, () -> 0);
+        PartyBlocks blocks = new PartyBlocks(
+                parties, chain, prices, Optional.empty(), 256, new BlockMemory(1 << 30, List::of), () -> 0);
         return new Fees(chain, new ChainBlocks(chain, blocks, Optional.empty()), prices, upstream);
     }
 

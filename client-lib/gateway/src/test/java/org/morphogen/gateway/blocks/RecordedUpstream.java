@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
-import java.util.stream.IntStream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.rpc.Hex;
 
@@ -36,7 +35,7 @@ record RecordedUpstream(JsonNode recording, long chainId) implements Upstream.No
         if (recording.has("receipts")) {
             BlockReceipts receipts = upstream().receipts(block);
             ArrayNode listed = given.putArray("receipts");
-            IntStream.range(0, block.transactions().size()).forEach(i -> listed.add(receipts.receipt(i)));
+            listed.addAll(receipts.receipts());
         }
         return given;
     }

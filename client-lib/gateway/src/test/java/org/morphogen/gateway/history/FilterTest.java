@@ -25,7 +25,7 @@ class FilterTest {
                 Optional.empty(),
                 (_, _) -> true,
                 (_, blocks) -> blocks.stream()
-                        .<Filter.Items>map(header -> () -> Collections.nCopies(
+                        .<Filter.Items>map(header -> _ -> Collections.nCopies(
                                 logs,
                                 JsonNodeFactory.instance
                                         .objectNode()

@@ -84,7 +84,7 @@ class PublicLogsTest {
         return new PublicLogs(
                 new Upstream(this::answer, Duration.ZERO, 1),
                 new HeaderChain(Optional.empty(), _ -> Optional.empty()),
-                new HistoryLimits(256, 8192, false, LogContract.parseAll(List.of(contract))));
+                new HistoryLimits(256, 8192, 160, false, LogContract.parseAll(List.of(contract))));
     }
 
     private int count(PublicLogs logs, long first, long last) throws InterruptedException {
@@ -177,7 +177,7 @@ class PublicLogsTest {
     void theDescriptionSaysOnWhoseWordTheLogsRest() {
         List<LogContract> contracts = LogContract.parseAll(List.of("0x" + "A1".repeat(20), POOL));
 
-        assertThat(LogContract.caveats(new HistoryLimits(256, 8192, false, contracts)))
+        assertThat(LogContract.caveats(new HistoryLimits(256, 8192, 160, false, contracts)))
                 .singleElement()
                 .asString()
                 .contains(POOL, "upstream's word");

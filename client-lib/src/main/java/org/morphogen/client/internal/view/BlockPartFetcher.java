@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -51,6 +52,13 @@ public final class BlockPartFetcher {
     private static final Duration DEADLINE = Duration.ofSeconds(3);
 
     private static final Duration BLOCK_DEADLINE = Duration.ofSeconds(10);
+    /** A block with much gas gets longer: enough for nothing but logs, at 0.5 MB/s. */
+    private static final int GAS_PER_MILLI = 4000;
+
+    private static final Duration MAX_BLOCK_DEADLINE = Duration.ofSeconds(60);
+    /** A block with more gas can have megabytes, of which verifying it makes several copies. */
+    private static final long LARGE_BLOCK_GAS = 32_000_000;
+
     private static final int BLOCKS_AT_ONCE = 4;
     private static final int MAX_BLOCK_BYTES = 64 << 20;
     /** For a block's header and withdrawals, which use no gas. */
@@ -62,6 +70,7 @@ public final class BlockPartFetcher {
     private static final int MAX_LIST_BYTES = 32 << 20;
 
     private final List<Source> sources = new ArrayList<>();
+    private final Semaphore largeBlocks = new Semaphore(2, true);
     /** The source that was of use last, so that a silent one costs its deadline once. */
     private volatile int preferred;
     /** The same for blocks, which a party may lack although it has headers and lists. */
@@ -206,8 +215,7 @@ public final class BlockPartFetcher {
             ask(sources.get(source), connection, channel -> {
                 Runnable worker = () -> {
                     for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
-                        Optional<byte[]> rlp = block(sources.get(source).stub(channel, BLOCK_DEADLINE), header);
-                        if (rlp.isPresent() && accepts.test(header, rlp.get())) {
+                        if (tryFetchBlock(sources.get(source).stub(channel, deadlineOf(header)), header, accepts)) {
                             lacking.remove(header);
                         }
                     }
@@ -235,7 +243,13 @@ public final class BlockPartFetcher {
         }
     }
 
-    private static Optional<byte[]> block(ClusterViewServiceBlockingStub stub, BlockHeader header) {
+    private static Duration deadlineOf(BlockHeader header) {
+        long forGas = header.gasUsed().longValue() / GAS_PER_MILLI;
+        return Duration.ofMillis(Math.clamp(forGas, BLOCK_DEADLINE.toMillis(), MAX_BLOCK_DEADLINE.toMillis()));
+    }
+
+    private boolean tryFetchBlock(
+            ClusterViewServiceBlockingStub stub, BlockHeader header, BiPredicate<BlockHeader, byte[]> accepts) {
         GetBlockRequest request = GetBlockRequest.newBuilder()
                 .setBlockNumber(header.block().number())
                 .setBlockHash(ByteString.copyFrom(header.block().hash().bytes()))
@@ -245,7 +259,16 @@ public final class BlockPartFetcher {
                         .divide(MIN_GAS_PER_BYTE)
                         .min(BigInteger.valueOf(MAX_BLOCK_BYTES))
                         .intValue();
-        return unpacked(joined(stub.getBlock(request), maxBytes), maxBytes);
+        ByteString gzip = joined(stub.getBlock(request), maxBytes);
+        int permits = header.gasUsed().longValue() > LARGE_BLOCK_GAS ? 1 : 0;
+        largeBlocks.acquireUninterruptibly(permits);
+        try {
+            return unpacked(gzip, maxBytes)
+                    .filter(rlp -> accepts.test(header, rlp))
+                    .isPresent();
+        } finally {
+            largeBlocks.release(permits);
+        }
     }
 
     private static ByteString joined(Iterator<BlockPart> parts, int maxBytes) {

@@ -1,0 +1,55 @@
+package org.morphogen.gateway.blocks;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.morphogen.gateway.rpc.RpcError;
+
+/**
+ * Bounds the memory of the logs in one answer, and in all that are being built. A block can have 25 MB of logs, or half a
+ * million empty ones. Not thread-safe.
+ */
+public final class AnswerSize implements AutoCloseable {
+    public static final int MAX_MEBIBYTES = 64;
+
+    private static final long MAX_BYTES = (long) MAX_MEBIBYTES << 20;
+    /** What a decoded log takes beside its hex digits. */
+    private static final long LOG_BYTES = 1024;
+    /** An answer of this size is built however busy the gateway is. */
+    private static final long SMALL_BYTES = 256 << 10;
+
+    private static final long MAX_SHARED_BYTES =
+            Math.max(MAX_BYTES, Runtime.getRuntime().maxMemory() / 10);
+    private static final AtomicLong SHARED_BYTES = new AtomicLong();
+
+    private long bytes;
+    private boolean isExceeded;
+
+    public boolean isExceeded() {
+        return isExceeded;
+    }
+
+    /** Returns whether the logs of another large block might not fit. */
+    public boolean isLarge() {
+        return bytes > MAX_BYTES / 8;
+    }
+
+    /** Counts logs before they are decoded, and throws if they do not fit. */
+    void add(int logs, long rlpBytes) {
+        long more = LOG_BYTES * logs + 2 * rlpBytes;
+        isExceeded |= bytes + more > MAX_BYTES;
+        if (isExceeded) {
+            throw RpcError.tooLarge("The answer has more than " + MAX_MEBIBYTES
+                    + " MiB of logs. Ask for single receipts, or for the logs of fewer contracts.");
+        }
+        bytes += more;
+        if (SHARED_BYTES.addAndGet(more) > MAX_SHARED_BYTES && bytes > SMALL_BYTES) {
+            throw RpcError.failed(
+                    "Too many large answers are being built at once. Try again, with fewer requests at a time.");
+        }
+    }
+
+    @Override
+    public void close() {
+        SHARED_BYTES.addAndGet(-bytes);
+        bytes = 0;
+    }
+}

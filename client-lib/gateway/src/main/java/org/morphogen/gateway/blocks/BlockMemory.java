@@ -1,0 +1,120 @@
+package org.morphogen.gateway.blocks;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.rpc.RpcError;
+
+/**
+ * Bounds caches of blocks in bytes. An evicted block stays in its cache and is never fetched again, since a server would
+ * see who needs it. Thread-safe.
+ */
+public final class BlockMemory {
+    /** Has room for 256 ordinary blocks under a gas limit of 200 million. */
+    public static final int DEFAULT_MEBIBYTES = 160;
+
+    /** The heap must be this many times larger: the upstream has a cache too, and blocks are unpacked to be verified. */
+    private static final int HEAP_FACTOR = 6;
+
+    /** Logs are the cheapest bytes of a block. */
+    private static final int GAS_PER_LOG_BYTE = 8;
+    /** A search may download this multiple of the memory, since blocks shrink to about a third when they are compressed. */
+    private static final int SEARCH_FACTOR = 3;
+
+    private final long maxBytes;
+    private final Supplier<List<Transaction>> own;
+    private volatile boolean hasGaps;
+
+    /** A cached block. Its sizes follow from the chain alone. */
+    interface Evictable {
+        long number();
+
+        long bytes();
+
+        long evictableBytes();
+
+        /** Frees the receipts, or else the transactions. The user's own and the data for fees stay. */
+        void evict(List<Transaction> own);
+    }
+
+    /** @param own returns the user's transactions that may yet be searched for */
+    public BlockMemory(long maxBytes, Supplier<List<Transaction>> own) {
+        this.maxBytes = maxBytes;
+        this.own = own;
+    }
+
+    /** Returns the most that this JVM's heap allows. */
+    public static int maxMebibytes() {
+        return Math.clamp((Runtime.getRuntime().maxMemory() / HEAP_FACTOR) >> 20, 1, Integer.MAX_VALUE);
+    }
+
+    static RpcError evictedError(long number) {
+        return RpcError.tooLarge(
+                "Block " + number + " does not fit into memory, because the blocks around it are unusually"
+                        + " large. Ask for newer blocks, or raise --block-memory.");
+    }
+
+    static long bytesOf(Collection<? extends Evictable> blocks) {
+        return blocks.stream().mapToLong(Evictable::bytes).sum();
+    }
+
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    /** Returns the uncompressed bytes after which a search stops downloading older blocks. */
+    long maxSearchBytes() {
+        return SEARCH_FACTOR * maxBytes;
+    }
+
+    /** Returns the memory for one range of 64 blocks. */
+    long maxRangeBytes() {
+        return maxBytes / 4;
+    }
+
+    /** Returns whether a search by hash may have passed over a block for its size. */
+    public boolean hasGaps() {
+        return hasGaps;
+    }
+
+    void noteGap() {
+        hasGaps = true;
+    }
+
+    /**
+     * Evicts blocks until they fit, first the one whose size times age is greatest. By age alone, a few huge blocks would
+     * flush all ordinary ones; by size alone, the newest would go before a filter has read it.
+     */
+    synchronized void fit(Collection<? extends Evictable> blocks, long limit) {
+        long newest = blocks.stream().mapToLong(Evictable::number).max().orElse(0);
+        while (bytesOf(blocks) > limit) {
+            Optional<? extends Evictable> next = blocks.stream()
+                    .filter(one -> one.evictableBytes() > 0)
+                    .max(Comparator.comparingLong(one -> one.evictableBytes() * (newest - one.number())));
+            if (next.isEmpty()) {
+                return;
+            }
+            noteGap();
+            next.get().evict(own.get());
+        }
+    }
+
+    /** Splits a download into steps whose gas could buy about as many bytes as the memory has. */
+    List<List<BlockHeader>> steps(List<BlockHeader> headers) {
+        List<List<BlockHeader>> steps = new ArrayList<>();
+        long room = 0;
+        for (BlockHeader header : headers) {
+            if (room <= 0) {
+                steps.add(new ArrayList<>());
+                room = maxBytes;
+            }
+            steps.getLast().add(header);
+            room -= header.gasUsed().longValue() / GAS_PER_LOG_BYTE;
+        }
+        return steps;
+    }
+}

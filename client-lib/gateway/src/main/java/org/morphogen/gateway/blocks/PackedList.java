@@ -1,0 +1,156 @@
+package org.morphogen.gateway.blocks;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import org.morphogen.gateway.rpc.RpcError;
+
+/**
+ * A block's list of byte strings, compressed. It is evicted in place, so that no filter or request can keep it alive.
+ * Thread-safe.
+ */
+final class PackedList {
+    /** Items are compressed in groups of this size, so that reading one takes no longer in a large block. */
+    private static final int GROUP_BYTES = 64 << 10;
+    /** The limits on what outlasts an eviction. A relay takes no larger transaction. */
+    private static final int MAX_SPARED_BYTES = 128 << 10;
+
+    private static final int MAX_SPARED_ITEMS = 64;
+
+    private final long blockNumber;
+    private final long rawBytes;
+    private final long packedBytes;
+    private final Map<Integer, byte[]> spared = new ConcurrentHashMap<>();
+    private volatile Optional<List<Group>> groups;
+
+    @SuppressWarnings("ArrayRecordComponent") // Groups are never compared.
+    private record Group(int first, int[] lengths, byte[] deflated) {
+        static Group of(int first, List<byte[]> items) {
+            ByteArrayOutputStream packed = new ByteArrayOutputStream();
+            try (Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+                    OutputStream out = new DeflaterOutputStream(packed, deflater)) {
+                for (byte[] item : items) {
+                    out.write(item);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return new Group(first, items.stream().mapToInt(item -> item.length).toArray(), packed.toByteArray());
+        }
+
+        List<byte[]> unpack() {
+            List<byte[]> items = new ArrayList<>();
+            try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(deflated))) {
+                for (int length : lengths) {
+                    items.add(in.readNBytes(length));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return items;
+        }
+    }
+
+    PackedList(List<byte[]> items, long blockNumber) {
+        List<Group> packed = new ArrayList<>();
+        for (int first = 0, end = 1, bytes = 0; end <= items.size(); end++) {
+            bytes += items.get(end - 1).length;
+            if (end == items.size() || bytes + items.get(end).length > GROUP_BYTES) {
+                packed.add(Group.of(first, items.subList(first, end)));
+                first = end;
+                bytes = 0;
+            }
+        }
+        this.blockNumber = blockNumber;
+        this.rawBytes = items.stream().mapToLong(item -> item.length).sum();
+        this.packedBytes =
+                packed.stream().mapToLong(group -> group.deflated().length).sum() + Integer.BYTES * (items.size() + 1L);
+        this.groups = Optional.of(packed);
+    }
+
+    long rawBytes() {
+        return rawBytes;
+    }
+
+    /** Returns the memory that an eviction frees. Spared items are private, and so must not count. */
+    long bytes() {
+        return isWhole() ? packedBytes : 0;
+    }
+
+    boolean isWhole() {
+        return groups.isPresent();
+    }
+
+    List<Integer> sparedIndexes() {
+        return List.copyOf(spared.keySet());
+    }
+
+    boolean has(int index) {
+        return isWhole() || spared.containsKey(index);
+    }
+
+    void requireWhole() {
+        if (!isWhole()) {
+            throw evictedError();
+        }
+    }
+
+    RpcError evictedError() {
+        return BlockMemory.evictedError(blockNumber);
+    }
+
+    byte[] at(int index) {
+        return groups.flatMap(all -> all.reversed().stream()
+                        .filter(group -> group.first() <= index)
+                        .findFirst())
+                .map(group -> group.unpack().get(index - group.first()))
+                .or(() -> Optional.ofNullable(spared.get(index)))
+                .orElseThrow(this::evictedError);
+    }
+
+    /** Visits all items with their indexes, inflating one group at a time. */
+    void forEach(ObjIntConsumer<byte[]> visit) {
+        int index = 0;
+        for (Group group : groups.orElseThrow(this::evictedError)) {
+            for (byte[] item : group.unpack()) {
+                visit.accept(item, index++);
+            }
+        }
+    }
+
+    /** @param wanted lists of the indexes to spare, the most important first. Within a list, small items come first */
+    synchronized void evict(List<List<Integer>> wanted) {
+        if (!isWhole()) {
+            return;
+        }
+        int[] sizes = groups.orElseThrow().stream()
+                .flatMapToInt(group -> IntStream.of(group.lengths()))
+                .toArray();
+        List<Integer> ordered = wanted.stream()
+                .flatMap(some -> some.stream().sorted(Comparator.comparingInt(index -> sizes[index])))
+                .distinct()
+                .toList();
+        int room = MAX_SPARED_BYTES;
+        for (int index : ordered) {
+            if (sizes[index] <= room && spared.size() < MAX_SPARED_ITEMS) {
+                room -= sizes[index];
+                spared.put(index, at(index));
+            }
+        }
+        groups = Optional.empty();
+    }
+}

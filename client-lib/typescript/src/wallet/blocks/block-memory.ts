@@ -1,0 +1,94 @@
+import type { Hex } from '../../hex.js';
+import type { BlockHeader } from '../../view/block-header.js';
+import { TooLarge } from '../rpc/rpc-error.js';
+
+/** Has room for 256 ordinary blocks under a gas limit of 200 million. */
+export const DEFAULT_BLOCK_MEBIBYTES = 160;
+/** Logs are the cheapest bytes of a block. */
+const GAS_PER_LOG_BYTE = 8;
+/** A search may download this multiple of the memory, since blocks shrink to about a third when they are compressed. */
+const SEARCH_FACTOR = 3;
+
+/** A transaction of the user. Of one that another wallet has signed, only the hash may be known. */
+export interface OwnTransaction {
+  readonly hash: Hex;
+  readonly nonce?: Hex | undefined;
+  readonly from?: Hex | undefined;
+}
+
+/** A cached block. Its sizes follow from the chain alone. */
+export interface Evictable {
+  readonly header: BlockHeader;
+  readonly bytes: number;
+  readonly evictableBytes: number;
+  /** Frees the receipts, or else the transactions. The user's own and the data for fees stay. */
+  evict(own: readonly OwnTransaction[]): void;
+}
+
+export function evictedError(number: number): TooLarge {
+  return new TooLarge(
+    `Block ${number} does not fit into memory, because the blocks around it are unusually large. Ask for newer ` +
+      "blocks, or raise 'blockMemory'.",
+  );
+}
+
+/**
+ * Bounds caches of blocks in bytes. An evicted block stays in its cache and is never fetched again, since a server would
+ * see who needs it.
+ */
+export class BlockMemory {
+  /** Whether a search by hash may have passed over a block for its size. */
+  hasGaps = false;
+
+  /** @param own returns the user's transactions that may yet be searched for */
+  constructor(
+    readonly maxBytes: number,
+    private readonly own: () => readonly OwnTransaction[],
+  ) {}
+
+  /** The uncompressed bytes after which a search stops downloading older blocks. */
+  get maxSearchBytes(): number {
+    return SEARCH_FACTOR * this.maxBytes;
+  }
+
+  /** The memory for one range of 64 blocks. */
+  get maxRangeBytes(): number {
+    return this.maxBytes / 4;
+  }
+
+  /**
+   * Evicts blocks until they fit, first the one whose size times age is greatest. By age alone, a few huge blocks would
+   * flush all ordinary ones; by size alone, the newest would go before a filter has read it.
+   */
+  fit(blocks: readonly Evictable[], maxBytes = this.maxBytes): void {
+    const newest = blocks.reduce((max, { header }) => Math.max(max, header.number), 0);
+    const costOf = (one: Evictable): number => one.evictableBytes * (newest - one.header.number);
+    while (bytesOf(blocks) > maxBytes) {
+      const candidates = blocks.filter(({ evictableBytes }) => evictableBytes > 0);
+      if (candidates.length === 0) {
+        return;
+      }
+      candidates.reduce((found, one) => (costOf(one) > costOf(found) ? one : found)).evict(this.own());
+      this.hasGaps = true;
+    }
+  }
+
+  /** Splits a download into steps whose gas could buy about as many bytes as the memory has. */
+  steps(headers: readonly BlockHeader[]): BlockHeader[][] {
+    const steps: BlockHeader[][] = [];
+    let room = 0;
+    for (const header of headers) {
+      if (room <= 0) {
+        steps.push([]);
+        room = this.maxBytes;
+      }
+      steps.at(-1)!.push(header);
+      room -= Math.floor(Number(header.fields.gasUsed) / GAS_PER_LOG_BYTE);
+    }
+    return steps;
+  }
+}
+
+export function bytesOf(blocks: readonly Evictable[]): number {
+  return blocks.reduce((sum, { bytes }) => sum + bytes, 0);
+}
