@@ -12,6 +12,9 @@ for (const [release, name] of [
   ['0.6.0', 'earlier-release'],
   ['0.6.0', 'earlier-public-code'],
   ['0.6.0', 'earlier-default-id'],
+  ['0.7.0', 'earlier-release'],
+  ['0.7.0', 'earlier-public-code'],
+  ['0.7.0', 'earlier-default-id'],
 ]) {
   test(`the notes of ${release} tell what was read and sent: ${name}`, () => {
     const { provider: record } = vectors(`../releases/${release}-wallets.json`);
@@ -35,7 +38,7 @@ if (process.env.RECORD_RELEASE) {
   );
 }
 
-for (const release of ['0.6.0']) {
+for (const release of ['0.6.0', '0.7.0']) {
   test(`the values that ${release} remembers need no lookup`, () => {
     const notes = vectors(`../releases/${release}-provider-values.json`);
     return new Story(valuesStory, new Map(Object.entries(notes))).playAll(valuesStory.steps);

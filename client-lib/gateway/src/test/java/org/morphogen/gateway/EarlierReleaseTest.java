@@ -36,7 +36,10 @@ class EarlierReleaseTest {
         "0.5.0,earlier-default-id",
         "0.6.0,earlier-release",
         "0.6.0,earlier-public-code",
-        "0.6.0,earlier-default-id"
+        "0.6.0,earlier-default-id",
+        "0.7.0,earlier-release",
+        "0.7.0,earlier-public-code",
+        "0.7.0,earlier-default-id"
     })
     void knowsWhatWasReadAndSent(String release, String name, @TempDir Path folder) throws IOException {
         JsonNode record =
@@ -62,7 +65,7 @@ class EarlierReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.6.0")
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
     void needsNoLookupForRememberedValues(String release, @TempDir Path folder) throws IOException {
         unpack(Story.read(RELEASES.resolve(release + VALUES_SUFFIX)), folder);
 

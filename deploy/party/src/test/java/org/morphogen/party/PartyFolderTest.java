@@ -39,7 +39,7 @@ class PartyFolderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.6.0, a, 0, false", "0.6.0, b, 1, true"})
+    @CsvSource({"0.6.0, a, 0, false", "0.6.0, b, 1, true", "0.7.0, a, 0, false", "0.7.0, b, 1, true"})
     void opensTheFolderOfAnEarlierRelease(String release, String name, int party, boolean joined) throws IOException {
         try (InputStream archive =
                 Files.newInputStream(Path.of("../src/test/resources/releases", release + "-parties.zip"))) {

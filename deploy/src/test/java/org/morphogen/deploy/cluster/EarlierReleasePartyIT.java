@@ -31,7 +31,7 @@ class EarlierReleasePartyIT {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = "0.6.0")
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
     void theSameCommandsServeFromTheSameFolders(String release) throws IOException {
         try (InputStream archive = Files.newInputStream(archiveOf(release))) {
             FolderArchive.read(archive, folder);

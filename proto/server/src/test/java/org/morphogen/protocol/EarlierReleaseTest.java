@@ -43,7 +43,7 @@ import org.morphogen.protocol.v1.SharedRequest;
  */
 class EarlierReleaseTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
     void everythingThatAReleaseSaysHasTheSameForm(String release) throws IOException {
         Map<String, String> then;
         try (InputStream in = Objects.requireNonNull(

@@ -30,7 +30,7 @@ class ReleasedDataTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.5.0", "0.6.0"})
+    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
     void aCheckpointThatIsHalfDoneLosesNothing(String release) throws IOException {
         unpack(release);
         GenerationFolder generation = new GenerationFolder(folder.resolve("generations/0000000001"));
@@ -54,9 +54,27 @@ class ReleasedDataTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = "0.7.0")
+    void itsParityRepairsACheckpoint(String release) throws IOException {
+        unpack(release);
+        Path file =
+                new GenerationFolder(folder.resolve("generations/0000000001")).checkpointFile(new ChunkId("t", 0, 0));
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
+
+        var settings = new EpochSettings(HalfCheckpointMain.WINDOW, 1 << 20, 64 << 20, CrashPointListener.NONE);
+        try (Holder node = new Holder(0, folder, 16 << 20, UnfinishedDiskFile::open, settings)) {
+            node.awaitComplete(1);
+            assertThat(digests(node.generations().find(1).orElseThrow()))
+                    .isEqualTo(Files.readAllLines(folder.resolve(HalfCheckpointMain.DIGESTS)));
+        }
+    }
+
     /** A node rebuilds an index that it cannot read, so its answers would not show that. */
     @ParameterizedTest
-    @ValueSource(strings = "0.6.0")
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
     void theIndexesOfTheLogAreReadAsTheyAre(String release) throws IOException {
         unpack(release);
         LogFolder log = new LogFolder(folder.resolve("generations/0000000001"));
