@@ -30,7 +30,9 @@ public final class ServedBlocks implements AutoCloseable {
     /** A wallet fetches up to 256 blocks, counted from a head that may be a few behind this party's. */
     static final int RECENT_BLOCKS = 256 + 32;
 
-    private static final long MAX_RECENT_BYTES = 96 << 20;
+    /** Ordinary blocks under a gas limit of 200 million fill two thirds of this. */
+    private static final long MAX_RECENT_BYTES = 160 << 20;
+
     private static final long MAX_OLD_BYTES = 32 << 20;
 
     /** Has room for the headers of all served blocks. */

@@ -2,7 +2,6 @@ package org.morphogen.coordinator.generation.view;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
-import java.util.Optional;
 import java.util.Set;
 import org.morphogen.coordinator.following.archive.BlockParts;
 import org.morphogen.coordinator.following.blocks.ChangeLists;
@@ -31,13 +30,14 @@ import org.morphogen.server.grpc.RefusalCounters.Refusal;
 public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterViewServiceImplBase {
     private static final int MAX_HEADERS = 100;
 
-    /** Bounds the queue for the execution client, and the blocks that only a slow reader keeps in memory. */
+    /** Bounds the queue for the execution client. */
     private static final int MAX_CALLS_FOR_OLD_BLOCKS = 64;
 
     private final ServedView view;
     private final ServedBlocks blocks;
     private final ChangeLists changeLists;
     private final FairShares oldBlockCalls = new FairShares(MAX_CALLS_FOR_OLD_BLOCKS, FairShares.Victim.NEWEST);
+    private final LargeSends largeSends = new LargeSends(Runtime.getRuntime().maxMemory() / 4);
 
     private interface Search<T> {
         T run() throws InterruptedException;
@@ -89,21 +89,27 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
     @Override
     public void getChangeList(GetChangeListRequest request, StreamObserver<BlockPart> reply) {
         Bytes32 hash = hash(request.getBlockHash());
-        BlockParts.send(run(() -> changeLists.find(hash)).orElse(ByteString.EMPTY), reply, () -> {});
+        ByteString list = run(() -> changeLists.find(hash)).orElse(ByteString.EMPTY);
+        BlockParts.send(list, reply, largeSends.admit(list.size()));
     }
 
     @Override
     public void getBlock(GetBlockRequest request, StreamObserver<BlockPart> reply) {
         Bytes32 hash = hash(request.getBlockHash());
         Runnable done = admit(Set.of(request.getBlockNumber()));
-        Optional<ByteString> block;
+        ByteString block;
+        Runnable sent;
         try {
-            block = run(() -> blocks.block(request.getBlockNumber(), hash));
+            block = run(() -> blocks.block(request.getBlockNumber(), hash)).orElse(ByteString.EMPTY);
+            sent = largeSends.admit(block.size());
         } catch (RuntimeException e) {
             done.run();
             throw e;
         }
-        BlockParts.send(block.orElse(ByteString.EMPTY), reply, done);
+        BlockParts.send(block, reply, () -> {
+            sent.run();
+            done.run();
+        });
     }
 
     private static Bytes32 hash(ByteString bytes) {

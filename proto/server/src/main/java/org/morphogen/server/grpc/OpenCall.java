@@ -79,8 +79,13 @@ public final class OpenCall extends ServerStreamTracer {
      * @param whenFull the failure's message
      */
     public static FairShares.Share takePlace(FairShares places, Refusal refusal, String whenFull) {
+        return take(places, 1, refusal, whenFull);
+    }
+
+    /** Takes any amount, as {@link #takePlace} takes one. */
+    public static FairShares.Share take(FairShares shares, long amount, Refusal refusal, String whenFull) {
         Optional<OpenCall> current = Optional.ofNullable(CURRENT.get());
-        return places.take(Peer.current(), 1, () -> current.ifPresent(call -> call.evict(refusal)))
+        return shares.take(Peer.current(), amount, () -> current.ifPresent(call -> call.evict(refusal)))
                 .orElseThrow(() -> {
                     RefusalCounters.count(refusal);
                     return FailureReason.BUSY.because(whenFull);
