@@ -1,4 +1,5 @@
-import { deflateSync, inflateSync } from 'fflate';
+// The entry for Node.js differs only in its workers, for which it would load Node's modules.
+import { deflateSync, inflateSync } from 'fflate/browser';
 import { evictedError } from './block-memory.js';
 
 /** Items are compressed in groups of this size, so that reading one takes no longer in a large block. */

@@ -52,9 +52,7 @@ export class Transaction {
     private signer?: Hex,
   ) {
     this.hash = hashOfBytes(this.raw);
-    this.nonce = quantity(
-      bytesToBigInt(rlpItems(rlpItems(rlp)[0].content)[shapeOf(type).names.indexOf('nonce')].content),
-    );
+    this.nonce = quantity(this.numbers('nonce')[0]!);
   }
 
   /** Rebuilds a transaction from its JSON-RPC form. Hash and sender are recomputed, not taken from the JSON. */
@@ -111,10 +109,9 @@ export class Transaction {
 
   /** Returns the effective priority fee per gas at this base fee (EIP-1559). */
   tip(baseFee: bigint): bigint {
-    const shape = shapeOf(this.type);
-    const { gasPrice, maxFeePerGas, maxPriorityFeePerGas } = shape.first(shape.names.indexOf('gas')).decode(this.rlp);
-    const room = BigInt(gasPrice ?? maxFeePerGas) - baseFee;
-    return gasPrice === undefined && BigInt(maxPriorityFeePerGas) < room ? BigInt(maxPriorityFeePerGas) : room;
+    const [gasPrice, maxFee, maxTip] = this.numbers('gasPrice', 'maxFeePerGas', 'maxPriorityFeePerGas');
+    const room = (gasPrice ?? maxFee!) - baseFee;
+    return maxTip !== undefined && maxTip < room ? maxTip : room;
   }
 
   /** Returns the encoding used in a block body, where a typed transaction is wrapped in an RLP string. */
@@ -150,6 +147,13 @@ export class Transaction {
     const { type, hash, raw } = transaction;
     const absent = { gasPrice: null, maxPriorityFeePerGas: null, maxFeePerGas: null };
     return { raw: bytesToHex(raw), tx: { ...absent, v: '0x0', ...transaction.signed(), type: quantity(type), hash } };
+  }
+
+  /** Decodes only these fields, as far as the type has them. Every transaction of every block comes through here. */
+  private numbers(...wanted: string[]): (bigint | undefined)[] {
+    const { names } = shapeOf(this.type);
+    const items = rlpItems(rlpItems(this.rlp)[0].content);
+    return wanted.map((name) => (names.includes(name) ? bytesToBigInt(items[names.indexOf(name)].content) : undefined));
   }
 
   /** Returns the decoded RLP fields, plus the chainId that a legacy transaction encodes in `v` (EIP-155). */
