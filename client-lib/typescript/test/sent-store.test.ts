@@ -16,7 +16,7 @@ test('only the newest transactions keep their blocks, and all their receipts', (
 
   const again = new SentStore(notes, 'sent');
   assert.deepEqual(
-    hashes.map((hash) => again.settledBlock(hash)?.hash),
+    hashes.map((hash) => again.find(hash)?.outcome?.block?.hash),
     [undefined, hashes[1], hashes[2]],
   );
   assert.deepEqual(again.find(hashes[0])?.outcome?.receipt, {});

@@ -13,8 +13,8 @@ import { type BlockName, isHash } from '../rpc/block-name.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
 import type { HistoryLimits } from './history-limits.js';
 import type { LogFilter } from './log-filter.js';
+import type { OwnBlocks } from './own-blocks.js';
 import type { PublicLogs } from './public-logs.js';
-import type { SentStore } from './sent-store.js';
 
 const MAX_LOGS = 10_000;
 /** The event loop runs after the logs of each larger block. */
@@ -36,7 +36,7 @@ export class BlockQueries {
   constructor(
     readonly names: NamedBlocks,
     readonly store: ChainBlocks,
-    private readonly sent: SentStore,
+    readonly own: OwnBlocks,
     readonly limits: HistoryLimits,
     private readonly publicLogs: PublicLogs | undefined,
   ) {}
@@ -48,14 +48,6 @@ export class BlockQueries {
       : resolved && this.store.block(resolved.latest, resolved.number));
     block?.transactions.requireWhole();
     return block;
-  }
-
-  /**
-   * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
-   * only). Ignores blocks that could still be reorged out. Makes no network request.
-   */
-  ownBlock(hash: Hex): Json | undefined {
-    return this.sent.settledBlock(hash);
   }
 
   async receipts(name: BlockName): Promise<BlockReceipts | undefined> {
@@ -168,7 +160,7 @@ export class BlockQueries {
   }
 
   private async findByHash(latest: Block, hash: Hex): Promise<ResolvedBlock | undefined> {
-    const own = this.sent.numberOfBlock(hash);
+    const own = this.own.numberOf(hash);
     const number = own ?? (await this.search(latest, hash));
     if (number === undefined || number > latest.number) {
       return this.notFound();

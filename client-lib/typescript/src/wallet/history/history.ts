@@ -12,6 +12,7 @@ import { refused } from '../rpc/rpc-error.js';
 import { BlockFollower } from './block-follower.js';
 import { BlockQueries } from './block-queries.js';
 import type { HistoryLimits } from './history-limits.js';
+import { OwnBlocks } from './own-blocks.js';
 import { PublicLogs } from './public-logs.js';
 import type { SentStore } from './sent-store.js';
 import { asOwn } from './sent-transaction.js';
@@ -53,7 +54,7 @@ export class History {
     this.blocks = new BlockQueries(
       names,
       this.store,
-      sent,
+      new OwnBlocks(sent, clock),
       limits,
       upstream && new PublicLogs(upstream, chain, limits),
     );

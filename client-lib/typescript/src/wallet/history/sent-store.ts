@@ -1,7 +1,6 @@
 import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { Hex } from '../../hex.js';
-import type { Json } from '../blocks/rlp-shape.js';
 import type { ChainId } from '../head/chain-id.js';
 import { withinLimits } from './eviction.js';
 import { ageOf, isDeep, isLive, MAX_PENDING_BLOCKS, type SentTransaction, UNDATED } from './sent-transaction.js';
@@ -109,22 +108,6 @@ export class SentStore {
 
   find(hash: Hex): SentTransaction | undefined {
     return this.all().find((one) => one.hash === hash);
-  }
-
-  /**
-   * Returns the number of the block with this hash, if that block contains one of the user's transactions or a
-   * replacement for one.
-   */
-  numberOfBlock(hash: Hex): number | undefined {
-    return this.all().find(({ outcome, searched }) => outcome && searched?.hash === hash)?.searched?.number;
-  }
-
-  /**
-   * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
-   * only). Ignores blocks that could still be reorged out. Makes no network request.
-   */
-  settledBlock(hash: Hex): Json | undefined {
-    return this.all().find(({ isSettled, outcome }) => isSettled && outcome?.block?.hash === hash)?.outcome?.block;
   }
 
   /** Stores a transaction as the newest, replacing any record with the same hash. */

@@ -36,6 +36,7 @@ export class TransactionQueries {
       this.awaited.set(hash, true);
       throw this.notFound();
     }
+    this.blocks.own.noteReceipt(hash);
     return outcome.receipt;
   }
 

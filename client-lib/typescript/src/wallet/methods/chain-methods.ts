@@ -53,7 +53,7 @@ const BLOCKS = ofBlock(
 const METHODS: Readonly<Record<string, HistoryMethod>> = {
   ...BLOCKS,
   async eth_getBlockByHash(history, parameters, mempool) {
-    const own = history.blocks.ownBlock(hashOf('block', parameters[0]));
+    const own = history.blocks.own.settled(hashOf('block', parameters[0]));
     return own !== undefined && !flagOf(parameters[1]) ? own : BLOCKS.eth_getBlockByHash(history, parameters, mempool);
   },
   ...ofBlock(

@@ -18,7 +18,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /** Answers JSON-RPC requests for blocks, block receipts and logs, up to the latest block. Thread-safe. */
 public record BlockQueries(
-        NamedBlocks names, ChainBlocks store, SentStore sent, HistoryLimits limits, Optional<PublicLogs> publicLogs) {
+        NamedBlocks names, ChainBlocks store, OwnBlocks own, HistoryLimits limits, Optional<PublicLogs> publicLogs) {
     private static final int MAX_LOGS = 10_000;
 
     /**
@@ -40,14 +40,6 @@ public record BlockQueries(
                 : store.block(resolved.latest(), resolved.number());
         block.transactions().requireWhole();
         return Optional.of(block);
-    }
-
-    /**
-     * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
-     * only). Ignores blocks that could still be reorged out. Makes no network request.
-     */
-    public Optional<JsonNode> ownBlock(Bytes32 hash) {
-        return sent.settledBlock(hash);
     }
 
     /** Returns the block with this tag, number or hash, with its receipts; empty if the chain has no such block yet. */
@@ -86,13 +78,13 @@ public record BlockQueries(
     }
 
     private Optional<ResolvedBlock> findByHash(BlockInfo latest, Bytes32 hash) throws InterruptedException {
-        Optional<Long> own = sent.numberOfBlock(hash);
-        Optional<Long> number = (own.isPresent() ? own : search(latest, hash)).filter(one -> one <= latest.number());
+        Optional<Long> kept = own.numberOf(hash);
+        Optional<Long> number = (kept.isPresent() ? kept : search(latest, hash)).filter(one -> one <= latest.number());
         if (number.isEmpty()) {
             return notFound();
         }
         // The configured limit on a block's age does not apply to a block that contains one of the user's transactions.
-        if (own.isEmpty()) {
+        if (kept.isEmpty()) {
             requireReach(latest, number.get());
         }
         store.requireSource(latest, number.get());

@@ -24,6 +24,7 @@ public final class History {
     private final TransactionQueries transactions;
     private final Fees fees;
     private final Optional<BlockFollower> upstreamFollower;
+    private final SentStore sent;
     private final Usage usage;
 
     public History(
@@ -43,9 +44,14 @@ public final class History {
                 chain,
                 new PartyBlocks(names.parties(), chain, blobPrices, older, limits.searchBlocks(), memory, clock),
                 older);
+        this.sent = sent;
         this.usage = usage;
         this.blocks = new BlockQueries(
-                names, store, sent, limits, names.upstream().map(node -> new PublicLogs(node, chain, limits)));
+                names,
+                store,
+                new OwnBlocks(sent, clock),
+                limits,
+                names.upstream().map(node -> new PublicLogs(node, chain, limits)));
         this.upstreamFollower = store.upstream().map(BlockFollower::new);
         this.transactions = new TransactionQueries(blocks, this::keepFollowing, sent);
         this.fees = new Fees(chain, store, blobPrices, names.upstream());
@@ -117,9 +123,9 @@ public final class History {
      */
     public void follow(BlockInfo latest) throws InterruptedException {
         if (blocks.names().head().isFresh()) {
-            blocks.sent().date(latest);
+            sent.date(latest);
         }
-        blocks.sent().prune(latest);
+        sent.prune(latest);
         if (upstreamFollower.isPresent()) {
             upstreamFollower.get().follow(latest);
         }

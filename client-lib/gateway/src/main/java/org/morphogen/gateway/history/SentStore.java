@@ -1,6 +1,5 @@
 package org.morphogen.gateway.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -159,31 +158,6 @@ public final class SentStore {
             next = next.add(BigInteger.ONE);
         }
         return next;
-    }
-
-    /**
-     * Returns the number of the block with this hash, if that block contains one of the user's transactions or a
-     * replacement for one.
-     */
-    synchronized Optional<Long> numberOfBlock(Bytes32 hash) {
-        return all.values().stream()
-                .filter(one -> one.outcome().isPresent())
-                .flatMap(one -> one.searched().stream())
-                .filter(block -> block.hash().equals(hash))
-                .map(BlockInfo::number)
-                .findFirst();
-    }
-
-    /**
-     * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
-     * only). Ignores blocks that could still be reorged out. Makes no network request.
-     */
-    synchronized Optional<JsonNode> settledBlock(Bytes32 hash) {
-        return all.values().stream()
-                .filter(one ->
-                        one.isSettled() && one.searched().orElseThrow().hash().equals(hash))
-                .flatMap(one -> one.block().stream())
-                .findFirst();
     }
 
     /** Records a transaction that is about to be sent; false if it is already stored. */

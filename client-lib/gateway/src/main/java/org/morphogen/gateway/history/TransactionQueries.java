@@ -47,6 +47,7 @@ public final class TransactionQueries {
             awaited.add(hash, true);
             throw notFound();
         }
+        blocks.own().noteReceipt(hash);
         return outcome.get().receipt();
     }
 

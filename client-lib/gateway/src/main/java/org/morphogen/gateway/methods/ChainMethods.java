@@ -99,7 +99,7 @@ public final class ChainMethods implements RpcMethods {
 
     private JsonNode block(String method, Parameters parameters) throws InterruptedException {
         Optional<JsonNode> own = method.contains("Hash")
-                ? history.require(method).blocks().ownBlock(Parameters.hash("block", parameters.at(0)))
+                ? history.require(method).blocks().own().settled(Parameters.hash("block", parameters.at(0)))
                 : Optional.empty();
         return own.isPresent() && !Parameters.flag(parameters.at(1))
                 ? own.get()

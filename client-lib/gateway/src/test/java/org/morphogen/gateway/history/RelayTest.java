@@ -77,7 +77,9 @@ class RelayTest {
         }
 
         SentStore again = new SentStore(folder);
-        assertThat(hashes).map(hash -> again.settledBlock(hash).isPresent()).containsExactly(false, true, true);
+        assertThat(hashes)
+                .map(hash -> again.find(hash).flatMap(SentTransaction::block).isPresent())
+                .containsExactly(false, true, true);
         assertThat(again.find(hashes.getFirst()).flatMap(SentTransaction::outcome))
                 .hasValue(new SentTransaction.Outcome(IntNode.valueOf(1), IntNode.valueOf(2)));
     }
