@@ -1,12 +1,13 @@
 // Runs wallets' libraries against the gateway and the provider, and compares with geth. WalletsIT starts this.
 //
-//   node --test-reporter=./lib/reporter.mjs run.mjs STACK.json [--short|--long-list] [--only=gateway|provider] [NAME...]
+//   node --test-reporter=./lib/reporter.mjs run.mjs STACK.json [--short|--long-list|--large-blocks] [--only=gateway|provider] [NAME...]
 //
 // A NAME selects the cases whose names begin with it. Those that begin with "long-list" need a chain of their own, and that flag.
 //
-// A file of cases exports up to four groups. `reads` run side by side on a chain that stands still; `journeys` run side
+// A file of cases exports up to five groups. `reads` run side by side on a chain that stands still; `journeys` run side
 // by side while blocks come; `alone` have the chain to themselves. Names that begin with "gateway" or "provider" are for that alone.
-// `forking` takes a chain from Osaka to Amsterdam for good, so it runs last, and once for all of `stack.kinds`.
+// Two groups run last, and once for all of `stack.kinds`: `closing` leaves blocks that would slow other cases, and `forking`
+// takes a chain from Osaka to Amsterdam for good.
 import { refused } from './lib/loopback.mjs';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
@@ -24,7 +25,9 @@ const SHORT = {
     reorg upstream-forges carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
     cover-ticks-on-the-system-clock two-names-tell-the-chain gateway-dashboard estimate-after-approval fill-transaction
-    consensus-refuses-forgeries gateway-consensus-catches-up-without-node-js consensus-crosses-the-fork`.split(/\s+/),
+    large-blocks consensus-refuses-forgeries gateway-consensus-catches-up-without-node-js consensus-crosses-the-fork`.split(
+    /\s+/,
+  ),
   provider:
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades
@@ -41,14 +44,24 @@ const CASE_TIMEOUT_MILLIS = 900_000;
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
-  options: { short: { type: 'boolean' }, 'long-list': { type: 'boolean' }, only: { type: 'string' } },
+  options: {
+    short: { type: 'boolean' },
+    'long-list': { type: 'boolean' },
+    'large-blocks': { type: 'boolean' },
+    only: { type: 'string' },
+  },
 });
 const [file, ...names] = positionals;
 const stack = JSON.parse(readFileSync(file, 'utf8'));
 const chain = new Chain(stack.node, stack.fork);
 stack.world ??= await fill(chain);
 writeFileSync(file, JSON.stringify(stack));
-Object.assign(stack, { chain, isShort: options.short, hasLongList: options['long-list'] });
+Object.assign(stack, {
+  chain,
+  isShort: options.short,
+  hasLargeBlocks: options['large-blocks'],
+  hasLongList: options['long-list'],
+});
 
 const files = await Promise.all(
   readdirSync(new URL('cases', import.meta.url)).map((name) => import(`./cases/${name}`)),
@@ -71,9 +84,9 @@ function casesOf(group, kind) {
 
 const kinds = Object.keys(ENDPOINTS).filter((kind) => kind === (options.only ?? kind));
 stack.kinds = kinds;
-const forking = stack.fork === 'osaka' ? casesOf('forking', kinds[0]) : [];
+const last = [...casesOf('closing', kinds[0]), ...(stack.fork === 'osaka' ? casesOf('forking', kinds[0]) : [])];
 const hasCases = (kind) => Object.keys(AT_ONCE).some((group) => casesOf(group, kind).length > 0);
-if (forking.length === 0 && !kinds.some(hasCases)) {
+if (last.length === 0 && !kinds.some(hasCases)) {
   throw new Error(`no case is selected by ${process.argv.slice(3).join(' ')}`);
 }
 
@@ -121,9 +134,9 @@ describe('wallets', () => {
       });
     }
   }
-  for (const [name, body] of forking) {
-    it(`${kinds.join(' and ')} ${name}`, { timeout: CASE_TIMEOUT_MILLIS }, (t) =>
-      run(t, 'forking', context(stack, kinds[0], endpoints[0].endpoint), body),
+  for (const [name, body] of last) {
+    it(`${kinds.join(' and ')} ${name}`, { timeout: (stack.hasLargeBlocks ? 4 : 1) * CASE_TIMEOUT_MILLIS }, (t) =>
+      run(t, 'last', context(stack, kinds[0], endpoints[0].endpoint), body),
     );
   }
   after(async () => {

@@ -69,6 +69,7 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
     'max-age': maxAgeSeconds,
     'search-blocks': searchBlocks,
     'history-blocks': historyBlocks,
+    'block-memory': options.blockMemory,
     'public-contracts': listFile(folder, options.publicContracts),
   };
   const all = Object.entries(named).filter(([, value]) => value !== undefined && value !== null);
@@ -178,6 +179,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     maxAgeSeconds,
     searchBlocks,
     historyBlocks,
+    blockMemory: options.blockMemory,
     nullReceipts: options.nullReceipts,
     roundPause: options.roundPause,
     coverSeconds: options.coverSeconds,

@@ -61,17 +61,18 @@ final class GethParties implements AutoCloseable {
 
     GethParties(Path folder, GethGenesis genesis, String settings, Optional<Long> loadCheckBlocks, String... options)
             throws IOException, InterruptedException {
-        this(folder, Optional.empty(), genesis, settings, loadCheckBlocks, options);
+        this(folder, TestLauncher.path(), Set.of(), genesis, settings, loadCheckBlocks, options);
     }
 
     /**
-     * @param launcher of another version, whose processes are then party 1
+     * @param processes the servers that {@code launcher} starts, which may be of another version
      * @param settings further lines for both coordinators
      * @param options further flags for geth
      */
     GethParties(
             Path folder,
-            Optional<Path> launcher,
+            Path launcher,
+            Set<String> processes,
             GethGenesis genesis,
             String settings,
             Optional<Long> loadCheckBlocks,
@@ -82,11 +83,8 @@ final class GethParties implements AutoCloseable {
         gethFolder = folder.resolve("geth");
         Path state = Geth.init(program(), gethFolder, genesis);
         ByteSize memory = new ByteSize(Math.max(64 << 20, 4 * Files.size(state)));
-        cluster = RunningCluster.startInJvmBut(
-                launcher.isPresent() ? Set.of("coordinator-1", "node-1a") : Set.of(),
-                new ClusterPlan(launcher.orElseGet(TestLauncher::path), folder, 1, 1, memory),
-                settings,
-                "");
+        cluster =
+                RunningCluster.startInJvmBut(processes, new ClusterPlan(launcher, folder, 1, 1, memory), settings, "");
         try {
             listen = cluster.freeEndpoint();
             geth = startGeth();

@@ -15,10 +15,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.ethereum.GethGenesis;
+import org.morphogen.party.process.ChildProcess;
 
 /** A geth that makes blocks on request, two parties that follow it, and the cases of {@code src/test/javascript/wallets}. */
 final class WalletCases implements AutoCloseable {
@@ -40,13 +42,16 @@ final class WalletCases implements AutoCloseable {
         SHORT,
         LONG,
         /** A chain with as many tokens of a real size as a list of public contracts may have. */
-        LONG_LIST;
+        LONG_LIST,
+        /** Hundreds of blocks full of logs. Every server is a process with its default heap. */
+        LARGE_BLOCKS;
 
         Stream<String> flags() {
             return switch (this) {
                 case SHORT -> Stream.of("--short");
                 case LONG -> Stream.empty();
                 case LONG_LIST -> Stream.of("--long-list");
+                case LARGE_BLOCKS -> Stream.of("--large-blocks");
             };
         }
     }
@@ -70,9 +75,13 @@ final class WalletCases implements AutoCloseable {
         GethGenesis genesis = new GethGenesis(start).chainId(1).accounts((ObjectNode)
                 JSON.readTree(node(folder, Stream.concat(Stream.of("genesis.mjs"), form.flags()))));
         genesis.fork("amsterdam", fork.equals("osaka") ? AMSTERDAM_TIME - start.getEpochSecond() : 0);
+        Set<String> processes = form == Form.LARGE_BLOCKS
+                ? Set.of("coordinator-0", "node-0a", "coordinator-1", "node-1a")
+                : secondParty.map(_ -> Set.of("coordinator-1", "node-1a")).orElse(Set.of());
         parties = new GethParties(
                 folder,
-                secondParty.map(WalletCases::launcherOf),
+                secondParty.map(WalletCases::launcherOf).orElseGet(TestLauncher::path),
+                processes,
                 genesis,
                 "",
                 Optional.empty(),
@@ -93,33 +102,36 @@ final class WalletCases implements AutoCloseable {
         control.start();
         try {
             RunningCluster cluster = parties.follow().cluster();
-            JSON.writeValue(
-                    stack.toFile(),
-                    Map.of(
-                            "folder",
-                            folder.toString(),
-                            "fork",
-                            fork,
-                            "amsterdamTime",
-                            AMSTERDAM_TIME,
-                            "coverAgent",
-                            AgentJar.write(SteppedCoverAgent.class, folder).toString(),
-                            "useAgent",
-                            AgentJar.write(ShortUseAgent.class, folder).toString(),
-                            "newLeaders",
-                            "http://127.0.0.1:" + control.getAddress().getPort(),
-                            "launcher",
-                            wallets.map(WalletCases::launcherOf)
-                                    .orElseGet(TestLauncher::path)
-                                    .toString(),
-                            "node",
-                            parties.geth().url().toString(),
-                            "clientSettings",
-                            cluster.clientSettings().toString(),
-                            "parties",
-                            List.of(
-                                    List.of("http://" + cluster.party(0).web()),
-                                    List.of("http://" + cluster.party(1).web()))));
+            ObjectNode described = JSON.valueToTree(Map.of(
+                    "folder",
+                    folder.toString(),
+                    "fork",
+                    fork,
+                    "amsterdamTime",
+                    AMSTERDAM_TIME,
+                    "coverAgent",
+                    AgentJar.write(SteppedCoverAgent.class, folder).toString(),
+                    "useAgent",
+                    AgentJar.write(ShortUseAgent.class, folder).toString(),
+                    "newLeaders",
+                    "http://127.0.0.1:" + control.getAddress().getPort(),
+                    "launcher",
+                    wallets.map(WalletCases::launcherOf)
+                            .orElseGet(TestLauncher::path)
+                            .toString(),
+                    "node",
+                    parties.geth().url().toString(),
+                    "clientSettings",
+                    cluster.clientSettings().toString(),
+                    "parties",
+                    List.of(
+                            List.of("http://" + cluster.party(0).web()),
+                            List.of("http://" + cluster.party(1).web()))));
+            ObjectNode servers = described.putObject("servers");
+            cluster.processes().stream()
+                    .filter(ChildProcess::isAlive)
+                    .forEach(one -> servers.put(one.name(), one.pid()));
+            JSON.writeValue(stack.toFile(), described);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;

@@ -75,6 +75,15 @@ class WalletsIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    @Timeout(value = 70, unit = TimeUnit.MINUTES)
+    void largeBlocks(@TempDir Path folder) throws Exception {
+        try (WalletCases cases = new WalletCases(folder, "amsterdam", Form.LARGE_BLOCKS)) {
+            cases.run("large-blocks", "large-blocks");
+        }
+    }
+
     /** Records this version's folder and notes. CONTRIBUTING.md says when. */
     @Test
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
