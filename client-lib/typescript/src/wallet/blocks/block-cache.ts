@@ -54,7 +54,8 @@ export class BlockCache {
       if (first !== growing && (isFull || old.size > this.maxOldRanges)) {
         if (isFull) {
           // A request that still waits for the rest of this range would keep its blocks alive.
-          this.memory.fit(this.blocksOf([first]), this.memory.maxRangeBytes);
+          this.memory.fitRange(this.blocksOf([first]));
+          this.memory.hasGaps = true;
         }
         old.delete(first);
         this.ranges.delete(first);

@@ -30,7 +30,7 @@ export class BlockDownload {
       this.searched = found;
       const keep = (block: BlockReceipts): void => {
         found.set(block.header.hash, block);
-        this.memory.fit([...found.values()], this.memory.maxRangeBytes);
+        this.memory.fitRange([...found.values()]);
       };
       const missing = headers.filter(({ hash }) => !found.has(hash));
       await this.fetch(missing, keep, true);

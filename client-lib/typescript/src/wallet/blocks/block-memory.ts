@@ -21,8 +21,14 @@ export interface Evictable {
   readonly header: BlockHeader;
   readonly bytes: number;
   readonly evictableBytes: number;
-  /** Frees the receipts, or else the transactions. The user's own and the data for fees stay. */
-  evict(own: readonly OwnTransaction[]): void;
+  /** The receipts that an eviction has spared. This size is private, and bears on nothing but what else is spared. */
+  readonly sparedBytes?: number;
+  /**
+   * Frees the receipts, or else the transactions. The user's own and the data for fees stay.
+   *
+   * @param extraBytes the room for large receipts of the user
+   */
+  evict(own: readonly OwnTransaction[], extraBytes: number): void;
 }
 
 export function evictedError(number: number): TooLarge {
@@ -56,11 +62,22 @@ export class BlockMemory {
     return this.maxBytes / 4;
   }
 
+  /** Bounds a cache that any caller's request may search. */
+  fit(blocks: readonly Evictable[]): void {
+    this.hasGaps ||= bytesOf(blocks) > this.maxBytes;
+    this.evictBeyond(this.maxBytes, blocks);
+  }
+
+  /** Bounds one range. It notes no gap, which would show other callers a search for the user's transaction. */
+  fitRange(blocks: readonly Evictable[]): void {
+    this.evictBeyond(this.maxRangeBytes, blocks);
+  }
+
   /**
    * Evicts blocks until they fit, first the one whose size times age is greatest. By age alone, a few huge blocks would
    * flush all ordinary ones; by size alone, the newest would go before a filter has read it.
    */
-  fit(blocks: readonly Evictable[], maxBytes = this.maxBytes): void {
+  private evictBeyond(maxBytes: number, blocks: readonly Evictable[]): void {
     const newest = blocks.reduce((max, { header }) => Math.max(max, header.number), 0);
     const costOf = (one: Evictable): number => one.evictableBytes * (newest - one.header.number);
     while (bytesOf(blocks) > maxBytes) {
@@ -68,8 +85,10 @@ export class BlockMemory {
       if (candidates.length === 0) {
         return;
       }
-      candidates.reduce((found, one) => (costOf(one) > costOf(found) ? one : found)).evict(this.own());
-      this.hasGaps = true;
+      const spared = blocks.reduce((sum, { sparedBytes = 0 }) => sum + sparedBytes, 0);
+      candidates
+        .reduce((found, one) => (costOf(one) > costOf(found) ? one : found))
+        .evict(this.own(), Math.max(0, this.maxRangeBytes - spared));
     }
   }
 

@@ -101,9 +101,16 @@ export class BlockReceipts implements Evictable {
     return this.packed.has(index);
   }
 
-  evict(own: readonly OwnTransaction[]): void {
+  get sparedBytes(): number {
+    return this.packed.sparedBytes;
+  }
+
+  evict(own: readonly OwnTransaction[], extraBytes: number): void {
     if (this.packed.isWhole) {
-      this.packed.evict(this.block.transactions.candidatesFor(own));
+      const [same, alike] = this.block.transactions.candidatesFor(own);
+      this.packed.spare(same, extraBytes);
+      this.packed.spare(alike);
+      this.packed.evict();
     } else {
       this.block.evict(own);
     }

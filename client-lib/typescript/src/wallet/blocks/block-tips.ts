@@ -8,6 +8,8 @@ import type { Transaction } from './transaction.js';
 
 const SAMPLES_PER_BLOCK = 3;
 const MIN_SAMPLED_TIP = 2n;
+/** A builder could otherwise cost every wallet an ecrecover for each of thousands of its own transactions. */
+const MAX_CANDIDATES = 64;
 
 interface Paid {
   readonly index: number;
@@ -45,7 +47,8 @@ export class BlockTips {
   sampleLowest(): readonly bigint[] {
     if (this.lowest === undefined) {
       const tips: bigint[] = [];
-      for (const { index, tip } of this.ascending().filter((paid) => paid.tip >= MIN_SAMPLED_TIP)) {
+      const candidates = this.ascending().filter(({ tip }) => tip >= MIN_SAMPLED_TIP);
+      for (const { index, tip } of candidates.slice(0, MAX_CANDIDATES)) {
         if (tips.length < SAMPLES_PER_BLOCK && this.transactions.at(index).sender !== this.header.fields.miner) {
           tips.push(tip);
         }

@@ -78,10 +78,16 @@ export class BlockTransactions {
   }
 
   /** Returns the position of the user's transaction or of its replacement, or -1. */
-  indexOfOwn(own: OwnTransaction): number {
+  async indexOfOwn(own: OwnTransaction): Promise<number> {
     const [same, alike] = this.candidatesFor([own]);
-    const isReplacement = ({ nonce, sender }: Transaction): boolean => nonce === own.nonce && sender === own.from;
-    return same.at(0) ?? alike.find((index) => isReplacement(this.at(index))) ?? -1;
+    for (const [count, index] of same.length > 0 ? [] : alike.entries()) {
+      await yieldAfter(count);
+      const { nonce, sender } = this.at(index);
+      if (nonce === own.nonce && sender === own.from) {
+        return index;
+      }
+    }
+    return same.at(0) ?? -1;
   }
 
   /** Returns the positions of these transactions, and those of others that might replace them. Recovers no sender. */
@@ -95,7 +101,8 @@ export class BlockTransactions {
 
   evict(own: readonly OwnTransaction[]): void {
     const candidates = this.candidatesFor(own);
-    this.packed.evict(candidates);
+    candidates.forEach((indexes) => this.packed.spare(indexes));
+    this.packed.evict();
     // The user's receipt is stored with its block, which lists all hashes.
     this.hashes = candidates[0].length > 0 ? this.hashes : HashList.EMPTY;
     this.nonces = new Uint32Array();
@@ -113,10 +120,8 @@ export class BlockTransactions {
 
   private async recoverInBatches(): Promise<void> {
     for (const [index, raw] of this.packed.entries()) {
-      if (index > 0 && index % SENDERS_AT_ONCE === 0) {
-        await new Promise<void>(afterPendingEvents);
-        this.requireWhole();
-      }
+      await yieldAfter(index);
+      this.requireWhole();
       this.decoded(index, raw);
     }
   }
@@ -130,5 +135,11 @@ export class BlockTransactions {
     const transaction = Transaction.ofRaw(raw, entry[0] === 1 ? bytesToHex(entry.subarray(1)) : undefined);
     entry.set([1, ...hexToBytes(transaction.sender)]);
     return transaction;
+  }
+}
+
+async function yieldAfter(recovered: number): Promise<void> {
+  if (recovered > 0 && recovered % SENDERS_AT_ONCE === 0) {
+    await new Promise<void>(afterPendingEvents);
   }
 }

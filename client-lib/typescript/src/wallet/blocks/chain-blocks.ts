@@ -47,6 +47,11 @@ export class ChainBlocks {
     return this.areFromParties && Math.max(0, number) >= this.parties.followedFrom(latest);
   }
 
+  /** Returns whether a search for the user's transaction from this block on changes no traffic. */
+  isSearchable(latest: Block, number: number): boolean {
+    return this.isFollowed(latest, number) && !this.parties.maySkipFrom(Math.max(0, number));
+  }
+
   /** Returns the first block number of the recent range that the wallet may download from the parties. */
   firstOfSuffix(latest: Block): number {
     return this.parties.firstOfSuffix(latest);

@@ -49,6 +49,10 @@ export class PackedList {
     return this.groups?.reduce((sum, { deflated }) => sum + deflated.length, this.offsets.byteLength) ?? 0;
   }
 
+  get sparedBytes(): number {
+    return [...this.spared.values()].reduce((sum, { length }) => sum + length, 0);
+  }
+
   get sparedIndexes(): number[] {
     return [...this.spared.keys()];
   }
@@ -80,16 +84,17 @@ export class PackedList {
     }
   }
 
-  /** @param wanted lists of the indexes to spare, the most important first. Within a list, small items come first */
-  evict(wanted: readonly (readonly number[])[]): void {
+  /** Keeps these items through an eviction, the smallest first, as far as they fit into the limits and `extraBytes`. */
+  spare(indexes: readonly number[], extraBytes = 0): void {
     const sizeOf = (index: number): number => this.offsets[index + 1] - this.offsets[index];
-    let room = MAX_SPARED_BYTES;
-    for (const index of new Set(wanted.flatMap((some) => [...some].sort((a, b) => sizeOf(a) - sizeOf(b))))) {
-      if (sizeOf(index) <= room && this.spared.size < MAX_SPARED_ITEMS) {
-        room -= sizeOf(index);
+    for (const index of [...indexes].sort((one, other) => sizeOf(one) - sizeOf(other))) {
+      if (this.spared.size < MAX_SPARED_ITEMS && this.sparedBytes + sizeOf(index) <= MAX_SPARED_BYTES + extraBytes) {
         this.spared.set(index, this.at(index).slice());
       }
     }
+  }
+
+  evict(): void {
     this.groups = undefined;
     this.offsets = new Uint32Array();
   }

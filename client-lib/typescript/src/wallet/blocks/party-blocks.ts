@@ -157,7 +157,7 @@ export class PartyBlocks {
     const headers = await chain.headers(latest, wanted);
     if (!chain.hasCoverTraffic) {
       const first = this.widenTo(latest, wanted.first);
-      if (purpose === 'own transaction' && wanted.first < this.firstNeeded) {
+      if (purpose === 'own transaction' && this.maySkipFrom(wanted.first)) {
         this.firstNeeded = Math.min(this.firstNeeded, first);
       }
       void this.startFetches(await chain.headers(latest, { first, last: latest.number }), false);
@@ -184,6 +184,14 @@ export class PartyBlocks {
     return headers
       .filter(({ number }) => contains(wanted, number))
       .map((header) => found.get(header.hash) ?? this.download.notSent(header, 'Try again.'));
+  }
+
+  /** Returns whether a search may have skipped, or may yet skip, a block from this one on. */
+  maySkipFrom(first: number): boolean {
+    const isOptional = ({ number }: { readonly number: number }): boolean =>
+      number >= first && number < this.firstNeeded;
+    const isReached = this.cached().some(({ header }) => header.number === first);
+    return first < this.firstNeeded && (!isReached || [...this.attempts.values()].some(isOptional));
   }
 
   /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */

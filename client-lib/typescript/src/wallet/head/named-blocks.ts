@@ -3,7 +3,7 @@ import type { Block } from '../../read/account.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { contradicted } from '../../view/headers.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
-import type { PartyHistory } from '../blocks/party-history.js';
+import { MAX_SUFFIX, type PartyHistory } from '../blocks/party-history.js';
 import type { Upstream } from '../blocks/upstream.js';
 import { type BlockName, type BlockTag, isHash } from '../rpc/block-name.js';
 import { failed } from '../rpc/rpc-error.js';
@@ -45,7 +45,7 @@ export class NamedBlocks {
     }
     if (isHash(name)) {
       const matches = ({ hash }: Block): boolean => hash === name;
-      const now = await this.head.await((window) => window.some(matches) || this.isBefore(name, window[0]));
+      const now = await this.head.await((window) => window.some(matches) || this.isShortlyBefore(name, window));
       const block = await this.findInWindow(now, matches, 'header for hash not found: the block');
       return { block, staleness: this.head.conflictReason(now) };
     }
@@ -89,8 +89,10 @@ export class NamedBlocks {
     return header;
   }
 
-  private isBefore(hash: Hex, oldest: Block): boolean {
-    return (this.chain.known(hash)?.number ?? Infinity) < oldest.number;
+  /** Older headers are cached by the search for an old transaction of the user, which a quick refusal would locate. */
+  private isShortlyBefore(hash: Hex, window: readonly Block[]): boolean {
+    const number = this.chain.known(hash)?.number ?? Infinity;
+    return number < window[0].number && number > window[window.length - 1].number - MAX_SUFFIX;
   }
 
   private async findInWindow(

@@ -97,7 +97,7 @@ export class Filter {
         }
         // Every later poll would fail at the same block.
         this.delivered = [{ block: latest, logs: NONE }];
-        throw failed(`filter not found: it has skipped blocks. ${error.message}`);
+        throw skippedError(error);
       }
     });
   }
@@ -123,12 +123,22 @@ export class Filter {
       .flatMap((logs) => logs(size))
       .map((log) => Object.assign(log as Json, { removed: true }));
     const maxLength = changes.length + MAX_ITEMS;
+    let gap: TooLarge | undefined;
     for (let i = 0; i < headers.length && changes.length < maxLength && (i === 0 || !size.isLarge); i++) {
-      const made = items[i](size);
-      changes = changes.concat(made);
-      kept.push({ block: headers[i], logs: this.logs && made.length > 0 ? items[i] : NONE });
+      const made = orTooLarge(() => items[i](size));
+      // A poll reports either results or a gap, and leaves the other to the next.
+      if (made instanceof TooLarge ? changes.length > 0 : gap !== undefined) {
+        break;
+      }
+      gap = made instanceof TooLarge ? made : undefined;
+      const logs = made instanceof TooLarge ? [] : made;
+      changes = changes.concat(logs);
+      kept.push({ block: headers[i], logs: this.logs && logs.length > 0 ? items[i] : NONE });
     }
     this.delivered = kept.slice(-MAX_BLOCKS);
+    if (gap !== undefined) {
+      throw skippedError(gap);
+    }
     return changes;
   }
 
@@ -136,4 +146,19 @@ export class Filter {
     const next = number < latest.number ? await this.names.chain.header(latest, number + 1) : undefined;
     return hash === (next?.parentHash ?? latest.hash);
   }
+}
+
+function orTooLarge(make: () => unknown[]): unknown[] | TooLarge {
+  try {
+    return make();
+  } catch (error) {
+    if (error instanceof TooLarge) {
+      return error;
+    }
+    throw error;
+  }
+}
+
+function skippedError({ message }: TooLarge): Error {
+  return failed(`filter not found: it has skipped blocks. ${message}`);
 }

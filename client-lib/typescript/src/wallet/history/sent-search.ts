@@ -53,12 +53,12 @@ export class SentSearch {
     const { store } = this.blocks;
     const since = (sentAt ?? this.assumedSentAt(latest)) - LOOKBACK_BLOCKS;
     if (searched === undefined) {
-      return store.isFollowed(latest, since);
+      return store.isSearchable(latest, since);
     }
     // If the last searched block was reorged out, the search restarts up to 64 blocks earlier.
     const isOnChain =
       store.chain.cachedAncestry(latest.hash, latest.number - searched.number + 1).at(-1)?.hash === searched.hash;
-    return store.isFollowed(latest, isOnChain ? searched.number : Math.max(since, searched.number - ALIGNED));
+    return store.isSearchable(latest, isOnChain ? searched.number : Math.max(since, searched.number - ALIGNED));
   }
 
   /** A transaction that was sent without a latest block is searched as far back as one that was sent elsewhere. */
@@ -115,7 +115,7 @@ export class SentSearch {
    */
   private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
     for (const found of await this.blocks.store.suffix(latest)) {
-      if (found.block.transactions.indexOfOwn(asOwn(one)) >= 0) {
+      if ((await found.block.transactions.indexOfOwn(asOwn(one))) >= 0) {
         return this.search(one, found.header.number, latest);
       }
     }
@@ -146,7 +146,7 @@ export class SentSearch {
     for (const piece of piecesOf({ first, last: latest.number })) {
       for (const { block, receipts } of await this.blocks.store.blocksSinceSent(latest, piece)) {
         const { number, hash } = block.header;
-        const index = block.transactions.indexOfOwn(asOwn(one));
+        const index = await block.transactions.indexOfOwn(asOwn(one));
         one = { ...one, searched: { number, hash } };
         if (index >= 0) {
           return this.saveFound(one, await receipts(), index);

@@ -36,7 +36,7 @@ export class TransactionQueries {
       this.awaited.set(hash, true);
       throw this.notFound();
     }
-    this.blocks.own.noteReceipt(hash);
+    this.blocks.own.noteAnswer(hash);
     return outcome.receipt;
   }
 
@@ -48,6 +48,7 @@ export class TransactionQueries {
     if (outcome === undefined && !this.awaited.get(hash)) {
       throw this.notFound();
     }
+    this.blocks.own.noteAnswer(hash);
     return (outcome ?? NONE).transaction;
   }
 

@@ -30,7 +30,7 @@ export class Subscriptions {
     };
   }
 
-  /** Sends each subscription its new events. A failed poll loses nothing, since it does not advance the filter. */
+  /** Sends each subscription its new events. A failed poll loses only blocks that can no longer be had. */
   async notify(): Promise<void> {
     for (const [subscription, filter] of this.running) {
       for (const result of await filter.changes().catch(() => [])) {

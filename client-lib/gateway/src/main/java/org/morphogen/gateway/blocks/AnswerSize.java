@@ -29,22 +29,30 @@ public final class AnswerSize implements AutoCloseable {
 
     /** Returns whether the logs of another large block might not fit. */
     public boolean isLarge() {
-        return bytes > MAX_BYTES / 8;
+        return isExceeded || bytes > MAX_BYTES / 8;
     }
 
     /** Counts logs before they are decoded, and throws if they do not fit. */
     void add(int logs, long rlpBytes) {
-        long more = LOG_BYTES * logs + 2 * rlpBytes;
-        isExceeded |= bytes + more > MAX_BYTES;
+        isExceeded |= bytes + estimate(logs, rlpBytes) > MAX_BYTES;
         if (isExceeded) {
             throw RpcError.tooLarge("The answer has more than " + MAX_MEBIBYTES
                     + " MiB of logs. Ask for single receipts, or for the logs of fewer contracts.");
         }
+        reserve(logs, rlpBytes);
+    }
+
+    /** Counts objects of about a log's size, and throws only if other answers leave no room for them. */
+    void reserve(int objects, long rlpBytes) {
+        long more = Math.min(estimate(objects, rlpBytes), MAX_BYTES - bytes);
         bytes += more;
         if (SHARED_BYTES.addAndGet(more) > MAX_SHARED_BYTES && bytes > SMALL_BYTES) {
-            throw RpcError.failed(
-                    "Too many large answers are being built at once. Try again, with fewer requests at a time.");
+            throw RpcError.tooManyLargeAnswers();
         }
+    }
+
+    private static long estimate(int logs, long rlpBytes) {
+        return LOG_BYTES * logs + 2 * rlpBytes;
     }
 
     @Override

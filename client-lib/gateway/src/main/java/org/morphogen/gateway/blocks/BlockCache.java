@@ -56,7 +56,7 @@ final class BlockCache {
         long growing = rangeOf(block.header());
         ranges.computeIfAbsent(growing, _ -> new Recent<>(MAX_IN_RANGE)).add(block.hash(), new Entry(block, receipts));
         List<Long> recent = ranges.keySet().stream().filter(isRecent::test).toList();
-        memory.fit(blocksOf(recent), memory.maxBytes());
+        memory.fit(blocksOf(recent));
         List<Long> old = new ArrayList<>(ranges.keySet());
         old.removeAll(recent);
         for (Long first : List.copyOf(old)) {
@@ -64,13 +64,14 @@ final class BlockCache {
             if (first != growing && (isFull || old.size() > maxOldRanges)) {
                 if (isFull) {
                     // A request that still waits for the rest of this range would keep its blocks alive.
-                    memory.fit(blocksOf(List.of(first)), memory.maxRangeBytes());
+                    memory.fitRange(blocksOf(List.of(first)));
+                    memory.noteGap();
                 }
                 old.remove(first);
                 ranges.remove(first);
             }
         }
-        memory.fit(blocksOf(old), memory.maxBytes());
+        memory.fit(blocksOf(old));
     }
 
     private List<BlockMemory.Evictable> blocksOf(List<Long> firsts) {

@@ -46,7 +46,7 @@ final class BlockDownload {
                     /* isApart= */ true,
                     block -> {
                         searched.put(block.block().hash(), block);
-                        memory.fit(List.copyOf(searched.values()), memory.maxRangeBytes());
+                        memory.fitRange(List.copyOf(searched.values()));
                     });
             return Map.copyOf(searched);
         } finally {

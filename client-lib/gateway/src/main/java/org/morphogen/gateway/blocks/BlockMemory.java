@@ -37,8 +37,17 @@ public final class BlockMemory {
 
         long evictableBytes();
 
-        /** Frees the receipts, or else the transactions. The user's own and the data for fees stay. */
-        void evict(List<Transaction> own);
+        /** The receipts that an eviction has spared. This size is private, and bears on nothing but what else is spared. */
+        default long sparedBytes() {
+            return 0;
+        }
+
+        /**
+         * Frees the receipts, or else the transactions. The user's own and the data for fees stay.
+         *
+         * @param extraBytes the room for large receipts of the user
+         */
+        void evict(List<Transaction> own, long extraBytes);
     }
 
     /** @param own returns the user's transactions that may yet be searched for */
@@ -85,11 +94,24 @@ public final class BlockMemory {
         hasGaps = true;
     }
 
+    /** Bounds a cache that any caller's request may search. */
+    void fit(Collection<? extends Evictable> blocks) {
+        if (bytesOf(blocks) > maxBytes) {
+            noteGap();
+            evictBeyond(maxBytes, blocks);
+        }
+    }
+
+    /** Bounds one range. It notes no gap, which would show other callers a search for the user's transaction. */
+    void fitRange(Collection<? extends Evictable> blocks) {
+        evictBeyond(maxRangeBytes(), blocks);
+    }
+
     /**
      * Evicts blocks until they fit, first the one whose size times age is greatest. By age alone, a few huge blocks would
      * flush all ordinary ones; by size alone, the newest would go before a filter has read it.
      */
-    synchronized void fit(Collection<? extends Evictable> blocks, long limit) {
+    private synchronized void evictBeyond(long limit, Collection<? extends Evictable> blocks) {
         long newest = blocks.stream().mapToLong(Evictable::number).max().orElse(0);
         while (bytesOf(blocks) > limit) {
             Optional<? extends Evictable> next = blocks.stream()
@@ -98,8 +120,8 @@ public final class BlockMemory {
             if (next.isEmpty()) {
                 return;
             }
-            noteGap();
-            next.get().evict(own.get());
+            long spared = blocks.stream().mapToLong(Evictable::sparedBytes).sum();
+            next.get().evict(own.get(), Math.max(0, maxRangeBytes() - spared));
         }
     }
 

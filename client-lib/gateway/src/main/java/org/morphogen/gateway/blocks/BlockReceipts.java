@@ -134,11 +134,19 @@ public final class BlockReceipts implements BlockMemory.Evictable {
     }
 
     @Override
-    public void evict(List<Transaction> own) {
+    public long sparedBytes() {
+        return packed.sparedBytes();
+    }
+
+    @Override
+    public void evict(List<Transaction> own, long extraBytes) {
         if (packed.isWhole()) {
-            packed.evict(block.transactions().candidatesFor(own));
+            List<List<Integer>> candidates = block.transactions().candidatesFor(own);
+            packed.spare(candidates.getFirst(), extraBytes);
+            packed.spare(candidates.getLast(), 0);
+            packed.evict();
         } else {
-            block.evict(own);
+            block.evict(own, 0);
         }
     }
 
@@ -153,15 +161,21 @@ public final class BlockReceipts implements BlockMemory.Evictable {
 
     /** Returns a transaction's receipt in the format of eth_getTransactionReceipt. */
     public ObjectNode receipt(int index) {
-        return decoded(index, block.transactions().at(index), packed.at(index));
+        byte[] rlp = packed.at(index);
+        try (AnswerSize size = new AnswerSize()) {
+            size.reserve(firstLogs[index + 1] - firstLogs[index], rlp.length);
+            return decoded(index, block.transactions().at(index), rlp);
+        }
     }
 
     /** Answers eth_getBlockReceipts. */
     public List<JsonNode> receipts() {
         requireWhole();
-        List<Transaction> transactions = block.transactions().all();
+
         try (AnswerSize size = new AnswerSize()) {
-            size.add(firstLogs[transactions.size()], packed.rawBytes());
+            size.add(firstLogs[block.transactions().size()], packed.rawBytes());
+            size.reserve(block.transactions().size(), block.size());
+            List<Transaction> transactions = block.transactions().all();
             List<JsonNode> all = new ArrayList<>();
             packed.forEach((rlp, index) -> all.add(decoded(index, transactions.get(index), rlp)));
             return all;

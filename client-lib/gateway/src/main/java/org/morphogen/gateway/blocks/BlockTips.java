@@ -17,6 +17,8 @@ import org.morphogen.rlp.RlpReader;
 final class BlockTips {
     private static final int SAMPLES_PER_BLOCK = 3;
     private static final BigInteger MIN_SAMPLED_TIP = BigInteger.TWO;
+    /** A builder could otherwise cost every wallet an ecrecover for each of thousands of its own transactions. */
+    private static final int MAX_CANDIDATES = 64;
 
     private final byte[] rlp;
     private final Supplier<List<BigInteger>> lowest;
@@ -30,8 +32,9 @@ final class BlockTips {
                 .map(one -> Rlp.number(one.tip(baseFee).max(BigInteger.ZERO).toByteArray()))
                 .toArray(byte[][]::new));
         this.lowest = Suppliers.memoize(() -> ascending().stream()
-                .filter(paid -> paid.tip().compareTo(MIN_SAMPLED_TIP) >= 0
-                        && !transactions.at(paid.index()).sender().equals(builder))
+                .filter(paid -> paid.tip().compareTo(MIN_SAMPLED_TIP) >= 0)
+                .limit(MAX_CANDIDATES)
+                .filter(paid -> !transactions.at(paid.index()).sender().equals(builder))
                 .limit(SAMPLES_PER_BLOCK)
                 .map(Paid::tip)
                 .toList());

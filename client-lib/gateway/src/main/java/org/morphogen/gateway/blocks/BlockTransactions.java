@@ -112,7 +112,8 @@ public final class BlockTransactions {
 
     synchronized void evict(List<Transaction> own) {
         List<List<Integer>> candidates = candidatesFor(own);
-        packed.evict(candidates);
+        candidates.forEach(indexes -> packed.spare(indexes, 0));
+        packed.evict();
         // The user's receipt is stored with its block, which lists all hashes.
         hashes = candidates.getFirst().isEmpty() ? HashList.EMPTY : hashes;
         nonces = new int[0];

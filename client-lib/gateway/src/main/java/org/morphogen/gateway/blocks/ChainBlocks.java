@@ -41,6 +41,11 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
         return areFromParties() && Math.max(0, number) >= parties.followedFrom(latest);
     }
 
+    /** Returns whether a search for the user's transaction from this block on changes no traffic. */
+    public boolean isSearchable(BlockInfo latest, long number) {
+        return isFollowed(latest, number) && !parties.maySkipFrom(Math.max(0, number));
+    }
+
     /** Returns the first block number of the recent range that the wallet may download from the parties. */
     public long firstOfSuffix(BlockInfo latest) {
         return parties.firstOfSuffix(latest);

@@ -21,7 +21,7 @@ import org.morphogen.gateway.rpc.RpcError;
 
 /**
  * A block's list of byte strings, compressed. It is evicted in place, so that no filter or request can keep it alive.
- * Thread-safe.
+ * Any thread may read while one evicts.
  */
 final class PackedList {
     /** Items are compressed in groups of this size, so that reading one takes no longer in a large block. */
@@ -132,25 +132,25 @@ final class PackedList {
         }
     }
 
-    /** @param wanted lists of the indexes to spare, the most important first. Within a list, small items come first */
-    synchronized void evict(List<List<Integer>> wanted) {
-        if (!isWhole()) {
-            return;
-        }
+    /** Keeps these items through an eviction, the smallest first, as far as they fit into the limits and {@code extraBytes}. */
+    void spare(List<Integer> indexes, long extraBytes) {
         int[] sizes = groups.orElseThrow().stream()
                 .flatMapToInt(group -> IntStream.of(group.lengths()))
                 .toArray();
-        List<Integer> ordered = wanted.stream()
-                .flatMap(some -> some.stream().sorted(Comparator.comparingInt(index -> sizes[index])))
-                .distinct()
-                .toList();
-        int room = MAX_SPARED_BYTES;
-        for (int index : ordered) {
-            if (sizes[index] <= room && spared.size() < MAX_SPARED_ITEMS) {
-                room -= sizes[index];
+        for (int index : indexes.stream()
+                .sorted(Comparator.comparingInt(one -> sizes[one]))
+                .toList()) {
+            if (spared.size() < MAX_SPARED_ITEMS && sparedBytes() + sizes[index] <= MAX_SPARED_BYTES + extraBytes) {
                 spared.put(index, at(index));
             }
         }
+    }
+
+    long sparedBytes() {
+        return spared.values().stream().mapToLong(item -> item.length).sum();
+    }
+
+    void evict() {
         groups = Optional.empty();
     }
 }

@@ -29,7 +29,7 @@ public final class PartyBlocks {
     /** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
     private static final int MIN_FOLLOWED_BLOCKS = GasPriceOracle.BLOCKS + 1;
     /** Maximum number of recent blocks to fetch from the parties and cache. */
-    static final int MAX_SUFFIX = 256;
+    public static final int MAX_SUFFIX = 256;
     /**
      * Initial number of recent blocks to cache: enough for one eth_getFilterChanges response. The cache grows if the
      * user asks for blocks further back.
@@ -237,7 +237,7 @@ public final class PartyBlocks {
             retainedBlocks = Math.max(retainedBlocks, suffix);
         }
         long from = advanceTo(latest);
-        if (purpose == Purpose.OWN_TRANSACTION && number < firstNeeded) {
+        if (purpose == Purpose.OWN_TRANSACTION && maySkipFrom(number)) {
             firstNeeded = Math.min(firstNeeded, from);
         }
         return from;
@@ -255,6 +255,14 @@ public final class PartyBlocks {
 
     private synchronized Optional<BlockReceipts> cached(BlockHeader header) {
         return Optional.ofNullable(blocks.get(header.block().hash()));
+    }
+
+    /** Returns whether a search may have skipped, or may yet skip, a block from this one on. */
+    synchronized boolean maySkipFrom(long from) {
+        return from < firstNeeded
+                && (blocks.values().stream().noneMatch(one -> one.number() == from)
+                        || attempts.values().stream()
+                                .anyMatch(one -> one.number() >= from && one.number() < firstNeeded));
     }
 
     /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */
@@ -328,7 +336,7 @@ public final class PartyBlocks {
     private synchronized void keep(BlockReceipts block) {
         blocks.put(block.block().hash(), block);
         attempts.remove(block.block().hash());
-        memory.fit(blocks.values(), memory.maxBytes());
+        memory.fit(blocks.values());
     }
 
     /**

@@ -151,7 +151,7 @@ public final class VerifiedBlock implements BlockMemory.Evictable {
     }
 
     @Override
-    public void evict(List<Transaction> own) {
+    public void evict(List<Transaction> own, long extraBytes) {
         var _ = tips.sampleLowest();
         transactions.evict(own);
     }
@@ -161,7 +161,10 @@ public final class VerifiedBlock implements BlockMemory.Evictable {
         ObjectNode json = HeaderJson.of(header).put("size", Hex.of(size()));
         ArrayNode listed = json.putArray("transactions");
         if (fullTransactions) {
-            transactions.all().forEach(one -> listed.add(transaction(listed.size(), one)));
+            try (AnswerSize answer = new AnswerSize()) {
+                answer.reserve(2 * transactions.size(), size);
+                transactions.all().forEach(one -> listed.add(transaction(listed.size(), one)));
+            }
         } else {
             IntStream.range(0, transactions.size())
                     .forEach(i -> listed.add(transactions.hashAt(i).toString()));

@@ -1,10 +1,12 @@
 package org.morphogen.gateway.head;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.blocks.PartyHistory;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.rpc.BlockName;
@@ -46,16 +48,19 @@ public record NamedBlocks(
             }
             case BlockName.OfHash(Bytes32 hash) -> {
                 Predicate<BlockInfo> matches = block -> block.hash().equals(hash);
-                Head now = head.await(window -> window.stream().anyMatch(matches) || isBefore(hash, window.getFirst()));
+                Head now = head.await(window -> window.stream().anyMatch(matches) || isShortlyBefore(hash, window));
                 yield new ChosenBlock(
                         findInWindow(now, matches, "header for hash not found: the block"), head.conflictReason(now));
             }
         };
     }
 
-    private boolean isBefore(Bytes32 hash, BlockInfo oldest) {
+    /** Older headers are cached by the search for an old transaction of the user, which a quick refusal would locate. */
+    private boolean isShortlyBefore(Bytes32 hash, List<BlockInfo> window) {
         return chain.known(hash)
-                .filter(header -> header.block().number() < oldest.number())
+                .map(header -> header.block().number())
+                .filter(number -> number < window.getFirst().number()
+                        && number > window.getLast().number() - PartyBlocks.MAX_SUFFIX)
                 .isPresent();
     }
 

@@ -138,12 +138,10 @@ public final class Filter {
         try (AnswerSize size = new AnswerSize()) {
             return changesUpTo(latest, size);
         } catch (RpcError e) {
-            if (!e.isTooLarge()) {
-                throw e;
-            }
+            RpcError skipped = skippedError(e);
             // Every later poll would fail at the same block.
             delivered = List.of(new Delivered(latest, NONE));
-            throw RpcError.failed("filter not found: it has skipped blocks. " + e.text());
+            throw skipped;
         }
     }
 
@@ -170,12 +168,36 @@ public final class Filter {
                 .map(log -> ((ObjectNode) log).put("removed", true))
                 .collect(Collectors.toCollection(ArrayList::new));
         int maxSize = changes.size() + MAX_ITEMS;
+        Optional<RpcError> gap = Optional.empty();
+        // A poll reports either results or a gap, and leaves the other to the next.
         for (int i = 0; i < headers.size() && changes.size() < maxSize && (i == 0 || !size.isLarge()); i++) {
-            boolean hasAny = changes.addAll(items.get(i).make(size));
-            kept.add(new Delivered(headers.get(i).block(), hasAny ? items.get(i) : NONE));
+            try {
+                List<JsonNode> made = items.get(i).make(size);
+                if (gap.isPresent()) {
+                    break;
+                }
+                kept.add(new Delivered(headers.get(i).block(), changes.addAll(made) ? items.get(i) : NONE));
+            } catch (RpcError e) {
+                if (!changes.isEmpty()) {
+                    break;
+                }
+                gap = Optional.of(skippedError(e));
+                kept.add(new Delivered(headers.get(i).block(), NONE));
+            }
         }
         delivered = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));
+        if (gap.isPresent()) {
+            throw gap.get();
+        }
         return changes;
+    }
+
+    /** Returns the error for blocks that are skipped for their size. Throws any other cause, after which the poll can be repeated. */
+    private static RpcError skippedError(RpcError cause) {
+        if (!cause.isTooLarge()) {
+            throw cause;
+        }
+        return RpcError.failed("filter not found: it has skipped blocks. " + cause.text());
     }
 
     private boolean verifyCanonical(BlockInfo block, BlockInfo latest) throws InterruptedException {

@@ -2,37 +2,42 @@ package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Finds the block of one of the user's transactions, but only just after its receipt was answered, which is when MetaMask
+ * Finds the block of one of the user's transactions, but only just after that transaction was answered, which is when MetaMask
  * asks. Otherwise any caller could try the hashes of all old blocks, and the one that is answered would name the user.
  * Thread-safe.
  */
 public final class OwnBlocks {
     private static final Duration OPEN = Duration.ofSeconds(30);
+    /** A scan that happens to run meanwhile ends that time. A request counts once or twice. */
+    private static final int MAX_MISSES = 64;
 
     private final SentStore sent;
     private final MonotonicClock clock;
-    private final Map<Bytes32, Long> answeredNanos = new ConcurrentHashMap<>();
+    private final Map<Bytes32, Long> answeredNanos = new HashMap<>();
+    private int misses;
 
     OwnBlocks(SentStore sent, MonotonicClock clock) {
         this.sent = sent;
         this.clock = clock;
     }
 
-    void noteReceipt(Bytes32 transaction) {
+    synchronized void noteAnswer(Bytes32 transaction) {
         expire();
         if (sent.find(transaction)
                 .flatMap(SentTransaction::outcome)
                 .filter(found -> found.receipt().isObject())
                 .isPresent()) {
+            misses = answeredNanos.isEmpty() ? 0 : misses;
             answeredNanos.put(transaction, clock.nanos());
         }
     }
@@ -52,12 +57,17 @@ public final class OwnBlocks {
                 .findFirst();
     }
 
-    private Stream<SentTransaction> transactionsIn(Bytes32 block) {
+    private synchronized Stream<SentTransaction> transactionsIn(Bytes32 block) {
         expire();
-        return answeredNanos.keySet().stream()
+        List<SentTransaction> found = answeredNanos.keySet().stream()
                 .flatMap(hash -> sent.find(hash).stream())
                 .filter(one -> one.outcome().isPresent()
-                        && one.searched().orElseThrow().hash().equals(block));
+                        && one.searched().orElseThrow().hash().equals(block))
+                .toList();
+        if (found.isEmpty() && ++misses >= MAX_MISSES) {
+            answeredNanos.clear();
+        }
+        return found.stream();
     }
 
     private void expire() {

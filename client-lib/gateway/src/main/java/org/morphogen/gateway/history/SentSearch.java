@@ -73,7 +73,7 @@ final class SentSearch {
                         ? last.number()
                         : Math.max(sentAt - LOOKBACK_BLOCKS, last.number() - BlockRange.ALIGNED))
                 .orElse(sentAt - LOOKBACK_BLOCKS);
-        return store.isFollowed(latest, first);
+        return store.isSearchable(latest, first);
     }
 
     /** A transaction that was sent without a latest block is searched as far back as one that was sent elsewhere. */

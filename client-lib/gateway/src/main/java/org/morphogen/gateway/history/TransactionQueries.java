@@ -47,7 +47,7 @@ public final class TransactionQueries {
             awaited.add(hash, true);
             throw notFound();
         }
-        blocks.own().noteReceipt(hash);
+        blocks.own().noteAnswer(hash);
         return outcome.get().receipt();
     }
 
@@ -59,6 +59,7 @@ public final class TransactionQueries {
         if (outcome.isEmpty() && awaited.find(hash).isEmpty()) {
             throw notFound();
         }
+        blocks.own().noteAnswer(hash);
         return outcome.orElse(SentTransaction.Outcome.NONE).transaction();
     }
 
@@ -73,7 +74,14 @@ public final class TransactionQueries {
                 if (one.outcome().isEmpty()) {
                     keepFollowing.accept(latest);
                 }
-                var _ = search.advance(one.transaction().hash(), Duration.ZERO);
+                try {
+                    var _ = search.advance(one.transaction().hash(), Duration.ZERO);
+                } catch (RpcError e) {
+                    // A lost receipt must not hold up the search for the other transactions.
+                    if (!e.isTooLarge()) {
+                        throw e;
+                    }
+                }
             }
         }
     }

@@ -95,8 +95,7 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     /**
-     * Returns the next notifications, or none on failure. Nothing is lost, since a failed poll does not advance the
-     * filter.
+     * Returns the next notifications, or none on failure. A failed poll loses only blocks that can no longer be had.
      */
     private static List<JsonNode> next(Changes changes) throws InterruptedException {
         try {

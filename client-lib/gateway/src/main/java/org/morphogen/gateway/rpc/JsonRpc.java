@@ -28,6 +28,7 @@ public final class JsonRpc {
 
     public static final int MAX_BATCH_ANSWER_BYTES = 25_000_000;
     private static final int MAX_BATCH_CALLS = 1000;
+    private static final int MAX_UNRESERVED_BYTES = 2 << 20;
     /**
      * Maximum number of JSON tokens in a request. A maximum-size request full of storage keys uses about a third of
      * this limit.
@@ -77,7 +78,7 @@ public final class JsonRpc {
     /**
      * Returns the response to a JSON-RPC request; empty for a notification.
      *
-     * @param tryReserve reserves the given number of bytes for a batch's responses, and returns whether that succeeded
+     * @param tryReserve reserves the given number of bytes for responses, and returns whether that succeeded
      */
     public Optional<byte[]> answer(byte[] request, IntPredicate tryReserve)
             throws InterruptedException, JsonProcessingException {
@@ -93,7 +94,21 @@ public final class JsonRpc {
         if (calls.isMissingNode()) {
             return Optional.of(error(RpcError.parseError()));
         }
-        return calls.isArray() ? batch(calls, new BatchAnswers(tryReserve)) : answerCall(calls);
+        return calls.isArray() ? batch(calls, new BatchAnswers(tryReserve)) : answerAlone(calls, tryReserve);
+    }
+
+    /** Answers a call outside a batch. Slow readers of large blocks must not fill the heap either. */
+    private Optional<byte[]> answerAlone(JsonNode call, IntPredicate tryReserve)
+            throws InterruptedException, JsonProcessingException {
+        Optional<byte[]> answer = answerCall(call);
+        int bytes = answer.map(json -> json.length).orElse(0);
+        // A filter's changes cannot be asked for again.
+        boolean isKept = bytes <= MAX_UNRESERVED_BYTES
+                || call.path("method").asText().equals("eth_getFilterChanges")
+                || tryReserve.test(Math.min(bytes, MAX_BATCH_ANSWER_BYTES));
+        return isKept
+                ? answer
+                : Optional.of(JSON.writeValueAsBytes(failed(reply(id(call)), RpcError.tooManyLargeAnswers())));
     }
 
     /**

@@ -87,6 +87,10 @@ public final class RpcError extends RuntimeException {
         return new RpcError(SERVER, why, Optional.empty(), Kind.TOO_LARGE);
     }
 
+    public static RpcError tooManyLargeAnswers() {
+        return failed("Too many large answers are in memory. Try again, with fewer requests at a time.");
+    }
+
     /** Returns the error (4) of EIP-7966 for a transaction that was sent, but not mined in time. */
     public static RpcError notMined(String why, JsonNode hash) {
         return new RpcError(NOT_MINED, why, Optional.of(hash));
