@@ -39,8 +39,9 @@ class PartyFolderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.6.0, a, 0, false", "0.6.0, b, 1, true", "0.7.0, a, 0, false", "0.7.0, b, 1, true"})
-    void opensTheFolderOfAnEarlierRelease(String release, String name, int party, boolean joined) throws IOException {
+    @CsvSource({"0.6.0, a, 0, false, -1", "0.6.0, b, 1, true, -1", "0.7.0, a, 0, false, 0", "0.7.0, b, 1, true, 0"})
+    void opensTheFolderOfAnEarlierRelease(String release, String name, int party, boolean joined, long gpuBytes)
+            throws IOException {
         try (InputStream archive =
                 Files.newInputStream(Path.of("../src/test/resources/releases", release + "-parties.zip"))) {
             FolderArchive.read(archive, root);
@@ -50,7 +51,7 @@ class PartyFolderTest {
 
         folder.open().close();
 
-        assertThat(folder.read()).isEqualTo(new PartyRecord(party, joined, "", 2L << 30, PartyRecord.NO_ENGINE, true));
+        assertThat(folder.read()).isEqualTo(new PartyRecord(party, joined, "", 2L << 30, gpuBytes, true));
         assertThat(folder.joinToken()).hasContent(token);
         assertThat(folder.snapshotBytes()).isPositive();
         assertThat(List.of(folder.firstSnapshot(), folder.node(), folder.zooKeeper(), folder.paired()))
