@@ -78,3 +78,29 @@ test('a call that finds all its leaves in the cache asks for none, however many 
   assert.ok(first.waves >= 100);
   assert.deepEqual(second.asked, []);
 });
+
+/** Returns what a second scan's first run lacks. Since the first, all balances have changed, and the user has read one. */
+async function rescan(user: Hex, blockOfScan: number) {
+  const chain = new TokenChain();
+  const evm = new Evm({ chainId: 1, fork: 'osaka' });
+  const setBalances = (value: (one: Hex) => Hex) =>
+    chain.put(COIN, TOKEN, Object.fromEntries(CANDIDATES.map((one) => [wordOf(one), wordOf(value(one))])));
+  const probe = async (candidates: Hex[], block: number) => {
+    const wallet = new Wallet(chain, ONE_AT_A_TIME);
+    await evm.answer('eth_call', [{ data: `0x${candidates.map(PROBES.slots).join('')}` }], blockOf(block), wallet);
+    return wallet.asked;
+  };
+  setBalances(() => COIN);
+  await probe(CANDIDATES, 1);
+  setBalances(addressOf);
+  await probe([user], 2);
+  return (await probe(CANDIDATES, blockOfScan))[0];
+}
+
+for (const block of [2, 3]) {
+  test(`a caller cannot retest at block ${block} the leaves that it has fetched before`, async () => {
+    assert.deepEqual(await rescan(CANDIDATES[40], block), await rescan(CANDIDATES[63], block));
+    // Within a wave's worth the scan does find the user, which shows that it works.
+    assert.notDeepEqual(await rescan(CANDIDATES[5], block), await rescan(CANDIDATES[63], block));
+  });
+}

@@ -41,6 +41,12 @@ export interface CachedValue {
   readonly warmUp: WarmUp | undefined;
 }
 
+interface CacheEntry {
+  readonly newest: CachedValue;
+  /** The value with which the leaf entered the cache. Unlike the newest, it does not show who has read the leaf since. */
+  readonly first: CachedValue;
+}
+
 const ADDRESS_LENGTH = 42;
 const REMEMBERED_LEAVES = 32_768;
 const REMEMBERED_CODE_BYTES = 16 << 20;
@@ -52,13 +58,22 @@ export const PUBLIC_CODE_BYTES = 128 << 20;
  * where it was verified. A call at another block uses the value only to predict what to fetch. Must not be logged.
  */
 export class LeafCache {
-  readonly values = new Recent<Leaf, CachedValue>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
+  readonly values = new Recent<Leaf, CacheEntry>(
+    REMEMBERED_LEAVES,
+    ({ first, newest }) => 1 + Math.max(first.warmUp?.size ?? 0, newest.warmUp?.size ?? 0),
+  );
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
   /**
    * Code prefetched without PIR for public contracts, by code hash. Only calls into those contracts use this cache. If
    * other calls did, the parties could notice a skipped lookup and guess which code the user needs.
    */
   readonly publicCodes = new Recent<Hex, Uint8Array>(PUBLIC_CODE_BYTES, (code) => code.length);
+
+  add(leaf: Leaf, newest: CachedValue): void {
+    const first = this.values.get(leaf)?.first ?? newest;
+    // A prediction without the warm-up would make a call look up a public contract's state.
+    this.values.set(leaf, { first: newest.warmUp && !first.warmUp ? newest : first, newest });
+  }
 }
 
 /**
@@ -70,6 +85,8 @@ export class Leaves {
   private readonly values = new Map<Leaf, CachedValue>();
   private readonly codes = new Map<Hex, Uint8Array>();
   private readonly misses = new Misses();
+  /** The cached leaves whose newest value was of another block. */
+  private readonly outdated = new Misses();
 
   constructor(
     private readonly remembered: LeafCache,
@@ -87,7 +104,7 @@ export class Leaves {
       const warmUp = nested ? warmUpOf(nested) : this.values.get(leaf)?.warmUp;
       const known = { blockHash: this.blockHash, value: valueOf(found[leaf]), warmUp };
       this.values.set(leaf, known);
-      this.remembered.values.set(leaf, known);
+      this.remembered.add(leaf, known);
       this.misses.forget(kindOf(leaf), leaf);
     }
     for (const leaf of names.filter((name) => name.startsWith(CODE_OF))) {
@@ -95,15 +112,24 @@ export class Leaves {
     }
   }
 
-  /** Returns a cached account or slot: its value at this block if known, or else the last one seen at another block. */
+  /**
+   * Returns a cached account or slot: its value at this block, or else one of another block as a prediction. After a
+   * wave's worth of predictions, a request sees only first values. Otherwise a caller could fetch many leaves once, and
+   * later find in a single call those that the user has refreshed.
+   */
   find(leaf: Leaf): CachedValue | undefined {
     const own = this.values.get(leaf);
     if (own !== undefined) {
       return own;
     }
+    const kind = kindOf(leaf);
+    const entry = this.misses.probe(kind, leaf, () => this.remembered.values.get(leaf));
+    if (entry === undefined) {
+      return undefined;
+    }
     const isCurrent = ({ blockHash }: CachedValue): boolean => blockHash === this.blockHash;
-    const shared = this.misses.probe(kindOf(leaf), leaf, () => this.remembered.values.get(leaf), isCurrent);
-    if (shared !== undefined && isCurrent(shared)) {
+    const shared = this.outdated.probe(kind, leaf, () => entry.newest, isCurrent) ?? entry.first;
+    if (isCurrent(shared)) {
       this.values.set(leaf, shared);
     }
     return shared;
