@@ -1,6 +1,7 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { Recent } from '../../recent.js';
+import { nonceAfter } from '../blocks/authorizations.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import { within } from '../clock.js';
 import type { PendingTransactions } from './pending-transactions.js';
@@ -98,7 +99,7 @@ export class Mempool {
   private async checkFrom(sender: Hex, nonce: number, block: Block): Promise<void> {
     const one = this.sent.withNonce(sender, nonce);
     if (one && (await this.check(one, block))) {
-      await this.checkFrom(sender, nonce + 1, block);
+      await this.checkFrom(sender, nonceAfter(one.pending!), block);
     }
   }
 

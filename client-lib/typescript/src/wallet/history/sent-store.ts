@@ -1,6 +1,7 @@
 import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { Hex } from '../../hex.js';
+import { nonceAfter } from '../blocks/authorizations.js';
 import type { ChainId } from '../head/chain-id.js';
 import { withinLimits } from './eviction.js';
 import { ageOf, isDeep, isLive, MAX_PENDING_BLOCKS, type SentTransaction, UNDATED } from './sent-transaction.js';
@@ -149,7 +150,7 @@ export class SentStore {
   /** Returns the lowest nonce, starting at `nonce`, that none of the sender's pending transactions uses. */
   nextNonce(sender: Hex, nonce: number, block: Block): number {
     const last = this.withNonce(sender, nonce);
-    return last && isLive(last, block) ? this.nextNonce(sender, nonce + 1, block) : nonce;
+    return last && isLive(last, block) ? this.nextNonce(sender, nonceAfter(last.pending!), block) : nonce;
   }
 
   private isStored(one: SentTransaction): boolean {

@@ -120,7 +120,7 @@ export function stateMethods(
       const address = addressOf('address', given);
       const [[{ nonce }], block] = await read<AccountLeaf>(name, [address], signal);
       // Ask the relay only after the read has ended: a burst waits for open reads, so the parties would see the delay.
-      return quantity(name === 'pending' ? await mempool.nextNonce(address, Number(nonce), block) : BigInt(nonce));
+      return quantity(isPending(name) ? await mempool.nextNonce(address, Number(nonce), block) : BigInt(nonce));
     },
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),

@@ -25,6 +25,11 @@ public final class Secp256k1 {
         return addressOf(CURVE.getG().multiply(key));
     }
 
+    /** Returns whether a signature's {@code s} is in the lower half of its range, as EIP-2 requires. */
+    static boolean isLow(BigInteger s) {
+        return s.compareTo(CURVE.getN().shiftRight(1)) <= 0;
+    }
+
     /** Recovers the signer's address (ecrecover); throws IllegalArgumentException for an invalid signature. */
     static String signer(Bytes32 hash, boolean oddY, BigInteger r, BigInteger s) {
         BigInteger order = CURVE.getN();

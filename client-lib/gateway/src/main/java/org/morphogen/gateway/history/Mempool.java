@@ -61,10 +61,7 @@ public final class Mempool {
     /** Returns the pending nonce of a sender who has {@code nonce} at this block. */
     public BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) throws InterruptedException {
         awaitRelay(() -> {
-            BigInteger next = nonce;
-            while (sent.withNonce(sender, next).filter(one -> check(one, block)).isPresent()) {
-                next = next.add(BigInteger.ONE);
-            }
+            var _ = sent.nextNonce(sender, nonce, one -> check(one, block));
         });
         BigInteger free = sent.nextNonce(sender, nonce, block);
         // The questions end at the first that fails, so they may not have reached the transaction with this nonce.

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.morphogen.gateway.blocks.Authorizations;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.history.SentTransaction.Submission;
@@ -151,13 +152,21 @@ public final class SentStore {
                 .isPresent();
     }
 
+    /** Follows the sender's transactions from {@code nonce} for as long as they count, and returns the nonce after them. */
+    BigInteger nextNonce(String sender, BigInteger nonce, Predicate<SentTransaction> counts) {
+        BigInteger next = nonce;
+        while (true) {
+            Optional<SentTransaction> one = withNonce(sender, next).filter(counts);
+            if (one.isEmpty()) {
+                return next;
+            }
+            next = Authorizations.nonceAfter(one.get().transaction());
+        }
+    }
+
     /** Returns the lowest nonce, starting at {@code nonce}, that none of the sender's pending transactions uses. */
     BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) {
-        BigInteger next = nonce;
-        while (withNonce(sender, next).filter(one -> one.isLive(block)).isPresent()) {
-            next = next.add(BigInteger.ONE);
-        }
-        return next;
+        return nextNonce(sender, nonce, one -> one.isLive(block));
     }
 
     /** Records a transaction that is about to be sent; false if it is already stored. */

@@ -99,14 +99,17 @@ public final class StateMethods implements RpcMethods {
 
     /** Returns those of its sender's own transactions that a request is to see, although its block may lack them. */
     private List<JsonNode> earlier(String method, Parameters parameters, BlockInfo block) {
-        JsonNode name = parameters.at(1).has("blockNumber") ? parameters.at(1).path("blockNumber") : parameters.at(1);
         boolean followsOwn = method.equals("eth_estimateGas")
                 ? parameters.block(1) == BlockName.Tag.LATEST
-                : !method.equals("eth_simulateV1") && name.asText().equals("pending");
+                : !method.equals("eth_simulateV1") && isPending(parameters.at(1));
         return followsOwn && parameters.at(0).hasNonNull("from")
                 ? mempool.missingFrom(
                         block, Hex.of(Parameters.address(parameters.at(0).path("from"))))
                 : List.of();
+    }
+
+    private static boolean isPending(JsonNode block) {
+        return block.optional("blockNumber").orElse(block).asText().equals("pending");
     }
 
     /**
@@ -173,7 +176,7 @@ public final class StateMethods implements RpcMethods {
         BigInteger nonce =
                 UnsignedLong.fromLongBits(found.value().account().nonce()).bigIntegerValue();
         // Ask the relay only after the read: a burst waits for open reads, so the parties would see the delay.
-        boolean isPending = parameters.at(1).asText().equals("pending");
+        boolean isPending = isPending(parameters.at(1));
         return JSON.textNode(Hex.of(isPending ? mempool.nextNonce(Hex.of(address), nonce, found.block()) : nonce));
     }
 
