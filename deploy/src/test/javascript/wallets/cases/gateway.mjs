@@ -116,6 +116,15 @@ export const alone = {
     const modes = ['code', 'private/sent-1'].map((name) => statSync(join(gateway.folder, name)).mode & 0o777);
     expect('modes of the folders', modes, [0o700, 0o700]);
   },
+  async 'gateway-without-node-js-or-parties'(c) {
+    const parties = await c.parties();
+    await parties.stop();
+    const { clientSettings } = parties.options;
+    const settings = readFileSync(clientSettings, 'utf8');
+    writeFileSync(clientSettings, settings.replace(/connectTimeout: .*/, 'connectTimeout: 2s'));
+    const gateway = await c.another({ clientSettings, env: { PATH: pathWithoutNodeJs(c.stack) } });
+    await complains(gateway, /Calls and gas estimates will fail.*Node.js 20/);
+  },
   async 'gateway-waits-for-a-party'(c) {
     const settings = readFileSync(c.stack.clientSettings, 'utf8');
     const [, port] = [...settings.matchAll(/127\.0\.0\.1:(\d+)/g)].at(-1);

@@ -8,8 +8,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.methods.NodeMethods;
 import org.morphogen.gateway.rpc.RpcError;
@@ -36,6 +38,9 @@ final class WalletStarter implements AutoCloseable {
     private final Continuity continuity;
     private volatile Optional<WalletService> service = Optional.empty();
     private volatile String problem = WAITING;
+    /** The EVM starts only once the chain is known, so until then it cannot report a missing Node.js itself. */
+    private volatile Optional<String> evmProblem = Optional.empty();
+
     private boolean isClosed;
 
     WalletStarter(Parties parties, Continuity continuity) throws InterruptedException {
@@ -64,6 +69,7 @@ final class WalletStarter implements AutoCloseable {
         } else if (failure.isEmpty()) {
             run(new WalletService(parties, nodes, continuity));
         } else {
+            evmProblem = continuity.settings.evm().isPresent() ? EvmProcess.runtimeProblem() : Optional.empty();
             tasks.add(PeriodicTask.start("wallet-start", MonotonicClock.SYSTEM, POLL, this::retry));
         }
         tasks.add(PeriodicTask.start(
@@ -135,13 +141,18 @@ final class WalletStarter implements AutoCloseable {
     }
 
     List<String> description() {
-        return service.map(WalletService::description).orElse(List.of(WAITING));
+        return service.map(WalletService::description)
+                .orElseGet(() ->
+                        Stream.concat(Stream.of(WAITING), evmProblem.stream()).toList());
     }
 
     /** Returns a message for each current problem, keyed by a topic that is stable while the problem lasts. */
     SequencedMap<String, String> problems() {
-        return service.map(WalletService::problems)
-                .orElseGet(() -> new LinkedHashMap<>(Map.of("the latest block", problem)));
+        return service.map(WalletService::problems).orElseGet(() -> {
+            SequencedMap<String, String> problems = new LinkedHashMap<>(Map.of("the latest block", problem));
+            evmProblem.ifPresent(why -> problems.put("the EVM", why));
+            return problems;
+        });
     }
 
     @Override

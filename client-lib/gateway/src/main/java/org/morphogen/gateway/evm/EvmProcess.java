@@ -45,6 +45,11 @@ public final class EvmProcess implements Evm, AutoCloseable {
         });
     }
 
+    /** Returns a warning if this machine lacks a Node.js that could run the EVM. */
+    public static Optional<String> runtimeProblem() throws InterruptedException {
+        return NodeJsScript.runtimeProblem().map(why -> "Calls and gas estimates will fail: " + why);
+    }
+
     /** Returns why the EVM is unavailable; empty if it is running. */
     public Optional<String> problem() {
         return script.problem();

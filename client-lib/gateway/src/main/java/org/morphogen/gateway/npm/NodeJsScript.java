@@ -36,6 +36,8 @@ public final class NodeJsScript implements AutoCloseable {
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final Duration FIRST_START = Duration.ofSeconds(50);
     private static final int MAX_REASON_CHARS = 300;
+    private static final String NO_RUNTIME =
+            "the node executable cannot be started, or is too old. Install Node.js 20 or newer.";
 
     private final String name;
     private final Preparation preparation;
@@ -79,6 +81,17 @@ public final class NodeJsScript implements AutoCloseable {
         NodeJsScript script = new NodeJsScript(name, preparation);
         script.thread.start();
         return script;
+    }
+
+    /** Tries Node.js without a script, and returns what is wrong with it. */
+    public static Optional<String> runtimeProblem() throws InterruptedException {
+        try {
+            // A version manager would obey files in the working directory, which may be anybody's.
+            var _ = NodeJsRuntime.find("node", Path.of("/"));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(NO_RUNTIME);
+        }
     }
 
     /** Returns why the Node.js subprocess is unavailable; empty while the subprocess runs. */
@@ -180,9 +193,7 @@ public final class NodeJsScript implements AutoCloseable {
         } catch (MorphogenException e) {
             return name + " is not running. " + e.getMessage();
         } catch (IOException e) {
-            return name
-                    + " is not running: the node executable cannot be started, or is too old. Install Node.js"
-                    + " 20 or newer.";
+            return name + " is not running: " + NO_RUNTIME;
         }
     }
 
