@@ -5,9 +5,11 @@ import { Evm, type EvmMethod } from '../src/wallet/evm/evm.js';
 import { type Fields, quantity, word } from '../src/wallet/rpc/parameters.js';
 import { addressOf, blockOf, RETURN_WORD, TokenChain, Wallet } from './token-chain.js';
 
-const [from, to, other] = ['sender', 'allowance', 'other'].map(addressOf);
+const [from, to, other, checkpoints] = ['sender', 'allowance', 'other', 'checkpoints'].map(addressOf);
 /** With data, adds that word to slot 0. Without, returns slot 0, or reverts if that is zero. */
 const ALLOWANCE = `36601657` + `5f5480600e57` + `5f5ffd00` + `5b${RETURN_WORD}00` + `5b5f355f54015f55`;
+/** Stores its data under the block's number, so a block's first call is the dear one. */
+const CHECKPOINTS = '5f354355';
 const FUNDS = { nonce: '0x5', balance: quantity(10n ** 18n), storageHash: word(0n) } as const;
 
 /** A transaction as the wallet keeps it, with both kinds of fees. */
@@ -27,6 +29,7 @@ async function ask(method: EvmMethod, parameters: unknown[], earlier: Fields[], 
   const chain = new TokenChain();
   chain.put(to, ALLOWANCE, { [word(0n)]: word(allowed) });
   chain.put(other, ALLOWANCE);
+  chain.put(checkpoints, CHECKPOINTS, { [word(1n)]: word(1n) });
   chain.put(from, '');
   const sender = { [from]: { ...FUNDS, codeHash: chain.codeHashOf(from)! } };
   const wallet = Object.assign(new Wallet(chain, { accounts: 8, slots: 8, codes: 8 }, sender), { earlier });
@@ -69,7 +72,7 @@ test('an estimate at latest that reverts is that after the transactions', async 
   assert.equal((await ask('eth_estimateGas', [{ from, to }], [approval(5, 0n)])).result, 'execution reverted');
 });
 
-test('an estimate at latest that succeeds stays as it is', async () => {
+test('an estimate at latest stays as it is if the transactions make it cheaper', async () => {
   const approve = [{ from, to, data: word(1n) }, 'latest'];
   const alone = await ask('eth_estimateGas', approve, []);
 
@@ -85,4 +88,23 @@ test('what an estimate reads does not depend on a revert', async () => {
   assert.notEqual(reverts.result, succeeds.result);
   assert.ok(succeeds.read.includes(other + word(0n)));
   assert.deepEqual(new Set(reverts.read), new Set(succeeds.read));
+});
+
+test('an estimate at latest grows if the transactions make it dearer', async () => {
+  const reset = approval(5, 2n ** 256n - 1n);
+  const approve = [{ from, to, data: word(7n), gasPrice: '0x7' }];
+  const [before, after] = [await ask('eth_estimateGas', approve, [], 1n), await ask('eth_estimateGas', approve, [])];
+
+  assert.ok(Number(after.result) > Number(before.result));
+  assert.equal((await ask('eth_estimateGas', approve, [reset], 1n)).result, after.result);
+});
+
+test('an estimate pays for a new checkpoint, whichever block has the last one', async () => {
+  const gasAt = async (block: string, earlier: Fields[]) =>
+    Number((await ask('eth_estimateGas', [{ from, to: checkpoints, data: word(7n) }, block], earlier)).result);
+  const first = approval(5, 2n, { to: checkpoints });
+  const dear = await gasAt('pending', []);
+
+  assert.ok(dear > (await gasAt('latest', [])) + 15_000);
+  assert.deepEqual([await gasAt('pending', [first]), await gasAt('latest', [first])], [dear, dear]);
 });

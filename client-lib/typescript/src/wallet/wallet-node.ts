@@ -157,7 +157,7 @@ export class WalletNode {
       remembersValues: settings.rememberValues === true,
       strictness: strictnessOf(trust.hasSource, trustsLists),
     };
-    const calls = new EvmCalls(peers.evm, names);
+    const calls = new EvmCalls(peers.evm, names, this.history.blobPrices);
     const list = { contracts: contractListOf(settings.publicContracts, chainId), runner: calls, tell: peers.tell };
     this.state = new PrivateState(
       parties,

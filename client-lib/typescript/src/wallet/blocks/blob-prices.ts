@@ -1,7 +1,8 @@
 import type { BlockHeader } from '../../view/block-header.js';
 import { type BlobSchedule, isSameSchedule, type StatedChain } from '../../view/stated-chain.js';
 import { blobPrice, SCHEDULES } from '../evm/forks.js';
-import { BPO1, BPO2, CANCUN, GAS_PER_BLOB, nextExcess, PRAGUE } from '../evm/next-fees.js';
+import { BPO1, BPO2, CANCUN, GAS_PER_BLOB, nextExcess, PRAGUE, type StatedBlobs } from '../evm/next-fees.js';
+import { quantity } from '../rpc/parameters.js';
 import { HeaderJson } from './header-json.js';
 import { isQuantity } from './rlp-shape.js';
 
@@ -72,6 +73,18 @@ export class BlobPrices {
     return 2n * this.candidatePrices(header).reduce((highest, price) => (price > highest ? price : highest));
   }
 
+  /** Returns what the EVM is to know of a block's schedule; undefined if the parties state none for it. */
+  forCalls(header: BlockHeader): StatedBlobs | undefined {
+    const stated = this.statedFor(header);
+    if (stated === undefined) {
+      return undefined;
+    }
+    const { target, max, baseFeeUpdateFraction } = stated;
+    return this.isTrusted(stated, header)
+      ? { target: quantity(target), max: quantity(max), baseFeeUpdateFraction: quantity(baseFeeUpdateFraction) }
+      : 'unknown';
+  }
+
   /** Returns the block's possible blob base fees: several if its fork is uncertain. Before Cancun the fee is 0. */
   private candidatePrices(header: BlockHeader): bigint[] {
     const excess = HeaderJson.number(header, 'excessBlobGas');
@@ -92,12 +105,20 @@ export class BlobPrices {
    */
   private schedules(header: BlockHeader): BlobSchedule[] {
     const known = this.knownSchedules(header);
-    const blobs = this.stated();
-    if (blobs === undefined || blobs.since > header.timestamp || !isUsable(blobs.schedule)) {
+    const stated = this.statedFor(header);
+    if (stated === undefined) {
       return known;
     }
-    const isTrusted = this.trustsParties || known.some((one) => isSameSchedule(one, blobs.schedule));
-    return isTrusted ? [blobs.schedule] : [...known, blobs.schedule];
+    return this.isTrusted(stated, header) ? [stated] : [...known, stated];
+  }
+
+  private statedFor({ timestamp }: BlockHeader): BlobSchedule | undefined {
+    const blobs = this.stated();
+    return blobs && blobs.since <= timestamp && isUsable(blobs.schedule) ? blobs.schedule : undefined;
+  }
+
+  private isTrusted(stated: BlobSchedule, header: BlockHeader): boolean {
+    return this.trustsParties || this.knownSchedules(header).some((one) => isSameSchedule(one, stated));
   }
 
   /**

@@ -62,7 +62,7 @@ export async function createAccessList(
   };
   for (let accessList = listOf(accessed); ; accessList = listOf(accessed)) {
     const { halt, gasUsed } = await machine
-      .run({ ...message, accessList }, gasOf(message), {
+      .run({ ...message, accessList }, gasOf(message, machine.transactionGasCap), {
         observe: (evm) => evm.precompiles.forEach((_, address) => warm.add(`0x${address}`)),
         watch,
       })

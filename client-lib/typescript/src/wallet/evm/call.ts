@@ -6,18 +6,18 @@ import { GAS_CAP, type Machine } from './machine.js';
 import type { Message } from './request.js';
 import { InvalidMessage } from './validation.js';
 
-export function gasOf({ gas }: Message): bigint {
-  return gas !== undefined && gas < GAS_CAP ? gas : GAS_CAP;
+export function gasOf({ gas }: Message, cap: bigint): bigint {
+  return gas !== undefined && gas < cap ? gas : cap;
 }
 
 /** Answers eth_call. */
 export async function call(machine: Machine, message: Message): Promise<Hex> {
-  const gas = gasOf(message);
-  const { halt, returned } = await machine.run(message, gas, { isCall: true }).catch((error: unknown) => {
+  const gas = gasOf(message, GAS_CAP);
+  const { halt, returned, ranOutOfGas } = await machine.run(message, gas, { isCall: true }).catch((error: unknown) => {
     throw error instanceof InvalidMessage ? failed(`err: ${error.message} (supplied gas ${gas})`) : error;
   });
   if (halt !== undefined) {
-    throw errorOf(halt, returned);
+    throw errorOf(halt, returned, ranOutOfGas && gas !== message.gas);
   }
   return bytesToHex(returned);
 }

@@ -5,6 +5,7 @@ import { gasOf } from './call.js';
 import { type CallBlock, Environment } from './environment.js';
 import type { Fork } from './forks.js';
 import { type Attempt, Machine } from './machine.js';
+import { systemWrites } from './next-block.js';
 import { type Message, messageOf, NO_BLOCK_OVERRIDES } from './request.js';
 import { RunState } from './state.js';
 import { InvalidMessage } from './validation.js';
@@ -18,19 +19,21 @@ export function precedingOf({ nonce }: Message, earlier: readonly Fields[], chai
     .filter((one) => nonce === undefined || one.nonce! < nonce);
 }
 
-/** Runs the transactions that continue their sender's nonce, and returns the state after them; undefined if none does. */
+/** Begins a block, and runs in it those of the transactions that continue their sender's nonce. */
 export async function stateAfter(
   transactions: readonly Message[],
   attempt: Attempt,
   fork: Fork,
   block: CallBlock,
-): Promise<RunState | undefined> {
+): Promise<{ state: RunState; hasRun: boolean }> {
   const state = new RunState(attempt.reads);
+  state.override(systemWrites(block.header));
   let hasRun = false;
   for (const one of transactions) {
     if (one.nonce === (state.loadAccount(one.from)?.nonce ?? 0n)) {
       try {
-        await new Machine(attempt, environmentOf(one, fork, block), new Map(), state).run(one, gasOf(one));
+        const machine = new Machine(attempt, environmentOf(one, fork, block), new Map(), state);
+        await machine.run(one, gasOf(one, machine.transactionGasCap));
         hasRun = true;
       } catch (error) {
         if (!(error instanceof InvalidMessage)) {
@@ -39,15 +42,16 @@ export async function stateAfter(
       }
     }
   }
-  return hasRun ? state : undefined;
+  return { state, hasRun };
 }
 
 /** A transaction that offers too little runs at its own fee caps: its sender's next one has to wait for such a block. */
 function environmentOf({ feeCap, blobFeeCap }: Message, fork: Fork, block: CallBlock): Environment {
-  const { baseFee, blobBaseFee } = new Environment(fork, block, NO_BLOCK_OVERRIDES);
+  const real = new Environment(fork, block, NO_BLOCK_OVERRIDES);
   return new Environment(fork, block, {
     ...NO_BLOCK_OVERRIDES,
-    baseFee: feeCap < baseFee ? feeCap : undefined,
-    blobBaseFee: blobFeeCap !== undefined && blobFeeCap < blobBaseFee ? blobFeeCap : undefined,
+    baseFee: feeCap < real.baseFee ? feeCap : undefined,
+    blobBaseFee:
+      blobFeeCap !== undefined && (block.blobs === 'unknown' || blobFeeCap < real.blobBaseFee) ? blobFeeCap : undefined,
   });
 }

@@ -4,7 +4,8 @@ import type { BlockHeader } from '../../view/block-header.js';
 import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { word } from '../rpc/parameters.js';
-import { blobFraction, blobPrice, type Fork, isAtLeast } from './forks.js';
+import { blobPrice, type Fork, isAtLeast } from './forks.js';
+import { blobScheduleOf, type StatedBlobs } from './next-fees.js';
 import type { BlockOverrides, Message } from './request.js';
 import type { ChainState } from './state.js';
 
@@ -17,13 +18,14 @@ export interface CallBlock {
   readonly header: BlockHeader;
   /** The hashes of the ancestor blocks that are cached, newest first. */
   readonly ancestors: readonly Hex[];
+  readonly blobs?: StatedBlobs | undefined;
 }
 
 /** The block context that the EVM exposes to a call, with the request's block overrides applied. */
 export class Environment {
   readonly gasLimit: bigint;
   readonly baseFee: bigint;
-  readonly blobBaseFee: bigint;
+  private readonly knownBlobBaseFee: bigint | undefined;
 
   constructor(
     readonly fork: Fork,
@@ -33,7 +35,21 @@ export class Environment {
     const { gasLimit = 0, baseFeePerGas = 0, excessBlobGas = 0 } = block.header.fields;
     this.gasLimit = overrides.gasLimit ?? BigInt(gasLimit);
     this.baseFee = overrides.baseFee ?? BigInt(baseFeePerGas);
-    this.blobBaseFee = overrides.blobBaseFee ?? blobPrice(BigInt(excessBlobGas), blobFraction(fork));
+    const { baseFeeUpdateFraction } = blobScheduleOf(fork, block.blobs);
+    this.knownBlobBaseFee =
+      overrides.blobBaseFee ??
+      (block.blobs === 'unknown' ? undefined : blobPrice(BigInt(excessBlobGas), baseFeeUpdateFraction));
+  }
+
+  /** Throws if the blob schedule is unknown, so that only the calls that need the fee fail. */
+  get blobBaseFee(): bigint {
+    if (this.knownBlobBaseFee === undefined) {
+      throw failed(
+        'The call needs the blob base fee, but the parties state a blob schedule that this release does not know. ' +
+          'Upgrade Morphogen, or set the block override blobBaseFee.',
+      );
+    }
+    return this.knownBlobBaseFee;
   }
 
   has(fork: Fork): boolean {

@@ -3,7 +3,7 @@ import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { quantity } from '../rpc/parameters.js';
 import { errorOf, OUT_OF_GAS } from './failures.js';
-import { GAS_CAP, type Machine, type Outcome } from './machine.js';
+import type { Machine, Outcome } from './machine.js';
 import { GAS_PER_BLOB } from './next-fees.js';
 import { SpeculationStopped } from './reads.js';
 import type { Message } from './request.js';
@@ -64,7 +64,7 @@ function unlessInvalid(error: unknown): undefined {
 /** Returns the highest gas limit that the request, the block, the fork and the sender's balance allow. */
 function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, blobFeeCap = 0n }: Message): bigint {
   const { environment } = machine;
-  const limits = [GAS_CAP, gas >= TRANSFER_GAS ? gas : environment.gasLimit];
+  const limits = [machine.transactionGasCap, gas >= TRANSFER_GAS ? gas : environment.gasLimit];
   if (environment.has('osaka') && !environment.has('amsterdam')) {
     limits.push(MAX_TRANSACTION_GAS);
   }

@@ -1,76 +1,21 @@
 import type { Hex } from '../../hex.js';
-import { isPending } from '../rpc/block-name.js';
 import type { Fields } from '../rpc/parameters.js';
 import { failed, invalid, ProviderError } from '../rpc/rpc-error.js';
-import { createAccessList } from './access-list.js';
-import { call } from './call.js';
-import { precedingOf, stateAfter } from './earlier.js';
 import { Engine } from './engine.js';
 import { type CallBlock, Environment } from './environment.js';
-import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
 import { type Found, type Leaf, Leaves, LeafCache } from './leaves.js';
 import { codeFirst, mayLookAhead } from './lookahead.js';
-import { type Attempt, Machine } from './machine.js';
 import { MemoryBudget, MemoryShare } from './memory.js';
 import { MAX_PRECOMPILE_GAS, Meter } from './meter.js';
+import { METHODS } from './methods.js';
 import { PrecompileTooLong } from './precompile-bound.js';
 import { Reads } from './reads.js';
 import { RequestText } from './request-text.js';
-import { type Message, NO_BLOCK_OVERRIDES, readRequest } from './request.js';
-import { Simulation } from './simulate.js';
-import { readSimulation } from './simulation-request.js';
-import type { RunState } from './state.js';
+import { NO_BLOCK_OVERRIDES } from './request.js';
 import { TimeSlices, Turns } from './time-slices.js';
 import type { EncodedTraces } from './warm-up-trace.js';
 import { WarmUps } from './warm-up.js';
-
-/**
- * Parses a JSON-RPC method's parameters, and returns a function that executes the method. The EVM calls the returned
- * function again after each fetch of missing state.
- */
-type Method = (
-  parameters: readonly unknown[],
-  chainId: number,
-  earlier: readonly Fields[],
-) => (attempt: Attempt, fork: Fork, block: CallBlock) => Promise<unknown>;
-
-/**
- * A request for `pending` runs after its sender's earlier transactions. Any other that is given some runs both ways,
- * so that what it reads does not depend on a revert, and takes the second result only if the first fails.
- */
-function ofOneMessage(answer: (machine: Machine, message: Message, chainId: number) => Promise<unknown>): Method {
-  return (parameters, chainId, earlier) => {
-    const request = readRequest(parameters, BigInt(chainId));
-    const preceding = precedingOf(request.message, earlier, BigInt(chainId));
-    return async (attempt, fork, block) => {
-      const machine = new Machine(attempt, new Environment(fork, block, request.block), request.accounts);
-      const run = (state?: RunState): Promise<unknown> =>
-        answer(state ? machine.after(state) : machine, request.message, chainId);
-      const runEarlier = (): Promise<RunState | undefined> => stateAfter(preceding, attempt, fork, block);
-      if (preceding.length === 0 || isPending(parameters[1])) {
-        return run(await runEarlier());
-      }
-      const alone = run();
-      await Promise.allSettled([alone]);
-      const after = runEarlier().then((state) => (state ? run(state) : alone));
-      await Promise.allSettled([after]);
-      return alone.catch(() => after);
-    };
-  };
-}
-
-const simulate: Method = (parameters, chainId) => {
-  const request = readSimulation(parameters, BigInt(chainId));
-  return (attempt, fork, block) => new Simulation(request, attempt, fork, chainId).after(block);
-};
-
-const METHODS = {
-  eth_call: ofOneMessage(call),
-  eth_estimateGas: ofOneMessage(estimate),
-  eth_createAccessList: ofOneMessage(createAccessList),
-  eth_simulateV1: simulate,
-} as const;
 
 /**
  * Gas limit for one precompile call when the EVM's thread also sends cover traffic. A slow precompile would block the

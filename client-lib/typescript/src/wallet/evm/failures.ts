@@ -60,13 +60,26 @@ export function haltOf({ exceptionError, runState }: ExecResult): string | undef
   return error === undefined ? undefined : (HALTS[error] ?? error);
 }
 
-/** Returns the JSON-RPC error for a call that reverted or halted exceptionally. */
-export function errorOf(halt: string, returned: Uint8Array): ProviderError {
+export function isOutOfGas({ exceptionError }: ExecResult): boolean {
+  return exceptionError?.error.endsWith(OUT_OF_GAS) === true;
+}
+
+/**
+ * Returns the JSON-RPC error for a call that reverted or halted exceptionally.
+ *
+ * @param hitsCap whether the gas cap is the likely cause, which a revert would hide
+ */
+export function errorOf(halt: string, returned: Uint8Array, hitsCap = false): ProviderError {
   if (halt !== REVERTED) {
     return failed(halt);
   }
   const reason = reasonOf(returned);
-  return new ProviderError(CODE.reverted, reason === undefined ? halt : `${halt}: ${reason}`, bytesToHex(returned));
+  const note = hitsCap ? ' (an inner call ran out of gas, which is capped at 50 million here)' : '';
+  return new ProviderError(
+    CODE.reverted,
+    (reason === undefined ? halt : `${halt}: ${reason}`) + note,
+    bytesToHex(returned),
+  );
 }
 
 /** Decodes Solidity's `Error(string)` and `Panic(uint256)`. */

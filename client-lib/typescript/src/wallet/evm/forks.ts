@@ -79,8 +79,3 @@ export function blobPrice(excess: bigint, fraction: bigint): bigint {
   }
   return sum / fraction;
 }
-
-export function blobFraction(fork: Fork): bigint {
-  const changes = Object.entries(BLOB_FRACTIONS).filter(([since]) => isAtLeast(fork, since as Fork));
-  return changes.at(-1)?.[1] ?? BLOB_FRACTIONS.cancun;
-}

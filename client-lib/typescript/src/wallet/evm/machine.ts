@@ -5,7 +5,7 @@ import { runTx } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
 import type { FrameMiddleware, Engine } from './engine.js';
 import type { Environment } from './environment.js';
-import { haltOf } from './failures.js';
+import { haltOf, isOutOfGas } from './failures.js';
 import type { StepHook } from './frame.js';
 import type { Meter } from './meter.js';
 import { movePrecompiles, type PrecompileAddresses, routePrecompiles } from './precompiles.js';
@@ -16,6 +16,8 @@ import { requireEnoughGas, requireValid } from './validation.js';
 
 /** Maximum gas per request, as geth's `--rpc.gascap` sets it. The EVM has no time limit, so this bounds a call. */
 export const GAS_CAP = 50_000_000n;
+/** geth's default cap. From Amsterdam on, a transaction's gas beyond 2^24 pays only for state, which takes no time. */
+const CAP_WITH_STATE_GAS = 200_000_000n;
 
 /** CPU cost of setting up one execution, in units of one simple EVM instruction. */
 const WORK_PER_RUN = 20_000;
@@ -23,6 +25,8 @@ const WORK_PER_RUN = 20_000;
 export interface Outcome {
   /** geth's message for a revert or an exceptional halt; undefined on success. */
   readonly halt: string | undefined;
+  /** Whether a call frame ran out of gas, and more than half of all gas is used. */
+  readonly ranOutOfGas: boolean;
   readonly returned: Uint8Array;
   readonly gasUsed: bigint;
   /** The gas used before refunds. */
@@ -73,6 +77,11 @@ export class Machine {
     this.precompiles = movePrecompiles(attempt.engine.precompiles, overrides);
   }
 
+  /** The most gas for a message that runs without `isCall`. */
+  get transactionGasCap(): bigint {
+    return this.environment.has('amsterdam') ? CAP_WITH_STATE_GAS : GAS_CAP;
+  }
+
   /** Returns a machine whose messages each run on a fresh copy of that state. */
   after(base: RunState): Machine {
     const machine = new Machine(this.attempt, this.environment, this.overrides);
@@ -100,6 +109,7 @@ export class Machine {
     requireValid(message, gas, state.loadAccount(message.from)?.balance ?? 0n, this.environment);
     const tx = this.transactionOf(message, gas, isCall || !this.environment.has('amsterdam'));
     const { intrinsic, floor } = requireEnoughGas(tx);
+    let ranOutOfGas = false;
     const evm = engine.newEvm({
       state,
       meter,
@@ -116,6 +126,7 @@ export class Machine {
           call.block = this.environment.blockFor();
         }
         const result = await reads.within(call, around ? () => around(call, run) : run);
+        ranOutOfGas ||= isOutOfGas(result.execResult);
         if (call.message === undefined) {
           state.endExecution();
         }
@@ -135,6 +146,7 @@ export class Machine {
     const peakGas = this.environment.has('amsterdam') ? blockGasSpent : execResult.executionGasUsed + intrinsic;
     return {
       halt: haltOf(execResult),
+      ranOutOfGas: ranOutOfGas && 2n * totalGasSpent > gas,
       returned: execResult.returnValue,
       gasUsed: totalGasSpent,
       peakGas: peakGas > floor ? peakGas : floor,

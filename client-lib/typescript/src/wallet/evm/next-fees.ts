@@ -1,4 +1,5 @@
 // Computes a block's base fee and excess blob gas from its parent's header.
+import type { Hex } from '../../hex.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { BlobSchedule } from '../../view/stated-chain.js';
 import { BLOB_FRACTIONS, blobPrice, type Fork, isAtLeast } from './forks.js';
@@ -13,7 +14,15 @@ export const PRAGUE: BlobSchedule = { target: 6n, max: 9n, baseFeeUpdateFraction
 export const BPO1: BlobSchedule = { target: 10n, max: 15n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo1 };
 export const BPO2: BlobSchedule = { target: 14n, max: 21n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo2 };
 
-export function blobScheduleOf(fork: Fork): BlobSchedule {
+/** The blob schedule that both parties state, as JSON; 'unknown' if the wallet does not take their word for it. */
+export type StatedBlobs = Readonly<Record<keyof BlobSchedule, Hex>> | 'unknown';
+
+/** Returns the stated schedule, or else the fork's. A fork that changes only the schedule does not show in headers. */
+export function blobScheduleOf(fork: Fork, stated: StatedBlobs | undefined): BlobSchedule {
+  if (typeof stated === 'object') {
+    const { target, max, baseFeeUpdateFraction } = stated;
+    return { target: BigInt(target), max: BigInt(max), baseFeeUpdateFraction: BigInt(baseFeeUpdateFraction) };
+  }
   return isAtLeast(fork, 'bpo2') ? BPO2 : isAtLeast(fork, 'bpo1') ? BPO1 : isAtLeast(fork, 'prague') ? PRAGUE : CANCUN;
 }
 

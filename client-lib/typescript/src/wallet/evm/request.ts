@@ -62,6 +62,15 @@ const ZERO_ADDRESS: Hex = `0x${'00'.repeat(20)}`;
  */
 const MAX_Y_PARITY = 255n;
 
+export const NO_CHANGE: AccountOverride = {
+  nonce: undefined,
+  balance: undefined,
+  code: undefined,
+  slots: new Map(),
+  replacesStorage: false,
+  movePrecompileTo: undefined,
+};
+
 export const NO_BLOCK_OVERRIDES = blockOverridesOf({});
 
 /** Parses the call object, state overrides and block overrides. The block parameter is resolved elsewhere. */

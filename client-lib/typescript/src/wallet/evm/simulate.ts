@@ -1,12 +1,12 @@
 import type { Hex } from '../../hex.js';
-import type { BlockHeader } from '../../view/block-header.js';
-import { type Fields, word } from '../rpc/parameters.js';
+import type { Fields } from '../rpc/parameters.js';
 import { CODE, ProviderError } from '../rpc/rpc-error.js';
 import { BlockGas } from './block-gas.js';
-import { type CallBlock, Environment, HISTORY, HISTORY_BLOCKS } from './environment.js';
+import { type CallBlock, Environment } from './environment.js';
 import type { Fork } from './forks.js';
 import { type Attempt, GAS_CAP, Machine, type Outcome } from './machine.js';
-import { type AccountOverride, NO_BLOCK_OVERRIDES } from './request.js';
+import { childOf, systemWrites } from './next-block.js';
+import { NO_BLOCK_OVERRIDES, NO_CHANGE } from './request.js';
 import { type ExecutedCall, SimulatedBlock } from './simulated-block.js';
 import {
   type BlockPlan,
@@ -20,8 +20,6 @@ import { RunState } from './state.js';
 import { TransferLogs } from './transfer-logs.js';
 import { InvalidMessage, MAX_TRANSACTION_GAS, requireFeesCovered } from './validation.js';
 
-/** The system contract that stores the last HISTORY_BLOCKS beacon block roots (EIP-4788). */
-const BEACON_ROOTS: Hex = '0x000f3df6d732807ef1319fb7b8bb8522d0beac02';
 /** The maximum account nonce (EIP-2681). */
 const MAX_NONCE = (1n << 64n) - 1n;
 const GWEI = 10n ** 9n;
@@ -42,15 +40,6 @@ const CODES: readonly (readonly [string, number])[] = [
   ['max initcode size', SIMULATION_CODE.initcodeSize],
 ];
 
-const NO_CHANGE: AccountOverride = {
-  nonce: undefined,
-  balance: undefined,
-  code: undefined,
-  slots: new Map(),
-  replacesStorage: false,
-  movePrecompileTo: undefined,
-};
-
 /** One execution of eth_simulateV1: blocks of calls, each on the state left by the previous ones. Single-use. */
 export class Simulation {
   private readonly state: RunState;
@@ -69,28 +58,26 @@ export class Simulation {
 
   async after(base: CallBlock): Promise<Fields[]> {
     const results = [];
-    let parent = base.header;
-    let ancestors = [parent.parentHash, ...base.ancestors.slice(1)];
-    for (const plan of withoutGaps(this.request.blocks, parent)) {
-      ancestors = [parent.hash, ...ancestors];
-      const { header, json } = await this.runBlock(plan, parent, ancestors);
+    let parent = base;
+    for (const plan of withoutGaps(this.request.blocks, base.header)) {
+      const { header, json } = await this.runBlock(plan, parent);
       results.push(json);
-      parent = header;
+      parent = childOf(parent, header);
     }
     return results;
   }
 
-  private async runBlock(plan: BlockPlan, parent: BlockHeader, ancestors: readonly Hex[]) {
+  private async runBlock(plan: BlockPlan, parent: CallBlock) {
     const { attempt, state, fork, request } = this;
     attempt.meter.instructions += WORK_PER_BLOCK;
     await attempt.meter.pace();
     const block = new SimulatedBlock(plan, parent, fork, this.chainId, request);
     const overrides = { ...NO_BLOCK_OVERRIDES, blobBaseFee: plan.overrides.blobBaseFee };
-    const environment = new Environment(fork, { header: block.draft, ancestors }, overrides);
+    const environment = new Environment(fork, childOf(parent, block.draft), overrides);
     const machine = new Machine(attempt, environment, plan.accounts, state);
     const gas = new BlockGas(environment.gasLimit, request.validation && environment.has('amsterdam'));
     state.override(plan.accounts);
-    state.override(systemWrites(block.draft));
+    state.override(systemWrites(block.draft, block.draft.fields.parentBeaconBlockRoot));
     for (const call of plan.calls) {
       const included = await this.runCall(machine, call, gas.available, block.draft.fields.miner!);
       gas.charge(included.outcome);
@@ -173,22 +160,4 @@ export class Simulation {
 function refusal({ message }: InvalidMessage, gas: bigint): ProviderError {
   const code = CODES.find(([words]) => message.startsWith(words))?.[1] ?? SIMULATION_CODE.other;
   return new ProviderError(code, `err: ${message} (supplied gas ${gas})`);
-}
-
-/**
- * Returns the storage writes of the system calls at a block's start (EIP-4788, EIP-2935). The writes take the form of
- * state overrides, so a system contract is fetched only if a simulated call reads it.
- */
-function systemWrites({ fields, number, parentHash }: BlockHeader): Map<Hex, AccountOverride> {
-  const [writes, ring] = [new Map<Hex, AccountOverride>(), BigInt(HISTORY_BLOCKS)];
-  const write = (address: Hex, ...slots: [bigint, bigint][]): unknown =>
-    writes.set(address, { ...NO_CHANGE, slots: new Map(slots.map(([slot, value]) => [word(slot), value])) });
-  if (fields.parentBeaconBlockRoot !== undefined) {
-    const time = BigInt(fields.timestamp!);
-    write(BEACON_ROOTS, [time % ring, time], [ring + (time % ring), BigInt(fields.parentBeaconBlockRoot)]);
-  }
-  if (fields.requestsHash !== undefined) {
-    write(HISTORY, [BigInt(number - 1) % ring, BigInt(parentHash)]);
-  }
-  return writes;
 }

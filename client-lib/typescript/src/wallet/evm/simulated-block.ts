@@ -8,6 +8,7 @@ import { HeaderJson } from '../blocks/header-json.js';
 import { ListTrie } from '../blocks/list-trie.js';
 import { type Fields, quantity, word } from '../rpc/parameters.js';
 import { invalid } from '../rpc/rpc-error.js';
+import type { CallBlock } from './environment.js';
 import { errorOf, REVERTED } from './failures.js';
 import { type Fork, isAtLeast } from './forks.js';
 import type { Outcome } from './machine.js';
@@ -40,7 +41,7 @@ export class SimulatedBlock {
 
   constructor(
     private readonly plan: BlockPlan,
-    parent: BlockHeader,
+    { header: parent, blobs }: CallBlock,
     fork: Fork,
     private readonly chainId: number,
     private readonly request: SimulationRequest,
@@ -70,7 +71,7 @@ export class SimulatedBlock {
       ...(isAtLeast(fork, 'shanghai') && { withdrawalsRoot: ListTrie.root(this.withdrawals().map(RLP.encode)) }),
       ...(isAtLeast(fork, 'cancun') && {
         blobGasUsed: quantity(GAS_PER_BLOB * BigInt(plan.calls.flatMap(({ blobHashes = [] }) => blobHashes).length)),
-        excessBlobGas: quantity(nextExcess(parent, blobScheduleOf(fork), isAtLeast(fork, 'osaka'))),
+        excessBlobGas: quantity(nextExcess(parent, blobScheduleOf(fork, blobs), isAtLeast(fork, 'osaka'))),
         parentBeaconBlockRoot: plan.beaconRoot ?? word(0n),
       }),
       ...(isAtLeast(fork, 'prague') && { requestsHash: NO_REQUESTS }),
@@ -203,12 +204,12 @@ function withQuantities(fields: object): Fields {
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, written(value)]));
 }
 
-function resultOf({ outcome: { halt, returned, gasUsed, peakGas }, isCapped }: ExecutedCall): Fields {
+function resultOf({ outcome: { halt, returned, gasUsed, peakGas, ranOutOfGas }, isCapped }: ExecutedCall): Fields {
   const gas = { gasUsed: quantity(gasUsed), maxUsedGas: quantity(peakGas) };
   if (halt === undefined) {
     return { returnData: bytesToHex(returned), ...gas, status: '0x1' };
   }
-  const { code, message, data } = errorOf(halt, returned);
+  const { code, message, data } = errorOf(halt, returned, isCapped && ranOutOfGas);
   const capped = isCapped ? " (gas limit was capped by the RPC server's global gas cap)" : '';
   const error = halt === REVERTED ? { code, message, data } : { code: SIMULATION_CODE.halted, message: halt + capped };
   return { returnData: '0x', ...gas, status: '0x0', error };

@@ -73,11 +73,12 @@ export class RunState implements StateManagerInterface {
 
   constructor(private readonly chain: ChainState) {}
 
-  /** Returns an independent state with the same writes. Call only between transactions, and without overrides. */
+  /** Returns an independent state with the same writes and overrides. Call only between transactions. */
   copy(): RunState {
     const copy = new RunState(this.chain);
     this.accounts.forEach((account, address) => copy.accounts.set(address, account));
     this.slotsBefore.forEach((value, slot) => copy.slotsBefore.set(slot, value));
+    this.overrides.forEach((all, address) => copy.overrides.set(address, all));
     copy.incarnations = this.incarnations;
     return copy;
   }

@@ -23,6 +23,7 @@ import { TransactionQueries } from './transaction-queries.js';
  * parties or an upstream.
  */
 export class History {
+  readonly blobPrices: BlobPrices;
   readonly blocks: BlockQueries;
   readonly fees: Fees;
   readonly transactions: TransactionQueries;
@@ -38,7 +39,7 @@ export class History {
     clock: Clock,
   ) {
     const { chain, parties, trust, upstream } = names;
-    const blobPrices = new BlobPrices(chainId, () => parties.chain().blobs, !trust.hasSource);
+    const blobPrices = (this.blobPrices = new BlobPrices(chainId, () => parties.chain().blobs, !trust.hasSource));
     const memory = new BlockMemory(limits.blockMemory * 2 ** 20, () =>
       sent
         .all()

@@ -1,6 +1,7 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { EMPTY_ROOT, NO_CODE } from '../../trie/account.js';
+import type { BlobPrices } from '../blocks/blob-prices.js';
 import type { CallState, Evm, EvmMethod } from '../evm/evm.js';
 import { type AccountLeaf, type Found, type Leaf, WARM_UP_OF } from '../evm/leaves.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
@@ -18,6 +19,7 @@ export class EvmCalls implements WarmUpRunner {
   constructor(
     private readonly evm: Pick<Evm, 'answer' | 'warmUp'>,
     private readonly names: NamedBlocks,
+    private readonly blobPrices: BlobPrices,
   ) {}
 
   /** @param earlier the sender's own transactions that the block may lack */
@@ -30,7 +32,13 @@ export class EvmCalls implements WarmUpRunner {
   ): Promise<unknown> {
     const header = await this.names.header(block);
     const ancestors = this.names.chain.cachedAncestry(header.hash, MAX_ANCESTORS).map(({ parentHash }) => parentHash);
-    return this.evm.answer(method, parameters, { header, ancestors }, { ...(await callState(reading)), earlier });
+    const blobs = this.blobPrices.forCalls(header);
+    return this.evm.answer(
+      method,
+      parameters,
+      { header, ancestors, blobs },
+      { ...(await callState(reading)), earlier },
+    );
   }
 
   /**

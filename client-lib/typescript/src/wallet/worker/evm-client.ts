@@ -55,7 +55,7 @@ export class EvmClient {
   async answer(
     method: EvmRequest['method'],
     params: readonly unknown[],
-    { header, ancestors }: CallBlock,
+    { header, ancestors, blobs }: CallBlock,
     state: OpenCall['state'],
   ): Promise<unknown> {
     if (this.isClosed || state.signal?.aborted) {
@@ -70,6 +70,7 @@ export class EvmClient {
         params,
         header: header.rlp,
         ancestors,
+        blobs,
         found: state.first,
         earlier: state.earlier,
         traces: state.traces,

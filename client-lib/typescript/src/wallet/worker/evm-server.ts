@@ -1,6 +1,6 @@
 // The EVM in the gateway's child process, or in the provider's Worker. Each message is the text of a JSON object:
 //   in    {"chainId", "fork"}                                  first; answered by {"ready": true}
-//   in    {"id", "method", "params", "header", "ancestors", "found", "earlier"}
+//   in    {"id", "method", "params", "header", "ancestors", "blobs", "found", "earlier"}
 //                                                              a request; "warmUp" has addresses as params
 //   out   {"id", "lacks", "needed"}                            asks for missing state; answered by {"id", "found"}
 //   in    {"id"}                                               aborts a request, at any time; it ends with an error
@@ -11,6 +11,7 @@ import type { Hex } from '../../hex.js';
 import { readHeader } from '../../view/block-header.js';
 import { type CallState, Evm, type EvmMethod, type EvmSettings } from '../evm/evm.js';
 import type { Found, Leaf } from '../evm/leaves.js';
+import type { StatedBlobs } from '../evm/next-fees.js';
 import type { EncodedTraces } from '../evm/warm-up-trace.js';
 import { failed, ProviderError } from '../rpc/rpc-error.js';
 
@@ -20,6 +21,7 @@ export interface EvmRequest {
   readonly params: readonly unknown[];
   readonly header: Hex;
   readonly ancestors: readonly Hex[];
+  readonly blobs?: StatedBlobs | undefined;
   readonly found: Found;
   readonly earlier?: CallState['earlier'];
   readonly traces?: EncodedTraces | undefined;
@@ -96,7 +98,7 @@ export class EvmServer {
   }
 
   private async answer(evm: Evm, request: EvmRequest): Promise<void> {
-    const { id, method, params, header, ancestors, found, earlier, traces } = request;
+    const { id, method, params, header, ancestors, blobs, found, earlier, traces } = request;
     let read: readonly Leaf[] | undefined;
     const controller = new AbortController();
     const state: CallState = {
@@ -108,7 +110,7 @@ export class EvmServer {
     };
     this.open.set(id, controller);
     try {
-      const block = { header: readHeader(header)!, ancestors };
+      const block = { header: readHeader(header)!, ancestors, blobs };
       const result = await (method === 'warmUp'
         ? evm.warmUp(params as Hex[], block, (lacks) => this.ask(id, lacks, lacks.length), traces)
         : evm.answer(method, params, block, state));

@@ -23,7 +23,7 @@ const SHORT = {
   gateway: `state-accounts call-reverts call-override-storage estimate-swap access-list fees-and-blocks logs-in-range
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
     reorg upstream-forges carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
-    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
+    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings pending-is-the-next-block
     cover-ticks-on-the-system-clock two-names-tell-the-chain gateway-dashboard estimate-after-approval fill-transaction
     large-blocks consensus-refuses-forgeries gateway-consensus-catches-up-without-node-js consensus-crosses-the-fork`.split(
     /\s+/,
@@ -31,7 +31,7 @@ const SHORT = {
   provider:
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades
-    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
+    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings second-steps-succeed
     cover-ticks-on-the-system-clock two-names-tell-the-chain sending-at-random
     provider-sending-through-a-wallet provider-helios-recipe callers-cannot-search holdings
     consensus-refuses-forgeries consensus-catches-up consensus-tells-the-remedy consensus-crosses-the-fork`.split(

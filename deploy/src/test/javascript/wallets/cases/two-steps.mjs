@@ -1,16 +1,104 @@
 // Payments as dapps make them: filled in by the endpoint, in two steps, or in one request.
 import { getLogsRetryHelper } from '@ponder/utils';
-import { createWalletClient, fallback, http, keccak256, publicActions, toHex } from 'viem';
+import { createWalletClient, fallback, getContractAddress, http, keccak256, publicActions, toHex } from 'viem';
 import { expect } from '../lib/context.mjs';
 import { accountOf, ask, hex, rpc, until } from '../lib/util.mjs';
 import { chainAt, PAYEE, word } from '../lib/world.mjs';
 
+const HISTORY = '0x0000f90827f1c53a10cb7a02335b175320002935';
 const FEES = { chainId: 1, gas: 500_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 10n ** 8n };
 
 /** Reads 30 accounts, each of which the balance of the one before names. `latest` stands still meanwhile. */
 const longCall = (seed) => ({
   data: `0x601e7f${keccak256(toHex(seed)).slice(2)}5b8031015f5260205f2090600190039081602357`,
 });
+
+/** Stores its data under the block's number, as a token with checkpoints does. */
+const CHECKPOINTS = { data: '0x635f3543555f526004601cf3' };
+
+/** Mines a user's first transaction without the wallet. */
+async function prepare(c, user, call) {
+  await c.chain.mine(1, { transactions: [await user.signTransaction({ ...call, ...FEES, nonce: 0 })] });
+}
+
+const firstContractOf = ({ address }) => getContractAddress({ from: address, nonce: 0n });
+
+async function checkpoints(c) {
+  const owner = await c.user();
+  await prepare(c, owner, CHECKPOINTS);
+  return firstContractOf(owner);
+}
+
+/** Each returns two steps, of which the first makes the second possible or dearer. */
+const PAIRS = {
+  approval: async (c, { address }) => [
+    c.tokenCall('approve', address, 7n),
+    c.tokenCall('transferFrom', address, PAYEE, 7n),
+  ],
+  async reset(c, user) {
+    await prepare(c, user, c.tokenCall('approve', PAYEE, 5n));
+    return [0n, 7n].map((amount) => c.tokenCall('approve', PAYEE, amount));
+  },
+  deployment: async (_, user) => [CHECKPOINTS, { to: firstContractOf(user), data: word(7) }],
+  async delegation(c, user) {
+    const authorization = await user.signAuthorization({ address: await checkpoints(c), chainId: 1, nonce: 1 });
+    return [
+      { to: PAYEE, authorizationList: [authorization] },
+      { to: user.address, data: word(7) },
+    ];
+  },
+  async checkpoint(c) {
+    const to = await checkpoints(c);
+    return [5, 7].map((value) => ({ to, data: word(value) }));
+  },
+};
+
+/** Starts a wallet whose parties list no block after `held.number`. */
+async function walletThatLags(c) {
+  const held = { number: Infinity };
+  const { options } = await c.parties({
+    view({ serving }) {
+      if (!serving) return;
+      const isShown = (_, i) => serving.window[i].blockNumber <= held.number;
+      Object.assign(serving, {
+        changeLists: serving.changeLists.filter(isShown),
+        window: serving.window.filter(isShown),
+      });
+    },
+  });
+  return { held, url: (await c.another(options)).url };
+}
+
+/** Returns the gas and nonce of a call, on which all ways of asking must agree. */
+async function filled(url, call) {
+  const { gas, nonce } = (await rpc(url, 'eth_fillTransaction', call)).tx;
+  expect('the estimate', await rpc(url, 'eth_estimateGas', call), gas);
+  expect('the estimate at pending', await rpc(url, 'eth_estimateGas', call, 'pending'), gas);
+  expect('the pending nonce', await rpc(url, 'eth_getTransactionCount', call.from, 'pending'), nonce);
+  return { gas: BigInt(gas), nonce: Number(nonce) };
+}
+
+async function requireSecondStepSucceeds(c, { url, held }, name) {
+  const user = await c.user();
+  const [first, second] = await PAIRS[name](c, user);
+  const call = { from: user.address, ...second };
+  held.number = Infinity;
+  held.number = await c.mine(1, url);
+  const nonce = Number(await rpc(url, 'eth_getTransactionCount', user.address, 'pending'));
+  const signed = await user.signTransaction({ ...first, ...FEES, nonce });
+  await rpc(url, 'eth_sendRawTransaction', signed);
+
+  const whilePending = await filled(url, call);
+  await c.chain.mine(1, { transactions: [signed] });
+  const onceMined = await filled(url, call);
+
+  expect(`${name}: latest`, Number(await rpc(url, 'eth_blockNumber')), held.number);
+  expect(`${name}: while the first step was pending`, whilePending, onceMined);
+  expect(`${name}: the gas`, hex(onceMined.gas), await rpc(c.node, 'eth_estimateGas', call, 'pending'));
+  const last = await user.signTransaction({ ...second, ...FEES, ...onceMined });
+  await c.chain.mine(1, { transactions: [last] });
+  expect(`${name}: the status`, (await rpc(c.node, 'eth_getTransactionReceipt', keccak256(last))).status, '0x1');
+}
 
 export const reads = {
   async 'fill-transaction'(c) {
@@ -61,6 +149,30 @@ export const journeys = {
 };
 
 export const alone = {
+  async 'second-steps-succeed'(c) {
+    const wallet = await walletThatLags(c);
+    for (const name of c.stack.isShort ? ['delegation'] : Object.keys(PAIRS)) {
+      await requireSecondStepSucceeds(c, wallet, name);
+    }
+  },
+
+  async 'pending-is-the-next-block'(c) {
+    const [to, user] = [await checkpoints(c), await c.user()];
+    await prepare(c, user, { to, data: word(5) });
+    const { number } = await c.settled();
+    const from = user.address;
+    const gasAt = async (block) => Number((await c.same('eth_estimateGas', { from, to, data: word(7) }, block)).result);
+
+    expect('a new checkpoint is dearer', (await gasAt('pending')) > (await gasAt('latest')), true);
+    await c.same('eth_createAccessList', { from, to, data: word(7) }, 'pending');
+    await c.same('eth_call', { to: HISTORY, data: word(number) }, 'pending');
+    // NUMBER, BASEFEE, BLOBBASEFEE, SLOTNUM, and the last two blocks' hashes.
+    for (const code of ['43', '48', '4a', '4b', '6001430340', '6002430340']) {
+      const call = { from, to, gas: hex(FEES.gas), gasPrice: hex(FEES.maxFeePerGas) };
+      await c.same('eth_call', call, 'pending', { [to]: { code: `0x${code}5f5260205ff3` } });
+    }
+  },
+
   async 'estimate-after-approval'(c) {
     const user = await c.user();
     const from = user.address;

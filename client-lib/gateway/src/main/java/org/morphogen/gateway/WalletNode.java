@@ -126,7 +126,7 @@ final class WalletNode implements AutoCloseable {
                 chainId.configured(),
                 settings.remembered(),
                 StoredValues.strictnessOf(trust.hasSources(), trustsChangeLists));
-        Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
+        Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names, history.blobPrices()));
         PublicContracts.Setup list = new PublicContracts.Setup(
                 settings.publicContracts().addresses(),
                 calls.map(WarmUpRunner.class::cast).orElse(WarmUpRunner.WITHOUT_EVM));

@@ -1,6 +1,7 @@
 package org.morphogen.gateway.blocks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,21 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
         double used =
                 HeaderJson.number(header, "blobGasUsed").orElse(BigInteger.ZERO).doubleValue();
         return ifSchedulesAgree(header, schedule -> used / (schedule.max() * GAS_PER_BLOB));
+    }
+
+    /**
+     * Returns what the EVM is to know of a block's schedule, as {@code StatedBlobs} in {@code evm/next-fees.ts}; empty
+     * if the parties state none for it.
+     */
+    public Optional<JsonNode> forCalls(BlockHeader header) {
+        JsonNodeFactory json = JsonNodeFactory.instance;
+        return statedFor(header)
+                .map(one -> isTrusted(one, header)
+                        ? json.objectNode()
+                                .put("target", Hex.of(one.target()))
+                                .put("max", Hex.of(one.max()))
+                                .put("baseFeeUpdateFraction", Hex.of(one.baseFeeUpdateFraction()))
+                        : json.textNode("unknown"));
     }
 
     private <T> Optional<T> ifSchedulesAgree(BlockHeader header, Function<BlobSchedule, T> value) {
@@ -151,14 +167,22 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
      */
     private List<BlobSchedule> schedules(BlockHeader header) {
         List<BlobSchedule> known = knownSchedules(header);
-        return stated.get()
-                .filter(blobs -> blobs.since() <= header.time().getEpochSecond())
-                .map(StatedChain.Blobs::schedule)
-                .filter(BlobPrices::isUsable)
-                .map(one -> trustsParties || known.contains(one)
+        return statedFor(header)
+                .map(one -> isTrusted(one, header)
                         ? List.of(one)
                         : Stream.concat(known.stream(), Stream.of(one)).toList())
                 .orElse(known);
+    }
+
+    private Optional<BlobSchedule> statedFor(BlockHeader header) {
+        return stated.get()
+                .filter(blobs -> blobs.since() <= header.time().getEpochSecond())
+                .map(StatedChain.Blobs::schedule)
+                .filter(BlobPrices::isUsable);
+    }
+
+    private boolean isTrusted(BlobSchedule schedule, BlockHeader header) {
+        return trustsParties || knownSchedules(header).contains(schedule);
     }
 
     /** Sanity-checks a reported blob schedule. A tiny update fraction would make fake_exponential run too long. */

@@ -31,6 +31,11 @@ public interface Evm {
             return List.of();
         }
 
+        /** Returns the blob schedule that the parties state; empty if that of the block's fork applies. */
+        default Optional<JsonNode> blobs() {
+            return Optional.empty();
+        }
+
         /** For a warm-up, returns the traces of earlier ones by contract. The EVM updates them in place. */
         default Optional<ObjectNode> traces() {
             return Optional.empty();

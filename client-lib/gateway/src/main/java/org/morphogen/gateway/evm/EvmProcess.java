@@ -64,6 +64,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
         request.set("params", parameters);
         request.set("found", state.first());
         request.putArray("earlier").addAll(state.earlier());
+        state.blobs().ifPresent(blobs -> request.set("blobs", blobs));
         state.traces().ifPresent(traces -> request.set("traces", traces));
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));

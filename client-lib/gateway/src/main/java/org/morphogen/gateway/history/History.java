@@ -20,6 +20,7 @@ import org.morphogen.snapshot.BlockInfo;
  * parties or an upstream. Thread-safe.
  */
 public final class History {
+    private final BlobPrices blobPrices;
     private final BlockQueries blocks;
     private final TransactionQueries transactions;
     private final Fees fees;
@@ -30,7 +31,7 @@ public final class History {
     public History(
             NamedBlocks names, SentStore sent, HistoryLimits limits, long chainId, Usage usage, MonotonicClock clock) {
         HeaderChain chain = names.chain();
-        BlobPrices blobPrices = new BlobPrices(
+        this.blobPrices = new BlobPrices(
                 chainId, () -> names.parties().chain().blobs(), !names.trust().hasSources());
         BlockMemory memory = new BlockMemory(
                 (long) limits.blockMemory() << 20,
@@ -93,6 +94,10 @@ public final class History {
     boolean canResumeAfter(BlockInfo latest, long number) {
         ChainBlocks store = blocks.store();
         return store.upstream().isPresent() || !store.areFromParties() || store.isFromParties(latest, number + 1);
+    }
+
+    public BlobPrices blobPrices() {
+        return blobPrices;
     }
 
     /**

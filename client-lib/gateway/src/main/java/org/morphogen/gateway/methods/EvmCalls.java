@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.BlobPrices;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.rpc.Cancellation;
@@ -30,7 +31,7 @@ import org.morphogen.trie.AccountLeaf;
 /**
  * Runs eth_call and related methods in the local EVM, fetching the state that they read from the parties. Thread-safe.
  */
-public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
+public record EvmCalls(Evm evm, NamedBlocks names, BlobPrices blobPrices) implements WarmUpRunner {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
     private static final int MAX_ANCESTORS = 256;
@@ -49,7 +50,8 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
                 .limit(MAX_ANCESTORS - 1)
                 .forEach(headers::add);
         JsonNode values = parameters.values().isArray() ? parameters.values() : JSON.arrayNode();
-        return evm.answer(method, values, headers, new CallState(reading, earlier));
+        return evm.answer(
+                method, values, headers, new CallState(reading, earlier, blobPrices.forCalls(headers.getFirst())));
     }
 
     /**
@@ -84,12 +86,19 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     private static final class CallState implements Evm.State {
         private final Reading reading;
         private final List<JsonNode> earlier;
+        private final Optional<JsonNode> blobs;
         /** Accounts and slots that the call will probably read, and that have not been passed to the EVM yet. */
         private final Set<Leaf> likely = new LinkedHashSet<>();
 
-        CallState(Reading reading, List<JsonNode> earlier) {
+        CallState(Reading reading, List<JsonNode> earlier, Optional<JsonNode> blobs) {
             this.reading = reading;
             this.earlier = earlier;
+            this.blobs = blobs;
+        }
+
+        @Override
+        public Optional<JsonNode> blobs() {
+            return blobs;
         }
 
         @Override
