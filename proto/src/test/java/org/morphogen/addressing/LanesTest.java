@@ -11,6 +11,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.transport.Limits;
 
 class LanesTest {
     private static JsonNode vectors() throws IOException {
@@ -66,6 +69,24 @@ class LanesTest {
                         .isPositive()
                         .isLessThan(1e-9));
         assertThat(misfitBound(new LaneChoice(32, 64, 5, 7))).isGreaterThan(1e-9);
+    }
+
+    /** These are mainnet's tables of branches, and the places for accounts and slots that wallets' waves have. */
+    @ParameterizedTest
+    @CsvSource({"0.8, 4", "0.8, 8", "0.8, 16", "5.4, 8", "5.4, 16", "5.4, 32", "5.4, 256"})
+    void noMessageForBranchesHasOver32KeysARowInADeepTrie(double gigabytes, int places) {
+        int rowBytes = 560;
+        long rowsPerWay = (long) (gigabytes * 1e9 / 3 / rowBytes);
+        for (int levels = 8; levels <= 16; levels++) {
+            for (int left = levels * places; left > 0; left -= Limits.MAX_KEYS_PER_WAY) {
+                int lookups = Math.min(left, Limits.MAX_KEYS_PER_WAY);
+                assertThat(LaneChoice.of(lookups, rowsPerWay, rowBytes)
+                                .map(LaneChoice::lanes)
+                                .orElse(lookups))
+                        .as("%d lookups at %d levels", lookups, levels)
+                        .isLessThanOrEqualTo(32);
+            }
+        }
     }
 
     /** A union bound over Hall's condition: some t rows lie in s stripes that have fewer than t keys together. */
