@@ -11,5 +11,6 @@ export type { Headers, KnownBlock, Requests } from './view/headers.js';
 export type { Hex } from './hex.js';
 export { type Events, provider, type ProviderSettings } from './provider.js';
 export { ProviderError } from './wallet/rpc/rpc-error.js';
+export type { UnfinishedCodes } from './read/unfinished-codes.js';
 export type { ProvenWave, Wave, WaveShape } from './read/wave.js';
 export type { PartyNames } from './transport/party-name.js';

@@ -1,6 +1,6 @@
 import type { Account, Block, Slot } from './account.js';
 import { type Client, wantedOf } from '../client.js';
-import { joinPages, pagesFor } from './code-pages.js';
+import { joinPages, pagesFor } from './page-pool.js';
 import { MorphogenError } from '../failure.js';
 import { digitsOf, type Hex } from '../hex.js';
 import { PlainPieces } from './plain-pieces.js';

@@ -67,9 +67,10 @@ export async function askForCode(at: EpochLookups, hash: string, maxCodeBytes: n
   const isWanted = hash !== '' && hash !== NO_CODE;
   const pages = new CodePages(at, isWanted ? [hash] : [], 1, maxCodeBytes);
   const isIntact = await pages.ask();
-  const code = isWanted ? pages.code(hash) : hash === NO_CODE ? '' : undefined;
+  const { codes, failures } = pages.join();
+  const code = isWanted ? codes.get(hash) : hash === NO_CODE ? '' : undefined;
   await pauseAfter(pages.answeredAt, 1, at.roundPause);
-  if (isIntact && isWanted && code === undefined && pages.isCutOff(hash)) {
+  if (isIntact && failures.get(hash) === 'too long') {
     throw pages.tooLong;
   }
   return isIntact ? code : undefined;

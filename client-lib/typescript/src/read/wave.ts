@@ -9,6 +9,7 @@ import { accountLeaf, orNothing, proveAccount, proveSlot, slotLeaf, type Wanted 
 import { askForPieces, type FoundPieces, type LeafKey } from './rounds.js';
 import { NO_CODE } from '../trie/account.js';
 import { invalidProof } from '../trie/verifier.js';
+import type { UnfinishedCodes } from './unfinished-codes.js';
 import { mapYielding } from '../yielding.js';
 
 /** How many places a wave has. It is all that the parties see of it; dummy keys fill the places that are free. */
@@ -35,6 +36,11 @@ export interface Wave {
   readonly known?: readonly Account[];
   /** Whether the code with this hash is already cached. */
   readonly hasCode?: (hash: Hex) => boolean;
+  /**
+   * If given, the codes share a pool of 13 pages for each place, and a long one may take several waves. Pass an empty Map
+   * first, and then the last result's `unfinished`. Without it, each place has as many pages as the longest code.
+   */
+  readonly unfinished?: UnfinishedCodes | undefined;
   /** Which replica of each shard is asked first, counted round. After a wrong seal, add 1 once the burst is over. */
   readonly replica?: number;
   /**
@@ -55,9 +61,9 @@ export interface Wave {
 }
 
 /**
- * What a wave has proved. What is neither here nor failed has to wait for the next wave: a code without a place, or a
- * leaf whose rows did not fit into the lanes or folds, or whose tag another has too. Only under cover is such a leaf not
- * rare. Addresses are in lower case. Secret.
+ * What a wave has proved. What is neither here nor failed has to wait for the next wave: a code that is unfinished or
+ * has no place, or a leaf whose rows did not fit into the lanes or folds, or whose tag another has too. Only under cover
+ * is such a leaf not rare. Addresses are in lower case. Secret.
  */
 export interface ProvenWave {
   readonly block: Block;
@@ -72,6 +78,8 @@ export interface ProvenWave {
   readonly codes: ReadonlyMap<Hex, Hex>;
   /** Why an account, one of its slots or its code was not proved under right seals. */
   readonly failures: ReadonlyMap<Hex, MorphogenError>;
+  /** What to hand to the next wave, if this one was given `unfinished`. */
+  readonly unfinished?: UnfinishedCodes | undefined;
 }
 
 /** Decoding the large folds of cover traffic gets as much time as the proofs of this many leaves. */
@@ -86,6 +94,7 @@ export class WaveRead {
   private readonly failures = new Map<Hex, MorphogenError>();
   /** Made in any case, since that takes time. */
   private readonly invalid = invalidProof();
+  private unfinished: UnfinishedCodes | undefined;
 
   /** @param wanted the wave's leaves */
   constructor(
@@ -96,6 +105,7 @@ export class WaveRead {
   ) {
     this.known = new Map(wave.known?.map((account) => [account.address.slice(2), account]));
     this.withCode = (wave.codes ?? []).map((address) => address.toLowerCase() as Hex);
+    this.unfinished = wave.unfinished;
     this.requireValid();
   }
 
@@ -117,12 +127,11 @@ export class WaveRead {
     if (shape.codes === 0) {
       return this.after(found.answeredAt, work, found.isIntact);
     }
-    const lacking = this.lackingCodes();
-    const pages = new CodePages(at, lacking, shape.codes, maxCodeBytes);
+    const pages = new CodePages(at, this.lackingCodes(), shape.codes, maxCodeBytes, this.unfinished);
     await pages.ready();
     await pauseAfter(found.answeredAt, work, at.roundPause);
     const arePagesIntact = await pages.ask();
-    lacking.forEach((hash) => this.join(hash, pages));
+    this.take(pages);
     // Hashing a long code takes as long as checking some eight proofs.
     return this.after(pages.answeredAt, 8 * shape.codes, found.isIntact && arePagesIntact);
   }
@@ -132,9 +141,11 @@ export class WaveRead {
     const { number, hash, stateRoot } = this.at.epoch.block;
     if (!isIntact) {
       [accounts, codes, failures].forEach((map) => map.clear());
+      this.unfinished &&= new Map();
     }
     await pauseAfter(answeredAt, leaves, this.at.roundPause);
-    return { block: { number, hash: `0x${hash}`, stateRoot: `0x${stateRoot}` }, isIntact, accounts, codes, failures };
+    const block: Block = { number, hash: `0x${hash}`, stateRoot: `0x${stateRoot}` };
+    return { block, isIntact, accounts, codes, failures, unfinished: this.unfinished };
   }
 
   private async prove({ address, slots }: Wanted, found: FoundPieces): Promise<void> {
@@ -172,14 +183,14 @@ export class WaveRead {
     return lacking.slice(0, this.wave.shape.codes).map((hash) => hash.slice(2));
   }
 
-  private join(hash: string, pages: CodePages): void {
-    const code = pages.code(hash);
-    if (code !== undefined) {
-      this.codes.set(`0x${hash}`, `0x${code}`);
-    } else if (!pages.hasMisfit(hash)) {
+  private take(pages: CodePages): void {
+    const { codes, failures, unfinished } = pages.join();
+    codes.forEach((code, hash) => this.codes.set(`0x${hash}`, `0x${code}`));
+    this.unfinished = unfinished;
+    for (const [hash, why] of failures) {
       this.withCode
         .filter((address) => this.accounts.get(address)?.codeHash === `0x${hash}` && !this.failures.has(address))
-        .forEach((address) => this.failures.set(address, pages.isCutOff(hash) ? pages.tooLong : this.invalid));
+        .forEach((address) => this.failures.set(address, why === 'too long' ? pages.tooLong : this.invalid));
     }
   }
 
@@ -204,6 +215,8 @@ export class WaveRead {
         16,
       ), 'shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes; or only slots.');
     require(within(replica, 0, Number.MAX_SAFE_INTEGER), 'replica: must be a whole number from 0.');
+    require(this.unfinished === undefined ||
+      this.unfinished instanceof Map, "unfinished: must be an empty Map, or an earlier result's unfinished.");
     require(addresses.size === this.wanted.length &&
       this.withCode.every((address) =>
         addresses.has(address.slice(2)),

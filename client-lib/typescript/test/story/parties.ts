@@ -12,6 +12,7 @@ import { statedByBoth } from '../../src/view/stated-chain.js';
 import type { Parties } from '../../src/wallet/head/parties.js';
 import { word } from '../../src/wallet/rpc/parameters.js';
 import { andAncestors, asSent, type StoryBlock, type StoryChain, written } from './chain.js';
+import { fetchCodes } from './pages.js';
 
 const WINDOW = 64;
 
@@ -144,7 +145,8 @@ export class StoryParties implements Parties {
     return this.withholds('lists') ? undefined : accessList;
   }
 
-  async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0, onBranchKeysSent, isCover = false }: Wave) {
+  async wave({ hash }: Block, wave: Wave) {
+    const { shape, leaves, codes = [], replica = 0, onBranchKeysSent, isCover = false } = wave;
     const block = this.blocks.byHash.get(hash)!;
     const {
       steps = [],
@@ -152,6 +154,7 @@ export class StoryParties implements Parties {
       wrongSeal,
       unproven,
       hangs,
+      ...pageFaults
     } = this.events.each ?? this.events[this.waves.length] ?? {};
     const sizes = `${shape.accounts},${shape.slots},${shape.codes}`;
     // With the folds of cover traffic, a burst's length would tell bits of an address.
@@ -174,13 +177,22 @@ export class StoryParties implements Parties {
     }
     const proven = wrongSeal || unproven ? [] : leaves;
     const accounts = new Map(proven.map(({ address, slots }) => [address, this.account(block, address, slots)]));
-    const found = codes.filter((address) => accounts.has(address)).map((address) => codeOf(block, address));
+    const withCode = codes.filter((address) => accounts.has(address));
+    const joined = fetchCodes(
+      wave,
+      withCode.map((address) => codeOf(block, address)),
+      pageFaults,
+    );
+    const failed = unproven
+      ? leaves.map(({ address }) => address)
+      : withCode.filter((address) => joined.failures.has(accounts.get(address)!.codeHash.slice(2)));
     return {
       block: this.stated(block),
       isIntact: !wrongSeal,
       accounts,
-      codes: new Map(found.map((code) => [hashOfBytes(hexToBytes(code)), code])),
-      failures: new Map((unproven ? leaves : []).map(({ address }) => [address, invalidProof()])),
+      codes: new Map<Hex, Hex>([...joined.codes].map(([codeHash, code]) => [`0x${codeHash}`, `0x${code}`])),
+      failures: new Map(failed.map((address) => [address, invalidProof()])),
+      unfinished: joined.unfinished,
     };
   }
 

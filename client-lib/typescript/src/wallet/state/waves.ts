@@ -1,4 +1,5 @@
 import type { Block } from '../../read/account.js';
+import { merge, type UnfinishedCodes } from '../../read/unfinished-codes.js';
 import type { ProvenWave, Wave, WaveShape } from '../../read/wave.js';
 import { contradicted } from '../../view/headers.js';
 import type { Clock } from '../clock.js';
@@ -17,7 +18,7 @@ const MAX_PREFETCHED = 512;
 
 export interface FilledWave {
   readonly block: Block;
-  readonly wave: Wave;
+  readonly wave: Wave & { readonly unfinished: UnfinishedCodes };
   /** All accounts and slots that this wave looks up, including those fetched only to audit the cache. */
   readonly leaves: readonly Leaf[];
   readonly spotChecked: ReadonlySet<Leaf>;
@@ -29,6 +30,7 @@ export interface FilledWave {
 export class Waves {
   readonly outages: OutageWatch;
   private readonly spotChecks: SpotChecks;
+  private unfinished: UnfinishedCodes = new Map();
 
   constructor(
     private readonly parties: Parties,
@@ -63,12 +65,16 @@ export class Waves {
     }
     const awaitingRoot = filler.slotsAwaitingRoot();
     const spotChecked = this.spotChecks.fill(filler, filler.block, recent);
-    return { block: filler.block, wave: filler.wave(replica), leaves: filler.leaves(), spotChecked, awaitingRoot };
+    const wave = { ...filler.wave(replica), unfinished: this.unfinished };
+    return { block: filler.block, wave, leaves: filler.leaves(), spotChecked, awaitingRoot };
   }
 
   /** Sends a wave to both parties. Throws if an answer is missing. */
   async send(block: Block, wave: Wave): Promise<ProvenWave> {
     const proven = await this.outages.watch(() => this.parties.wave(block, wave));
+    if (!proven.isIntact) {
+      this.unfinished = new Map();
+    }
     // The proofs were checked against a state root that the parties supplied. That root must match the root that the
     // wallet already knows for this block.
     if (!isSame(proven.block, block)) {
@@ -87,5 +93,6 @@ export class Waves {
     }
     this.cache.add(wave, proven, spotChecked);
     this.cache.failWithAccounts(awaitingRoot, proven);
+    this.unfinished = merge(this.unfinished, wave.unfinished, proven.unfinished ?? new Map());
   }
 }

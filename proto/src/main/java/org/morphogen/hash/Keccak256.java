@@ -97,7 +97,7 @@ public final class Keccak256 {
      * Applies Keccak-f[1600]. Lane x, y of the specification is number x + 5 y here. All lanes are local variables, and
      * a round is written out: the compiler then keeps most of them in registers.
      */
-    private static void permute(long[] lanes) {
+    static void permute(long[] lanes) {
         long a0 = lanes[0];
         long a1 = lanes[1];
         long a2 = lanes[2];

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.morphogen.client.internal.state.PagePool;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.PartyHead;
@@ -296,12 +297,14 @@ final class StoryParties implements Parties {
                 accounts.put(one.account(), account(block, asOf, one));
             }
         }
-        Map<Bytes32, byte[]> codes = new HashMap<>();
-        wave.codes().stream()
-                .filter(accounts::containsKey)
-                .map(address -> code(block, address))
-                .forEach(code -> codes.put(Keccak256.of(code), code));
-        return new ProvenWave(asOf, true, accounts, codes, failures);
+        List<Address> withCode =
+                wave.codes().stream().filter(accounts::containsKey).toList();
+        PagePool.Joined joined = StoryPages.fetch(
+                wave, withCode.stream().map(address -> code(block, address)).toList(), event);
+        withCode.stream()
+                .filter(address -> joined.invalid().contains(Keccak256.of(code(block, address))))
+                .forEach(address -> failures.put(address, ProofVerifier.invalid()));
+        return new ProvenWave(asOf, true, accounts, joined.codes(), failures, joined.unfinished());
     }
 
     @Override

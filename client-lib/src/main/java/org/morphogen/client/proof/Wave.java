@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -23,6 +24,9 @@ import org.morphogen.hash.Bytes32;
  * @param replica which replica of each shard is asked first, counted round. After a wrong seal, add 1 once the burst is over
  * @param begin when the caller began to choose the content, as {@link System#nanoTime} tells it. The first pause counts from
  *     then, and so hides how long that took
+ * @param unfinished if present, the codes share a pool of 13 pages for each place, and a long one may take several waves.
+ *     Pass {@link UnfinishedCodes#NONE} first, and then {@link ProvenWave#unfinished}. If empty, each place has as many
+ *     pages as the longest code
  */
 public record Wave(
         WaveShape shape,
@@ -31,7 +35,8 @@ public record Wave(
         Map<Address, ProvenAccount> known,
         Predicate<Bytes32> hasCode,
         int replica,
-        long begin) {
+        long begin,
+        Optional<UnfinishedCodes> unfinished) {
     private static final int ANY_REPLICA = new SecureRandom().nextInt();
 
     public Wave {
@@ -52,9 +57,26 @@ public record Wave(
         }
     }
 
+    /** Creates a wave whose codes share no pool. */
+    public Wave(
+            WaveShape shape,
+            List<AccountSlots> leaves,
+            List<Address> codes,
+            Map<Address, ProvenAccount> known,
+            Predicate<Bytes32> hasCode,
+            int replica,
+            long begin) {
+        this(shape, leaves, codes, known, hasCode, replica, begin, Optional.empty());
+    }
+
     /** Creates a wave that builds on nothing. */
     public Wave(WaveShape shape, List<AccountSlots> leaves, List<Address> codes) {
         this(shape, leaves, codes, Map.of(), hash -> false, ANY_REPLICA, System.nanoTime());
+    }
+
+    /** Returns this wave with a pool of pages, in which these codes go on. */
+    public Wave withUnfinished(UnfinishedCodes earlier) {
+        return new Wave(shape, leaves, codes, known, hasCode, replica, begin, Optional.of(earlier));
     }
 
     /** Omits all but the shape. */

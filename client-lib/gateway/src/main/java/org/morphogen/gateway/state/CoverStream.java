@@ -203,7 +203,15 @@ public final class CoverStream extends WaveStream {
         try {
             return waves.send(
                     filled.block(),
-                    new Wave(SHAPE, wave.leaves(), wave.codes(), wave.known(), wave.hasCode(), wave.replica(), begin),
+                    new Wave(
+                            SHAPE,
+                            wave.leaves(),
+                            wave.codes(),
+                            wave.known(),
+                            wave.hasCode(),
+                            wave.replica(),
+                            begin,
+                            wave.unfinished()),
                     WaveOptions.COVER);
         } finally {
             flights.release();

@@ -4,10 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.UnfinishedCodes;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.proof.WaveShape;
@@ -32,6 +34,7 @@ final class Waves {
     private final ReadHistory remembered;
     private final SpotChecks spotChecks;
     private final OutageWatch outages;
+    private final AtomicReference<UnfinishedCodes> unfinished = new AtomicReference<>(UnfinishedCodes.NONE);
 
     /**
      * A wave that is ready to send.
@@ -78,12 +81,16 @@ final class Waves {
         }
         Set<Leaf> awaitingRoot = filler.slotsAwaitingRoot();
         Set<Leaf> spotChecked = spotChecks.fill(filler, filler.block(), recent);
-        return new FilledWave(filler.block(), filler.wave(replica), filler.leaves(), spotChecked, awaitingRoot);
+        Wave wave = filler.wave(replica).withUnfinished(unfinished.get());
+        return new FilledWave(filler.block(), wave, filler.leaves(), spotChecked, awaitingRoot);
     }
 
     /** Sends a wave to both parties. Throws MorphogenException if an answer is missing. */
     ProvenWave send(BlockInfo block, Wave wave, WaveOptions options) {
         ProvenWave proven = outages.watch(() -> parties.wave(block, wave, options));
+        if (!proven.intact()) {
+            unfinished.set(UnfinishedCodes.NONE);
+        }
         // The proofs were checked against a state root that the parties supplied. That root must match the root that
         // the wallet already knows for this block.
         if (!proven.asOf().block().equals(block)) {
@@ -103,6 +110,7 @@ final class Waves {
         }
         cache.add(filled.wave(), proven, filled.spotChecked());
         cache.failWithAccounts(filled.awaitingRoot(), proven);
+        unfinished.updateAndGet(now -> now.merge(filled.wave().unfinished().orElseThrow(), proven.unfinished()));
     }
 
     /**

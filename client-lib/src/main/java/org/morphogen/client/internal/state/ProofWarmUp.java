@@ -1,6 +1,7 @@
 package org.morphogen.client.internal.state;
 
 import java.math.BigInteger;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class ProofWarmUp {
     private static final int ACCOUNTS = 200;
     private static final int PROOFS = 1000;
     private static final int GROUP_LIMIT = 256;
+    private static final int PAGES = 64;
 
     private ProofWarmUp() {}
 
@@ -55,10 +57,16 @@ final class ProofWarmUp {
         }
     }
 
+    private static void joinPages() {
+        List<byte[]> page = List.of(new byte[StateReaderSettings.PAGE_BYTES]);
+        CodeTable.join(Bytes32.ZERO, Collections.nCopies(PAGES, page));
+    }
+
     /** Its initialisation is run once a process. */
     private static final class Done {
         static {
             prove();
+            joinPages();
         }
 
         static void once() {}

@@ -104,16 +104,18 @@ public final class StateReader {
         Optional<byte[]> cached =
                 hash.flatMap(one -> one.equals(AccountLeaf.NO_CODE) ? Optional.of(new byte[0]) : knownCode.find(one));
         Optional<Bytes32> wanted = hash.filter(one -> cached.isEmpty());
-        CodePages pages = new CodePages(at, wanted.stream().toList(), 1, pageCount);
+        CodePages pages = new CodePages(at, new PagePool(wanted.stream().toList(), 1, pageCount, Optional.empty()));
         boolean intact = pages.ask();
-        Optional<byte[]> code = intact ? cached.or(() -> wanted.flatMap(pages::code)) : Optional.empty();
+        PagePool.Joined joined = pages.join();
+        Optional<byte[]> code =
+                intact ? cached.or(() -> joined.codes().values().stream().findFirst()) : Optional.empty();
         code.ifPresent(bytes -> wanted.ifPresent(one -> knownCode.add(one, bytes)));
         MorphogenException invalid = ProofVerifier.invalid();
         MorphogenException tooLong = tooLong(pageCount);
         return afterPause(
                 pause,
                 account.flatMap(found -> code.map(bytes -> new ProvenCode(found, bytes))),
-                intact && wanted.filter(pages::isCutOff).isPresent() ? tooLong : invalid,
+                intact && !joined.tooLong().isEmpty() ? tooLong : invalid,
                 pages.answeredAt());
     }
 

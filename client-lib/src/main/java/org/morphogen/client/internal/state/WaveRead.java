@@ -14,6 +14,7 @@ import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.UnfinishedCodes;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.client.proof.WaveOptions;
 import org.morphogen.client.proof.WaveShape;
@@ -40,12 +41,15 @@ final class WaveRead {
     /** Made in any case, since that takes time. */
     private final MorphogenException invalid = ProofVerifier.invalid();
 
+    private Optional<UnfinishedCodes> unfinished;
+
     WaveRead(PinnedLookups lookups, Wave wave, HeaderCheck headers, StateReaderSettings settings) {
         this.lookups = lookups;
         this.asOf = lookups.asOf();
         this.wave = wave;
         this.headers = headers;
         this.settings = settings;
+        this.unfinished = wave.unfinished();
         if (wave.known().values().stream().anyMatch(one -> !one.asOf().block().equals(asOf.block()))) {
             throw FailureReason.REQUEST_INVALID.because("known: has an account that was proven at another block.");
         }
@@ -74,18 +78,16 @@ final class WaveRead {
             return after(afterGroups, rounds.answeredAt(), found.areIntact());
         }
         int pageCount = settings.codePages(lookups.maxCodeBytes());
-        List<Bytes32> lacking = lackingCodes();
-        CodePages pages = new CodePages(lookups, lacking, shape.codes(), pageCount);
+        CodePages pages = new CodePages(lookups, new PagePool(lackingCodes(), shape.codes(), pageCount, unfinished));
         afterGroups.await(rounds.answeredAt());
         boolean arePagesIntact = pages.ask();
-        MorphogenException tooLong = StateReader.tooLong(pageCount);
-        lacking.forEach(hash -> join(hash, pages, tooLong));
+        take(pages.join(), StateReader.tooLong(pageCount));
         return after(base.forLeaves(shape.codes()), pages.answeredAt(), found.areIntact() && arePagesIntact);
     }
 
     private ProvenWave after(RoundTripPause pause, long answeredAt, boolean intact) throws InterruptedException {
         ProvenWave result = intact
-                ? new ProvenWave(asOf, true, accounts, codes, failures)
+                ? new ProvenWave(asOf, true, accounts, codes, failures, unfinished.orElse(UnfinishedCodes.NONE))
                 : new ProvenWave(asOf, false, Map.of(), Map.of(), Map.of());
         pause.await(answeredAt);
         return result;
@@ -155,13 +157,16 @@ final class WaveRead {
                 .toList();
     }
 
-    private void join(Bytes32 hash, CodePages pages, MorphogenException tooLong) {
-        Optional<byte[]> code = pages.code(hash);
-        code.ifPresent(bytes -> codes.put(hash, bytes));
-        if (code.isEmpty() && !pages.hasMisfit(hash)) {
-            wave.codes().stream()
-                    .filter(address -> codeHash(address).equals(Optional.of(hash)))
-                    .forEach(address -> failures.putIfAbsent(address, pages.isCutOff(hash) ? tooLong : invalid));
-        }
+    private void take(PagePool.Joined joined, MorphogenException tooLong) {
+        codes.putAll(joined.codes());
+        unfinished = unfinished.map(earlier -> joined.unfinished());
+        joined.invalid().forEach(hash -> fail(hash, invalid));
+        joined.tooLong().forEach(hash -> fail(hash, tooLong));
+    }
+
+    private void fail(Bytes32 hash, MorphogenException why) {
+        wave.codes().stream()
+                .filter(address -> codeHash(address).equals(Optional.of(hash)))
+                .forEach(address -> failures.putIfAbsent(address, why));
     }
 }
