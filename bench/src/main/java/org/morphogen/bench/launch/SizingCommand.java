@@ -17,6 +17,7 @@ import org.morphogen.bench.sizing.HalfHour;
 import org.morphogen.bench.sizing.SimulatedCrowd;
 import org.morphogen.bench.sizing.SimulatedServer;
 import org.morphogen.bench.sizing.SimulatedState;
+import org.morphogen.bench.sizing.SimulatedState.Levels;
 import org.morphogen.bench.wallet.Mainnet;
 import org.morphogen.bench.wallet.Table;
 import org.morphogen.client.proof.WaveShape;
@@ -82,6 +83,15 @@ final class SizingCommand implements Callable<Integer> {
             description = "Additional callers that each keep eight queries open.")
     private int greedy;
 
+    @Option(
+            names = "--levels",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "8",
+            description =
+                    "The levels of both tries, or those of accounts and of slots, as in a snapshot's manifest (${DEFAULT-VALUE}).")
+    private List<Integer> levels = List.of();
+
     @Option(names = "--no-folds", description = "Wallets use no folds, as with a GPU.")
     private boolean withoutFolds;
 
@@ -91,7 +101,7 @@ final class SizingCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         check();
-        SimulatedState state = new SimulatedState(tables, server(), !withoutFolds);
+        SimulatedState state = state(levels());
         double lone = new SimulatedCrowd(state, server(), HalfHour.CURRENT)
                 .run(1, LONE_WAVES)
                 .medianSeconds();
@@ -132,15 +142,38 @@ final class SizingCommand implements Callable<Integer> {
         rows.add(keyBytes("a new unlisted call", state, now.unlistedCall(), before.unlistedCall(), goal));
         rows.add(keyBytes("a real estimate", state, now.estimate(), before.estimate(), Optional.empty()));
         rows.add(keyBytes("the half hour", state, now.waves(), before.waves(), Optional.empty()));
+        if (!levels().equals(Levels.USUAL)) {
+            rows.add(overUsualLevels(state, now.estimate()));
+        }
         return rows;
+    }
+
+    private Result overUsualLevels(SimulatedState state, List<WaveShape> estimate) {
+        boolean hasGoal = Math.max(levels().accounts(), levels().slots()) <= 10;
+        return arithmetic(
+                "a real estimate: arithmetic over that with 8 levels, computed",
+                state.keyBytes(estimate),
+                state(Levels.USUAL).keyBytes(estimate),
+                Optional.of(Goal.atMost(1.04)).filter(_ -> hasGoal));
+    }
+
+    private Levels levels() {
+        return new Levels(levels.getFirst(), levels.getLast());
+    }
+
+    private SimulatedState state(Levels ofTries) {
+        return new SimulatedState(tables, server(), !withoutFolds, ofTries);
     }
 
     private static Result keyBytes(
             String name, SimulatedState state, List<WaveShape> now, List<WaveShape> before, Optional<Goal> goal) {
-        double work = state.keyBytes(now);
-        double oldWork = state.keyBytes(before);
+        return arithmetic(
+                name + ": arithmetic over 0.6.0's, computed", state.keyBytes(now), state.keyBytes(before), goal);
+    }
+
+    private static Result arithmetic(String name, double work, double oldWork, Optional<Goal> goal) {
         return Result.ratio(
-                name + ": arithmetic over 0.6.0's, computed",
+                name,
                 one(work / oldWork),
                 goal,
                 String.format(Locale.ROOT, "%.0f and %.0f GB times keys", work / 1e9, oldWork / 1e9));
@@ -171,6 +204,11 @@ final class SizingCommand implements Callable<Integer> {
             throw FailureReason.SETTINGS_INVALID.because(
                     "--tables needs five sizes in GB, separated by commas: account branches, account groups, slot branches, slot groups and code.");
         }
+        if (levels.isEmpty() || levels.size() > 2) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--levels needs one number, or two such as 8,9: accounts and slots.");
+        }
+        levels.forEach(count -> requireWithin("--levels", count, 8, 64));
         tables.forEach(size -> requireWithin("--tables", size, 0.001, 1000));
         crowds.forEach(wallets -> requireWithin("--wallets", wallets, 1, Capacity.MAX_WALLETS));
         requireWithin("--bandwidth", bandwidth, 1, 10_000);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.wallet.Fork;
 import org.morphogen.bench.wallet.GatewayBuild;
 import org.morphogen.bench.wallet.RecordedTransaction;
@@ -27,49 +28,60 @@ final class WalletReplay {
             names = "--transactions",
             paramLabel = "FILE",
             description = "Instead of the journeys, have a new wallet estimate each real transaction of this file,"
-                    + " in a small state on a home connection. docs/performance.md has the format.")
-    private Optional<Path> file = Optional.empty();
+                    + " in a small state on a home connection. Repeat it to report several files."
+                    + " docs/input-files.md has the format.")
+    private List<Path> files = new ArrayList<>();
 
     @Option(
             names = "--sample",
             paramLabel = "N",
             description =
                     "Replay only N transactions other than transfers and approvals, and a quarter as many of those,"
-                            + " evenly spaced in the file.")
+                            + " evenly spaced in each file.")
     private Optional<Integer> sample = Optional.empty();
 
     @Option(names = "--plot", paramLabel = "FILE", description = "Draw the replayed transactions' waves, as SVG.")
     private Optional<Path> plot = Optional.empty();
 
     boolean isWanted() {
-        return file.isPresent() || sample.isPresent() || plot.isPresent();
+        return !files.isEmpty() || sample.isPresent() || plot.isPresent();
     }
 
     /** Returns the exit code. */
     int run(Optional<Path> against, Fork fork, Duration timeout, ReportOptions report)
             throws IOException, InterruptedException, ExecutionException {
-        require(file.isPresent(), "--sample and --plot need --transactions FILE.");
+        require(!files.isEmpty(), "--sample and --plot need --transactions FILE.");
         require(sample.orElse(1) >= 1, "--sample must be at least 1.");
         require(
                 plot.stream()
                         .allMatch(one -> Files.isDirectory(one.toAbsolutePath().resolveSibling("."))),
                 "--plot must be in a folder that exists.");
-        List<RecordedTransaction> all = TransactionFile.read(file.orElseThrow());
+        List<List<RecordedTransaction>> recorded =
+                files.stream().map(TransactionFile::read).toList();
         GatewayBuild own = GatewayBuild.of(ClusterPlan.ownLauncher());
         Optional<GatewayBuild> other = against.isEmpty()
                 ? Optional.empty()
                 : Optional.of(GatewayBuild.of(against.get().toAbsolutePath()));
         List<Replayed> replayed = new ArrayList<>();
-        try (WorkFolder folder = WorkFolder.in(Path.of(System.getProperty("java.io.tmpdir")), "morphogen-bench-");
-                ReplayBench bench = new ReplayBench(folder.path(), all, fork, timeout)) {
-            report.progress("the parties are ready");
-            for (RecordedTransaction one : RecordedTransaction.sample(all, sample.orElse(Integer.MAX_VALUE))) {
-                replayed.add(bench.replay(one, own, other));
-                report.progress(WalletReplayResults.brief(replayed.getLast()));
+        List<Result> rows = new ArrayList<>();
+        for (int i = 0; i < files.size(); i++) {
+            // Each file gets its own parties, since an account's code may differ between them.
+            try (WorkFolder folder = WorkFolder.in(Path.of(System.getProperty("java.io.tmpdir")), "morphogen-bench-");
+                    ReplayBench bench = new ReplayBench(folder.path(), recorded.get(i), fork, timeout)) {
+                report.progress("the parties are ready");
+                List<Replayed> ofFile = new ArrayList<>();
+                for (RecordedTransaction one :
+                        RecordedTransaction.sample(recorded.get(i), sample.orElse(Integer.MAX_VALUE))) {
+                    ofFile.add(bench.replay(one, own, other));
+                    report.progress(WalletReplayResults.brief(ofFile.getLast()));
+                }
+                rows.addAll(new WalletReplayResults(ofFile)
+                        .of(String.valueOf(files.get(i).getFileName())));
+                replayed.addAll(ofFile);
             }
         }
         WalletReplayResults results = new WalletReplayResults(replayed);
-        report.show("all transactions of a group; the fork is " + fork.name().toLowerCase(Locale.ROOT), results.all());
+        report.show("all transactions of a group; the fork is " + fork.name().toLowerCase(Locale.ROOT), rows);
         if (plot.isPresent()) {
             Files.writeString(plot.get(), new WavePlot(results.complete(false)).svg());
         }

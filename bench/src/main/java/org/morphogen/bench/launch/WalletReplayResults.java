@@ -20,11 +20,12 @@ import org.morphogen.bench.wallet.Replayed;
 import org.morphogen.bench.wallet.Replayed.Estimate;
 import org.morphogen.bench.wallet.Traffic;
 
-/** Turns replayed transactions into results. If one has a problem, no mean has a goal. */
+/** Turns replayed transactions into results. If one has a problem, no ratio has a goal. */
 record WalletReplayResults(List<Replayed> replayed) {
     private static final int VIEM_TIMEOUT_SECONDS = 10;
+    /** The most that a mean may be of release 0.7.0's, under Amsterdam. */
     private static final Map<Figure, Double> GOALS =
-            Map.of(Figure.WAVES, 10.0, Figure.MAINNET_SCANS, 6.5, Figure.OSAKA_BYTES, 8.3, Figure.OSAKA_TIME, 6.1);
+            Map.of(Figure.WAVES, 1.0, Figure.MAINNET_BYTES, 0.72, Figure.MAINNET_TIME, 0.92);
 
     List<String> problems() {
         return replayed.stream().flatMap(one -> one.problem().stream()).toList();
@@ -36,17 +37,48 @@ record WalletReplayResults(List<Replayed> replayed) {
                 .toList();
     }
 
-    List<Result> all() {
-        List<Result> rows = new ArrayList<>(group(
-                "other than transfers and approvals",
-                complete(false),
-                problems().isEmpty() ? GOALS : Map.of()));
-        rows.addAll(group("transfers and approvals", complete(true), Map.of()));
+    List<Result> of(String file) {
+        List<Result> rows = new ArrayList<>(List.of(count("transactions of " + file, replayed.size(), "")));
+        rows.addAll(group("other than transfers and approvals", complete(false)));
+        rows.addAll(ratios());
+        rows.addAll(group(
+                "those with another amount, after a restart",
+                complete(false).stream()
+                        .flatMap(one -> one.afterRestart().stream())
+                        .toList()));
+        rows.addAll(group("transfers and approvals", complete(true)));
         rows.add(named("left out, since they fail", one -> !one.own().hasSucceeded()));
         rows.add(named("left out, since the file lacks a slot", Replayed::lacksState));
         rows.add(count(
                 "with a gateway's error, or results that differ", problems().size(), String.join("; ", problems())));
         return rows;
+    }
+
+    private List<Result> ratios() {
+        List<Replayed> compared =
+                complete(false).stream().filter(one -> one.other().isPresent()).toList();
+        return compared.isEmpty()
+                ? List.of()
+                : GOALS.keySet().stream()
+                        .sorted()
+                        .map(figure -> ratio(figure, compared))
+                        .toList();
+    }
+
+    private Result ratio(Figure figure, List<Replayed> compared) {
+        double own = compared.stream()
+                .mapToDouble(one -> figure.of(one.own().traffic()))
+                .sum();
+        double other = compared.stream()
+                .mapToDouble(one -> figure.of(one.other().orElseThrow().traffic()))
+                .sum();
+        return Result.ratio(
+                "  over the other build's: " + figure.text(),
+                Spread.of(List.of(own / other)),
+                Optional.ofNullable(GOALS.get(figure))
+                        .filter(_ -> problems().isEmpty())
+                        .map(Goal::atMost),
+                "the goal is for 0.7.0 under Amsterdam");
     }
 
     private Result named(String name, Predicate<Replayed> which) {
@@ -61,33 +93,25 @@ record WalletReplayResults(List<Replayed> replayed) {
         return new Result(name, Spread.of(List.of(count)), Unit.COUNT, Optional.empty(), detail);
     }
 
-    private static List<Result> group(String name, List<Replayed> group, Map<Figure, Double> goals) {
+    private static List<Result> group(String name, List<Replayed> group) {
         List<Result> rows = new ArrayList<>(List.of(count(name, group.size(), "")));
         if (group.isEmpty()) {
             return rows;
         }
         // The scans of so small a state would be mostly code.
         for (Figure figure : EnumSet.complementOf(EnumSet.of(Figure.SCANS))) {
-            rows.add(mean(
-                    "  mean " + figure.text(),
-                    group,
-                    one -> figure.of(one.traffic()),
-                    figure.unit(),
-                    Optional.ofNullable(goals.get(figure)).map(Goal::atMost)));
+            rows.add(mean("  mean " + figure.text(), group, one -> figure.of(one.traffic()), figure.unit()));
         }
-        rows.add(mean(
-                "  mean bytes in this state", group, one -> one.nodeBytes() / 1e6, Unit.MEGABYTES, Optional.empty()));
+        rows.add(mean("  mean bytes in this state", group, one -> one.nodeBytes() / 1e6, Unit.MEGABYTES));
         rows.add(mean(
                 "  share beyond viem's " + VIEM_TIMEOUT_SECONDS + " s, computed",
                 group,
                 one -> Mainnet.seconds(one.traffic()) > VIEM_TIMEOUT_SECONDS ? 1 : 0,
-                Unit.RATIO,
-                Optional.empty()));
+                Unit.RATIO));
         return rows;
     }
 
-    private static Result mean(
-            String name, List<Replayed> group, ToDoubleFunction<Estimate> figure, Unit unit, Optional<Goal> goal) {
+    private static Result mean(String name, List<Replayed> group, ToDoubleFunction<Estimate> figure, Unit unit) {
         DoubleSummaryStatistics own =
                 group.stream().map(Replayed::own).mapToDouble(figure).summaryStatistics();
         OptionalDouble other = group.stream()
@@ -98,7 +122,7 @@ record WalletReplayResults(List<Replayed> replayed) {
                 name,
                 new Spread(own.getMin(), own.getAverage(), own.getMax()),
                 unit,
-                goal,
+                Optional.empty(),
                 other.isEmpty() ? "" : String.format(Locale.ROOT, "the other build: %.2f", other.getAsDouble()));
     }
 
@@ -109,6 +133,9 @@ record WalletReplayResults(List<Replayed> replayed) {
                 + briefOf(one.own())
                 + one.other()
                         .map(theirs -> "; the other build: " + briefOf(theirs))
+                        .orElse("")
+                + one.again()
+                        .map(again -> "; after a restart: " + briefOf(again))
                         .orElse("");
     }
 

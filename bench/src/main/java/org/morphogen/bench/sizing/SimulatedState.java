@@ -2,15 +2,16 @@ package org.morphogen.bench.sizing;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.node.carousel.ScanRequest;
+import org.morphogen.transport.Limits;
 
 /** The five tables that wallets read, and the queries of their waves. */
 public final class SimulatedState {
     private static final int BRANCH_BYTES = 560;
     private static final int GROUP_BYTES = 4096;
     private static final int PAGE_BYTES = 2048;
-    private static final int LEVELS = 8;
     private static final int CODE_PAGES = 13;
 
     private final SimulatedTable accountBranches;
@@ -20,11 +21,17 @@ public final class SimulatedState {
     private final SimulatedTable code;
     private final long bytes;
     private final boolean withFolds;
+    private final Levels levels;
+
+    /** How many branches a client looks up for an account, and for a slot. */
+    public record Levels(int accounts, int slots) {
+        public static final Levels USUAL = new Levels(8, 8);
+    }
 
     private record Lookups(SimulatedTable table, int count) {}
 
     /** Takes the sizes of account branches, account groups, slot branches, slot groups and code. */
-    public SimulatedState(List<Double> gigabytes, SimulatedServer server, boolean withFolds) {
+    public SimulatedState(List<Double> gigabytes, SimulatedServer server, boolean withFolds, Levels levels) {
         this.accountBranches = new SimulatedTable(gigabytes.get(0), BRANCH_BYTES, server);
         this.accountGroups = new SimulatedTable(gigabytes.get(1), GROUP_BYTES, server);
         this.slotBranches = new SimulatedTable(gigabytes.get(2), BRANCH_BYTES, server);
@@ -33,6 +40,7 @@ public final class SimulatedState {
         this.bytes = (long)
                 (1e9 * gigabytes.stream().mapToDouble(Double::doubleValue).sum());
         this.withFolds = withFolds;
+        this.levels = levels;
     }
 
     long bytes() {
@@ -60,13 +68,20 @@ public final class SimulatedState {
     /** A wave sends nothing to a table for which it has no places. */
     private Stream<List<Lookups>> lookups(WaveShape shape) {
         List<Lookups> branches = List.of(
-                new Lookups(accountBranches, LEVELS * shape.accounts()),
-                new Lookups(slotBranches, LEVELS * shape.slots()));
+                new Lookups(accountBranches, levels.accounts() * shape.accounts()),
+                new Lookups(slotBranches, levels.slots() * shape.slots()));
         List<Lookups> groups =
                 List.of(new Lookups(accountGroups, shape.accounts()), new Lookups(slotGroups, shape.slots()));
         return Stream.of(branches, groups, List.of(new Lookups(code, CODE_PAGES * shape.codes())))
-                .map(trip -> trip.stream().filter(one -> one.count() > 0).toList())
+                .map(trip -> trip.stream().flatMap(SimulatedState::messages).toList())
                 .filter(trip -> !trip.isEmpty());
+    }
+
+    /** Divides lookups into messages, as a client does. */
+    private static Stream<Lookups> messages(Lookups all) {
+        int max = all.count() > LaneChoice.MAX_LOOKUPS ? Limits.MAX_KEYS_PER_WAY : all.count();
+        return Stream.iterate(all.count(), left -> left > 0, left -> left - max)
+                .map(left -> new Lookups(all.table(), Math.min(left, max)));
     }
 
     /** Returns a query with plain keys for each table of accounts and slots. */

@@ -8,10 +8,9 @@ public enum Figure {
     ROUND_TRIPS("round trips", Unit.COUNT),
     SCANS("scans", Unit.COUNT),
     MAINNET_SCANS("scans on mainnet, computed", Unit.COUNT),
-    OSAKA_BYTES("bytes on mainnet, computed for Osaka", Unit.MEGABYTES),
-    OSAKA_TIME("time there on the home line, computed for Osaka", Unit.SECONDS),
-    AMSTERDAM_BYTES("bytes on mainnet, computed for Amsterdam", Unit.MEGABYTES),
-    AMSTERDAM_TIME("time there on the home line, computed for Amsterdam", Unit.SECONDS);
+    MAINNET_BYTES("bytes on mainnet, computed", Unit.MEGABYTES),
+    MAINNET_TIME("time there on the home line, computed", Unit.SECONDS),
+    PROVIDER_TIME("time with the provider's roundPause, computed", Unit.SECONDS);
 
     private final String text;
     private final Unit unit;
@@ -27,10 +26,9 @@ public enum Figure {
             case ROUND_TRIPS -> traffic.roundTrips();
             case SCANS -> traffic.scans();
             case MAINNET_SCANS -> Mainnet.scans(traffic);
-            case OSAKA_BYTES -> Mainnet.megabytes(traffic.under(Fork.OSAKA));
-            case OSAKA_TIME -> Mainnet.seconds(traffic.under(Fork.OSAKA));
-            case AMSTERDAM_BYTES -> Mainnet.megabytes(traffic.under(Fork.AMSTERDAM));
-            case AMSTERDAM_TIME -> Mainnet.seconds(traffic.under(Fork.AMSTERDAM));
+            case MAINNET_BYTES -> Mainnet.megabytes(traffic);
+            case MAINNET_TIME -> Mainnet.seconds(traffic);
+            case PROVIDER_TIME -> Mainnet.providerSeconds(traffic);
         };
     }
 

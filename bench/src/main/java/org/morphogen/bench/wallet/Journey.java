@@ -113,10 +113,8 @@ public enum Journey {
 
         static Goals onMainnet(double waves, double megabytes, double seconds) {
             return NONE.with(Figure.WAVES, waves)
-                    .with(Figure.OSAKA_BYTES, megabytes)
-                    .with(Figure.OSAKA_TIME, seconds)
-                    .with(Figure.AMSTERDAM_BYTES, 0)
-                    .with(Figure.AMSTERDAM_TIME, 0);
+                    .with(Figure.MAINNET_BYTES, megabytes)
+                    .with(Figure.MAINNET_TIME, seconds);
         }
 
         Goals depth(double roundTrips, double scans) {

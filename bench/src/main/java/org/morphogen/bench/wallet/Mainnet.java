@@ -20,7 +20,9 @@ public final class Mainnet {
     /** The server's arithmetic, in GB times keys a second. */
     public static final int ARITHMETIC = 34_000;
 
-    private static final double PAUSE_SECONDS = 0.02;
+    private static final double GATEWAY_PAUSE_SECONDS = 0.02;
+    private static final double PROVIDER_PAUSE_SECONDS = 0.05;
+    private static final int LARGE_CODES = 8;
     private static final int LEAVES_PER_PAUSE = 16;
     private static final int SLOTS_PER_FIRST_PAUSE = 32;
     private static final int LARGE_ACCOUNTS = 16;
@@ -52,25 +54,44 @@ public final class Mainnet {
                 .sum();
     }
 
-    /** Returns the time until the answer. */
+    /** Returns the time until the gateway's answer. */
     public static double seconds(Traffic traffic) {
-        int gaps = traffic.awaited().reversed().stream()
-                .skip(1)
-                .mapToInt(Mainnet::gap)
-                .sum();
-        return traffic.awaited().stream().mapToDouble(Mainnet::secondsOf).sum() + gaps * PAUSE_SECONDS;
+        return secondsOfRoundTrips(traffic) + pauses(traffic) * GATEWAY_PAUSE_SECONDS;
+    }
+
+    /** Returns the same with the provider's longer pauses. After code, it pauses once for every two places. */
+    static double providerSeconds(Traffic traffic) {
+        long largeWithCode = traffic.awaited().stream()
+                .filter(wave -> wave.accounts() >= LARGE_ACCOUNTS && wave.codePages() > 0)
+                .count();
+        long pauses = pauses(traffic) + largeWithCode * (LARGE_CODES / 2 - 1);
+        return secondsOfRoundTrips(traffic) + pauses * PROVIDER_PAUSE_SECONDS;
+    }
+
+    private static int pauses(Traffic traffic) {
+        return traffic.awaited().stream().mapToInt(Mainnet::pausesOf).sum()
+                + traffic.awaited().reversed().stream()
+                        .skip(1)
+                        .mapToInt(Mainnet::gap)
+                        .sum();
+    }
+
+    /** A client pauses before a wave, and after its branches, its groups and its code. */
+    private static int pausesOf(SeenWave wave) {
+        return Math.max(1, wave.slots() / SLOTS_PER_FIRST_PAUSE)
+                + 2 * Math.ceilDiv(wave.accounts() + wave.slots(), LEAVES_PER_PAUSE)
+                + (wave.codePages() > 0 ? 1 : 0);
+    }
+
+    private static double secondsOfRoundTrips(Traffic traffic) {
+        return traffic.awaited().stream().mapToDouble(Mainnet::secondsOf).sum();
     }
 
     private static double secondsOf(SeenWave wave) {
-        // A client pauses before a wave, and after its branches, its groups and its code.
-        int pauses = Math.max(1, wave.slots() / SLOTS_PER_FIRST_PAUSE)
-                + 2 * Math.ceilDiv(wave.accounts() + wave.slots(), LEAVES_PER_PAUSE)
-                + (wave.codePages() > 0 ? 1 : 0);
         return tables(wave)
                         .mapToDouble(table -> secondsOf(table, load(table, wave.lookups(table))))
                         .sum()
-                + wave.roundTrips() * (Line.HOME.roundTrip().toMillis() / 1e3)
-                + pauses * PAUSE_SECONDS;
+                + wave.roundTrips() * (Line.HOME.roundTrip().toMillis() / 1e3);
     }
 
     private static double secondsOf(Table table, Load load) {

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.morphogen.bench.follow.RealAccount;
@@ -29,6 +30,13 @@ public record RecordedTransaction(
             Abi.selector("transferFrom(address,address,uint256)"),
             Abi.selector("approve(address,uint256)"));
     private static final int OTHERS_PER_SIMPLE = 4;
+    private static final int SELECTOR_END = 10;
+    private static final int WORD_DIGITS = 64;
+    // Shorter numbers are mostly offsets, lengths and fee tiers, and longer ones addresses and hashes.
+    private static final int MIN_AMOUNT_BITS = 20;
+    private static final int MAX_AMOUNT_BITS = 112;
+    /** A number within about a year of the block's time is taken for a deadline. */
+    private static final int DEADLINE_BITS = 25;
     /** Keeps a contract's storage from being empty, which would spare the wallet the lookups of its slots. */
     private static final Bytes32 FILLER = Bytes32.parse("5a".repeat(Bytes32.LENGTH));
 
@@ -71,6 +79,37 @@ public record RecordedTransaction(
                 .toArray();
         int count = Math.min(max, places.length);
         return IntStream.range(0, count).map(i -> places[(int) ((i + 0.5) * places.length / count)]);
+    }
+
+    /**
+     * Returns it with an amount that is less by one, wherever that occurs. The amount is its value, or else the first
+     * argument that looks like one; empty if there is neither.
+     */
+    Optional<RecordedTransaction> withOtherAmount() {
+        String data = call.getOrDefault("data", "0x");
+        BigInteger value = number(call, "value");
+        return Optional.of(value)
+                .filter(one -> one.signum() > 0)
+                .or(() -> amountIn(data))
+                .map(amount -> {
+                    BigInteger less = amount.subtract(BigInteger.ONE);
+                    Map<String, String> changed = new HashMap<>(call);
+                    changed.put("value", Hex.of(value.min(less)));
+                    changed.put("data", data.replace("%064x".formatted(amount), "%064x".formatted(less)));
+                    return new RecordedTransaction(name, changed, overrides, state);
+                });
+    }
+
+    private Optional<BigInteger> amountIn(String data) {
+        return IntStream.iterate(SELECTOR_END, at -> at + WORD_DIGITS <= data.length(), at -> at + WORD_DIGITS)
+                .mapToObj(at -> new BigInteger(data.substring(at, at + WORD_DIGITS), 16))
+                .filter(word -> word.bitLength() >= MIN_AMOUNT_BITS && word.bitLength() <= MAX_AMOUNT_BITS)
+                .filter(word -> word.subtract(number(overrides, "time")).bitLength() > DEADLINE_BITS)
+                .findFirst();
+    }
+
+    private static BigInteger number(Map<String, String> fields, String name) {
+        return new BigInteger(fields.getOrDefault(name, "0x0").substring(2), 16);
     }
 
     List<Object> parameters() {

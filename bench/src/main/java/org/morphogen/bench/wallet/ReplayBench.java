@@ -85,13 +85,21 @@ public final class ReplayBench implements AutoCloseable {
             GatewayProcess gateway = first.start(own, block);
             Optional<GatewayProcess> theirs = starting.get();
             Replayed.Estimate estimate = estimate(gateway, transaction);
-            return new Replayed(
-                    transaction,
-                    estimate,
-                    theirs.isEmpty() ? Optional.empty() : Optional.of(estimate(theirs.get(), transaction)),
-                    estimate.hasSucceeded()
-                            && transaction.lacksSlotOf(result(gateway, "eth_createAccessList", transaction.parameters())
-                                    .path("accessList")));
+            Optional<Replayed.Estimate> baseline =
+                    theirs.isEmpty() ? Optional.empty() : Optional.of(estimate(theirs.get(), transaction));
+            second.stop();
+            Optional<RecordedTransaction> changed = transaction.withOtherAmount();
+            Optional<Replayed.Estimate> again = Optional.empty();
+            if (estimate.hasSucceeded() && !transaction.isSimple() && changed.isPresent()) {
+                first.stop();
+                gateway = first.start(own, parties.addBlock(List.of(), fork == Fork.AMSTERDAM));
+                again = Optional.of(estimate(gateway, changed.get()));
+            }
+            // This comes last, so that the restarted wallet remembers the estimate alone.
+            boolean lacksState = estimate.hasSucceeded()
+                    && transaction.lacksSlotOf(result(gateway, "eth_createAccessList", transaction.parameters())
+                            .path("accessList"));
+            return new Replayed(transaction, estimate, baseline, again, lacksState);
         }
     }
 
@@ -149,9 +157,14 @@ public final class ReplayBench implements AutoCloseable {
             return gateway;
         }
 
+        void stop() {
+            started.ifPresent(GatewayProcess::close);
+            started = Optional.empty();
+        }
+
         @Override
         public void close() throws IOException {
-            started.ifPresent(GatewayProcess::close);
+            stop();
             folders.keepEvm(folder);
             WorkFolder.remove(folder);
         }

@@ -3,15 +3,22 @@ package org.morphogen.bench.wallet;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
  * What the estimate of a real transaction gave and took.
  *
  * @param other with another build of the gateway
+ * @param again with another amount, after a restart of this build's gateway
  * @param lacksState whether it read a slot that was not recorded
  */
-public record Replayed(RecordedTransaction transaction, Estimate own, Optional<Estimate> other, boolean lacksState) {
+public record Replayed(
+        RecordedTransaction transaction,
+        Estimate own,
+        Optional<Estimate> other,
+        Optional<Estimate> again,
+        boolean lacksState) {
     /** The errors that are the transaction's own, and not the gateway's. */
     private static final Pattern OF_EXECUTION = Pattern.compile(
             "execution reverted|insufficient funds|gas required exceeds|out of gas|invalid opcode|invalid jump|stack underflow");
@@ -32,12 +39,22 @@ public record Replayed(RecordedTransaction transaction, Estimate own, Optional<E
 
     /** Returns why the run fails, if so. */
     public Optional<String> problem() {
-        if (!own.hasSucceeded() && !OF_EXECUTION.matcher(own.outcome()).find()) {
-            return Optional.of(transaction.name() + " FAILED: " + own.outcome());
+        Optional<Estimate> failed = Stream.concat(Stream.of(own), again.stream())
+                .filter(one -> !one.hasSucceeded()
+                        && !OF_EXECUTION.matcher(one.outcome()).find())
+                .findFirst();
+        if (failed.isPresent()) {
+            return Optional.of(transaction.name() + " FAILED: " + failed.get().outcome());
         }
         return other.filter(theirs -> !theirs.reply().equals(own.reply()))
                 .map(theirs ->
                         transaction.name() + " DIFFERS: " + own.reply() + ", the other build: " + theirs.reply());
+    }
+
+    /** Returns the estimate after the restart as a replay of its own, unless the other amount made it fail. */
+    public Optional<Replayed> afterRestart() {
+        return again.filter(Estimate::hasSucceeded)
+                .map(one -> new Replayed(transaction, one, Optional.empty(), Optional.empty(), lacksState));
     }
 
     /** Returns whether it ran to its end on recorded state. One that reverts early would flatter the means. */

@@ -17,12 +17,6 @@ public record SeenWave(int accounts, int slots, int codePages) {
         };
     }
 
-    /** Returns the wave with as many codes under a fork. With at most 8 codes, its pages tell its own fork. */
-    SeenWave under(Fork fork) {
-        Fork seen = codePages % Fork.AMSTERDAM.codePages == 0 ? Fork.AMSTERDAM : Fork.OSAKA;
-        return new SeenWave(accounts, slots, codePages / seen.codePages * fork.codePages);
-    }
-
     int roundTrips() {
         return codePages > 0 ? 3 : 2;
     }

@@ -21,13 +21,6 @@ public record Traffic(List<SeenWave> all, List<SeenWave> awaited, double scans) 
         return awaited.stream().mapToInt(SeenWave::roundTrips).sum();
     }
 
-    Traffic under(Fork fork) {
-        return new Traffic(
-                all.stream().map(wave -> wave.under(fork)).toList(),
-                awaited.stream().map(wave -> wave.under(fork)).toList(),
-                scans);
-    }
-
     Traffic plus(Traffic more) {
         return new Traffic(
                 Stream.concat(all.stream(), more.all.stream()).toList(),

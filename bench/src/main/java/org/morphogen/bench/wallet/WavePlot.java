@@ -28,7 +28,7 @@ public record WavePlot(List<Replayed> replayed) {
                         "Share answered of " + replayed.size() + " real transactions other than transfers and approvals"
                                 + legend)
                 + panel(50, Figure.WAVES, "waves")
-                + panel(480, Figure.AMSTERDAM_TIME, "seconds on mainnet under Amsterdam, computed")
+                + panel(480, Figure.MAINNET_TIME, "seconds on mainnet, computed")
                 + "</svg>\n";
     }
 

@@ -199,10 +199,18 @@ class BenchCommandTest {
         assumeTrue(Files.exists(file), "needs the test set mainnet-calls");
         Path plot = folder.resolve("waves.svg");
 
-        int code = run("wallet", "--transactions=" + file, "--sample=6", "--fork=osaka", "--plot=" + plot);
+        int code = run(
+                "wallet",
+                "--transactions=" + file,
+                "--transactions=" + file.resolveSibling("calls-2026.json.gz"),
+                "--sample=4",
+                "--plot=" + plot);
 
         assertThat(code).as(out + " " + err).isZero();
-        assertThat(out.toString()).containsPattern("mean waves +[1-9].* goal at most");
+        assertThat(out.toString())
+                .containsPattern("mean waves +[1-9]")
+                .containsPattern("after a restart +[1-9]")
+                .containsSubsequence("of calls.json.gz", "of calls-2026.json.gz", "the provider's roundPause");
         assertThat(plot).content().contains("real transactions");
     }
 
@@ -270,6 +278,8 @@ class BenchCommandTest {
         assertThat(err.toString()).contains("moon", "unlisted-1000");
         assertThat(run("wallet", "--fork=prague")).isEqualTo(2);
         assertThat(err.toString()).contains("prague", "AMSTERDAM");
+        assertThat(run("sizing", "--levels=7")).isEqualTo(2);
+        assertThat(err.toString()).contains("--levels must be 8 to 64");
         assertThat(run("wallet", "--sample=3")).isEqualTo(2);
         assertThat(err.toString()).contains("need --transactions");
     }

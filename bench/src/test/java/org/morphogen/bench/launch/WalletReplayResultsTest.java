@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
@@ -25,20 +26,25 @@ class WalletReplayResultsTest {
     @Test
     void meansLeaveOutWhatRevertsOrLacksState() {
         WalletReplayResults results = new WalletReplayResults(List.of(
-                new Replayed(SWAP, gas("0x1", 2), Optional.of(gas("0x1", 4)), false),
-                new Replayed(SWAP, gas("0x1", 30), Optional.of(gas("0x1", 40)), false),
-                new Replayed(SWAP, gas("0x1", 1), Optional.empty(), true),
-                new Replayed(SWAP, error("execution reverted: late"), Optional.empty(), false)));
+                new Replayed(SWAP, gas("0x1", 2), Optional.of(gas("0x1", 4)), Optional.empty(), false),
+                new Replayed(SWAP, gas("0x1", 30), Optional.of(gas("0x1", 40)), Optional.empty(), false),
+                new Replayed(SWAP, gas("0x1", 1), Optional.empty(), Optional.empty(), true),
+                new Replayed(SWAP, error("execution reverted: late"), Optional.empty(), Optional.empty(), false)));
 
         assertThat(results.problems()).isEmpty();
-        assertThat(results.all())
+        assertThat(results.of("calls.json"))
                 .contains(
                         new Result(
                                 "  mean waves",
                                 new Spread(2, 16, 30),
                                 Unit.COUNT,
-                                Optional.of(Goal.atMost(10)),
+                                Optional.empty(),
                                 "the other build: 22.00"),
+                        Result.ratio(
+                                "  over the other build's: waves",
+                                Spread.of(List.of(16.0 / 22)),
+                                Optional.of(Goal.atMost(1)),
+                                "the goal is for 0.7.0 under Amsterdam"),
                         Result.ratio(
                                 "  share beyond viem's 10 s, computed",
                                 new Spread(0, 0.5, 1),
@@ -50,11 +56,23 @@ class WalletReplayResultsTest {
     @Test
     void anotherResultAndAGatewaysErrorAreProblems() {
         WalletReplayResults results = new WalletReplayResults(List.of(
-                new Replayed(SWAP, gas("0x1", 2), Optional.of(gas("0x2", 2)), false),
-                new Replayed(SWAP, error("no party answers"), Optional.empty(), false)));
+                new Replayed(SWAP, gas("0x1", 2), Optional.of(gas("0x2", 2)), Optional.empty(), false),
+                new Replayed(SWAP, error("no party answers"), Optional.empty(), Optional.empty(), false)));
 
         assertThat(String.join("; ", results.problems())).contains("1/2 DIFFERS", "1/2 FAILED: no party answers");
-        assertThat(results.all()).allMatch(row -> row.goal().isEmpty());
+        assertThat(results.of("calls.json")).allMatch(row -> row.goal().isEmpty());
+    }
+
+    @Test
+    void anAmountThatRevertsAfterTheRestartIsLeftOutButAGatewaysErrorIsAProblem() {
+        WalletReplayResults results =
+                new WalletReplayResults(Stream.of(gas("0x1", 3), error("execution reverted"), error("no party answers"))
+                        .map(again -> new Replayed(SWAP, gas("0x1", 8), Optional.empty(), Optional.of(again), false))
+                        .toList());
+
+        assertThat(results.problems()).containsExactly("1/2 FAILED: no party answers");
+        assertThat(results.of("calls.json"))
+                .contains(new Result("  mean waves", new Spread(3, 3, 3), Unit.COUNT, Optional.empty(), ""));
     }
 
     private static Estimate gas(String gas, int waves) {

@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.bench.sizing.SimulatedCrowd.Outcome;
+import org.morphogen.bench.sizing.SimulatedState.Levels;
+import org.morphogen.bench.wallet.Mainnet;
+import org.morphogen.bench.wallet.Table;
 import org.morphogen.client.proof.WaveShape;
 
 class SizingTest {
     /** These tables are too small for lanes, so each lookup is one key. */
     private final SimulatedState state =
-            new SimulatedState(List.of(0.05, 0.2, 0.1, 0.3, 0.15), new SimulatedServer(10, 200), false);
+            new SimulatedState(List.of(0.05, 0.2, 0.1, 0.3, 0.15), new SimulatedServer(10, 200), false, Levels.USUAL);
 
     /** Each wallet adds a millisecond. */
     private static Optional<Integer> capacity(int saturating, double maxP99Seconds) {
@@ -32,6 +36,22 @@ class SizingTest {
         double keyBytes = state.keyBytes(List.of(new WaveShape(1, 0, 1), new WaveShape(0, 2, 0)));
 
         assertThat(keyBytes / 1e9).isCloseTo(8 * 0.05 + 0.2 + 13 * 0.15 + 16 * 0.1 + 2 * 0.3, withinPercentage(2));
+    }
+
+    @Test
+    void aNinthLevelAddsLittleArithmeticOnMainnet() {
+        SimulatedState deep = mainnet(new Levels(9, 9));
+        List<WaveShape> estimate = HalfHour.CURRENT.estimate();
+
+        assertThat(deep.keyBytes(estimate) / mainnet(Levels.USUAL).keyBytes(estimate))
+                .isStrictlyBetween(1.0, 1.04);
+        assertThat(deep.roundTrips(new WaveShape(0, 32, 0))).map(List::size).containsExactly(2, 1);
+    }
+
+    private static SimulatedState mainnet(Levels levels) {
+        SimulatedServer server = new SimulatedServer(Mainnet.BANDWIDTH, Mainnet.ARITHMETIC);
+        return new SimulatedState(
+                Stream.of(Table.values()).map(Mainnet::gigabytes).toList(), server, true, levels);
     }
 
     @Test

@@ -5,13 +5,29 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.morphogen.client.internal.state.PagePool;
 
 class MainnetTest {
     @Test
-    void aWaveKeepsItsCodesUnderTheOtherFork() {
-        assertThat(new SeenWave(4, 0, 26).under(Fork.AMSTERDAM)).isEqualTo(new SeenWave(4, 0, 66));
-        assertThat(new SeenWave(16, 32, 264).under(Fork.OSAKA)).isEqualTo(new SeenWave(16, 32, 104));
-        assertThat(new SeenWave(0, 8, 0).under(Fork.OSAKA)).isEqualTo(new SeenWave(0, 8, 0));
+    void theProviderPausesLongerAndMoreOftenAfterManyCodes() {
+        Traffic small = of(new SeenWave(4, 0, 26));
+        Traffic large = of(new SeenWave(16, 32, 104));
+
+        assertThat(Mainnet.providerSeconds(small) - Mainnet.seconds(small)).isCloseTo(4 * 0.03, within(1e-9));
+        assertThat(Mainnet.providerSeconds(large) - Mainnet.seconds(large))
+                .isCloseTo(8 * 0.03 + 3 * 0.05, within(1e-9));
+    }
+
+    @Test
+    void thePoolBoundsTheBytesOfALargeWaveAndOfCover() {
+        assertThat(Mainnet.megabytes(of(new SeenWave(16, 32, 8 * PagePool.PAGES_PER_PLACE))))
+                .isLessThan(4.9);
+        assertThat(Mainnet.megabytes(of(new SeenWave(8, 16, 2 * PagePool.PAGES_PER_PLACE))))
+                .isLessThan(2.1);
+    }
+
+    private static Traffic of(SeenWave wave) {
+        return new Traffic(List.of(wave), List.of(wave), 0);
     }
 
     @Test
