@@ -1,6 +1,9 @@
 // Prints the accounts of the test chain's first block, as the `alloc` of a genesis file. Takes run.mjs's --short and --long-list.
+import { extremeAllocation } from './lib/extreme-world.mjs';
 import { portfolioAllocation } from './lib/portfolio-world.mjs';
 import { allocation } from './lib/world.mjs';
 
 const form = { isShort: process.argv.includes('--short'), hasLongList: process.argv.includes('--long-list') };
-console.log(JSON.stringify({ ...allocation(), ...portfolioAllocation(form) }));
+console.log(
+  JSON.stringify({ ...allocation(), ...portfolioAllocation(form), ...(form.hasLongList && extremeAllocation()) }),
+);

@@ -55,6 +55,15 @@ class WalletsIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void theLongestCodeAndNineLevels(@TempDir Path folder) throws Exception {
+        try (WalletCases cases = new WalletCases(folder, "amsterdam", Form.LONG_LIST)) {
+            cases.run("extremes", "long-list-chain");
+        }
+    }
+
     @Tag("long")
     @ParameterizedTest(name = "released wallets: {0}, a released party: {1}")
     @CsvSource({"true,false", "true,true", "false,true"})
