@@ -50,7 +50,7 @@ async function measure({ checkpoint, polls }) {
     return new Response(body, { status: body ? 200 : 404 });
   });
   const notes = { getItem: () => null, setItem: () => {} };
-  const client = new LightClient(api, { config, checkpoint, maxAgeSeconds: 120 }, notes, () => 1000 * poll.time);
+  const client = new LightClient([api], { config, checkpoint, maxAgeSeconds: 120 }, notes, () => 1000 * poll.time);
   const millis = [];
   for (poll of polls) {
     millis.push(await cpuMillis(() => client.poll()));

@@ -58,6 +58,28 @@ test('a stale checkpoint rejects the start, and is a problem after an offline on
   assert.equal(facts.consensus, 'STALE_CHECKPOINT');
 });
 
+test('a checkpoint of ten days is a warning, unless the setting refuses it', { skip }, async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const consensus = (await beaconOf(10)).settings;
+
+  const { facts } = await nextProblem(await both.provider({ consensus, maxAgeSeconds: 0 }));
+  assert.equal(facts.consensus, 'OLD_CHECKPOINT');
+  await assert.rejects(both.provider({ consensus: { ...consensus, maxCheckpointDays: 7 } }), /more than 7 days old/);
+});
+
+test('each server is asked by its own fetch, and one that fails is a warning', { skip }, async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const { settings } = await beaconOf(1);
+  const hosts = new Set<string>();
+  const lacking = async (url: string) => (hosts.add(new URL(url).host), new Response(null, { status: 404 }));
+  const consensus = { ...settings, url: ['https://first.invalid', settings.url], fetch: [lacking, settings.fetch] };
+  const ethereum = await both.provider({ consensus, maxAgeSeconds: 0 });
+
+  assert.match((await nextProblem(ethereum)).message, /Server 1 of 2: .* does not serve the light-client API/);
+  assert.equal(BigInt(await ethereum.request(BALANCE)), STATE.accounts.get(HOLDER.slice(2))!.balance);
+  assert.deepEqual([...hosts], ['first.invalid']);
+});
+
 test('a server without the API is a problem, and the parties are no substitute', { skip }, async (t) => {
   t.mock.method(console, 'warn', () => {});
   const beacon = await beaconOf(1);
@@ -114,6 +136,15 @@ test('unusable settings are refused before the consensus client is asked', async
   const url = 'http://127.0.0.1:1';
   const refused: [object, RegExp][] = [
     [{ consensus: 'localhost:5052' }, /needs a consensus client's URL/],
+    [{ consensus: [url, 'localhost:5052'] }, /needs a consensus client's URL/],
+    [{ consensus: [] }, /from 1 to 8 URLs/],
+    [{ consensus: Array.from({ length: 9 }, (_, i) => `${url}/${i}`) }, /from 1 to 8 URLs/],
+    [{ consensus: [url, `${url}/`] }, /named twice/],
+    [{ consensus: `${url}/a, ${url}/b` }, /several as a list/],
+    [{ consensus: { url: [url, `${url}/b`], fetch: [fetch] } }, /one for each URL/],
+    [{ consensus: { url: ['https://127.0.0.1:1', 'https://127.0.0.1:2'], fetch }, tor: true }, /circuit of its own/],
+    [{ consensus: { url, fetch, maxCheckpointDays: 0 } }, /from 1 to 365/],
+    [{ consensus: { url, fetch, maxCheckpointDays: '7d' } }, /from 1 to 365/],
     [{ consensus: { fetch } }, /needs a consensus client's URL/],
     [{ consensus: { url, fetch, checkPoint: '0x' } }, /no setting 'checkPoint'/],
     [{ consensus: { url, fetch, checkpoint: '0x12' } }, /checkpoint: must be 0x and 64 hex digits/],

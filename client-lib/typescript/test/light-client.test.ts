@@ -1,6 +1,7 @@
 // What the shared stories cannot show of the light client: its config, its HTTP, and vectors from elsewhere.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
@@ -8,8 +9,10 @@ import { test, type TestContext } from 'node:test';
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { BeaconApi } from '../src/consensus/beacon-api.js';
 import { ChainConfig } from '../src/consensus/chain-config.js';
-import { Checkpoints } from '../src/consensus/checkpoints.js';
+import { checkpointKey, Checkpoints } from '../src/consensus/checkpoints.js';
 import { Committee } from '../src/consensus/committee.js';
+import { LightClient } from '../src/consensus/light-client.js';
+import { readBootstrap } from '../src/consensus/messages.js';
 import { compareSpec } from '../src/consensus/spec-comparison.js';
 import { rootOfNumber, toHex } from '../src/consensus/ssz.js';
 import { Verifier } from '../src/consensus/verifier.js';
@@ -104,6 +107,43 @@ test('a checkpoint outlives notes that fail', () => {
   checkpoints.save(checkpoint);
 
   assert.equal(checkpoints.load(), checkpoint);
+});
+
+test('notes without room for the committee keep the checkpoint alone', () => {
+  const file = readGzip(`${VECTORS}/fulu-to-gloas.json.gz`);
+  const config = configOf(file.chain);
+  const bootstrap = readBootstrap(file.bootstrap, config);
+  const bare = { root: file.checkpoint, slot: bootstrap.header.slot, origin: file.checkpoint, isOriginTrusted: false };
+  let kept: string | null = null;
+  const notes = {
+    getItem: () => kept,
+    setItem: (_: string, text: string) => (kept = text.length < 1024 ? text : assert.fail()),
+  };
+
+  new Checkpoints(notes, config).save({ ...bare, bootstrap });
+
+  assert.deepEqual(new Checkpoints(notes, config).load(), bare);
+});
+
+test('every server is asked for the bootstrap of the checkpoint that release 0.7.0 stored', async () => {
+  const { notes: kept } = JSON.parse(readFileSync(`${VECTORS}/../../releases/0.7.0-wallets.json`, 'utf8')).provider;
+  const config = ChainConfig.of(1);
+  const { root, slot, origin } = JSON.parse(kept[checkpointKey(config)]);
+  const urls = ['https://a.invalid', 'https://b.invalid'];
+  for (const checkpoint of [origin, undefined]) {
+    const asked: string[] = [];
+    const apis = urls.map((url) => new BeaconApi(url, LONG_MILLIS, async (to) => (asked.push(to), { status: 503 })));
+    const notes = { getItem: (key: string) => kept[key], setItem: () => {} };
+    const client = new LightClient(apis, { config, checkpoint, maxAgeSeconds: 0 }, notes, () => config.timeOf(slot));
+
+    await client.poll();
+
+    assert.deepEqual(
+      asked,
+      urls.flatMap((url) => [`${url}/eth/v1/config/spec`, `${url}/eth/v1/beacon/light_client/bootstrap/${root}`]),
+    );
+    assert.deepEqual(client.warnings, []);
+  }
 });
 
 async function serve(t: TestContext, listener: RequestListener): Promise<string> {

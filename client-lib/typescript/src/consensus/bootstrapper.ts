@@ -2,16 +2,13 @@ import type { Hex } from '../hex.js';
 import type { BeaconApi } from './beacon-api.js';
 import type { ChainConfig } from './chain-config.js';
 import type { Checkpoint, Checkpoints } from './checkpoints.js';
-import { readBootstrap } from './messages.js';
-import { Problem } from './problem.js';
+import { type Bootstrap, readBootstrap } from './messages.js';
+import { NAME_A_CHECKPOINT, Problem } from './problem.js';
 import { Verifier } from './verifier.js';
+import type { WeakSubjectivity } from './weak-subjectivity.js';
 
-/** The members of an older committee may have withdrawn their stake, and could then sign anything unpunished. */
-const MAX_AGE_MILLIS = 14 * 24 * 3600 * 1000;
-const NAME_A_CHECKPOINT =
-  "Set 'consensus.checkpoint' to a finalized checkpoint root under two weeks old, from a source that you trust.";
-
-type Line = Pick<Checkpoint, 'origin' | 'isOriginTrusted'>;
+/** A checkpoint whose slot may not be known yet. */
+type Candidate = Omit<Checkpoint, 'slot'>;
 
 /** Chooses the checkpoint from which the light client starts. Withholding one never lets the server choose another. */
 export class Bootstrapper {
@@ -20,81 +17,101 @@ export class Bootstrapper {
 
   /** @param given the user's checkpoint */
   constructor(
-    private readonly api: BeaconApi,
     private readonly config: ChainConfig,
+    private readonly age: WeakSubjectivity,
     private readonly checkpoints: Checkpoints,
     private readonly given: Hex | undefined,
     private readonly wallTime: () => number,
   ) {}
 
-  /** Returns whether a block of this slot is too old to start or go on from. */
-  isTooOld(slot: number): boolean {
-    return this.wallTime() - this.config.timeOf(slot) > MAX_AGE_MILLIS;
-  }
-
-  start(): Promise<Verifier> {
+  /** Asks the consensus client only if the chosen checkpoint was not stored with its committee. */
+  start(api: BeaconApi): Promise<Verifier> {
     const stored = this.checkpoints.load();
     return this.given === undefined
-      ? this.withoutGiven(stored)
-      : this.withGiven(this.given, stored?.origin === this.given ? stored : undefined);
+      ? this.withoutGiven(api, stored)
+      : this.withGiven(api, this.given, stored?.origin === this.given ? stored : undefined);
   }
 
-  private async withGiven(given: Hex, descendant: Checkpoint | undefined): Promise<Verifier> {
-    const line = { origin: given, isOriginTrusted: false };
-    const isExpired = descendant !== undefined && this.isTooOld(descendant.slot);
-    for (const root of new Set(descendant === undefined || isExpired ? [given] : [descendant.root, given])) {
-      const verifier = await this.bootstrap(root, line);
-      if (verifier !== undefined) {
-        return verifier;
-      }
+  private async withGiven(api: BeaconApi, given: Hex, descendant: Checkpoint | undefined): Promise<Verifier> {
+    const first = { root: given, origin: given, isOriginTrusted: false };
+    const usable = descendant && !this.age.isTooOld(descendant.slot) ? descendant : undefined;
+    let verifier = usable && (await this.open(api, { ...usable, isOriginTrusted: false }));
+    if (usable?.root !== given) {
+      verifier ??= await this.open(api, first);
     }
-    await this.api.requireLightClientApi();
-    throw isExpired ? stale(line) : notServed(given);
+    if (verifier !== undefined) {
+      return verifier;
+    }
+    if (given === this.staleRoot) {
+      // Another server may have the stored one, so this server must not make the start fail.
+      throw usable ? notServed(usable.root) : this.stale(first);
+    }
+    await api.requireLightClientApi();
+    throw descendant && !usable ? this.stale(first) : notServed(given);
   }
 
-  private async withoutGiven(stored: Checkpoint | undefined): Promise<Verifier> {
-    const isUsable = stored !== undefined && !this.isTooOld(stored.slot);
+  private async withoutGiven(api: BeaconApi, stored: Checkpoint | undefined): Promise<Verifier> {
+    const isUsable = stored !== undefined && !this.age.isTooOld(stored.slot);
     if (!isUsable && stored?.isOriginTrusted === false) {
-      throw stale(stored);
+      throw this.stale(stored);
     }
-    const root = isUsable ? stored.root : await this.api.finalizedRoot();
-    const verifier = await this.bootstrap(root, isUsable ? stored : { origin: root, isOriginTrusted: true });
-    if (verifier === undefined) {
-      await this.api.requireLightClientApi();
-      throw notServed(root);
+    const root = isUsable ? stored.root : await api.finalizedRoot();
+    const candidate = isUsable ? stored : { root, origin: root, isOriginTrusted: true };
+    const verifier = await this.open(api, candidate);
+    if (verifier !== undefined) {
+      return verifier;
     }
-    return verifier;
+    if (root === this.staleRoot) {
+      throw this.stale(candidate);
+    }
+    await api.requireLightClientApi();
+    throw notServed(root);
   }
 
-  /** Returns undefined if the server does not serve this root. */
-  private async bootstrap(root: Hex, line: Line): Promise<Verifier | undefined> {
-    if (root === this.staleRoot) {
-      throw stale(line);
+  /** Returns undefined if the checkpoint is stale or not served. */
+  private async open(api: BeaconApi, candidate: Candidate): Promise<Verifier | undefined> {
+    const { root, origin, isOriginTrusted, bootstrap: stored } = candidate;
+    if (stored !== undefined) {
+      this.requireBegun(stored.header.slot);
     }
-    const json = await this.api.bootstrap(root);
-    if (json === undefined) {
+    const bootstrap = stored ?? (await this.fetchBootstrap(api, root));
+    if (bootstrap === undefined) {
       return undefined;
     }
-    const { config } = this;
-    const verifier = new Verifier(config, root, readBootstrap(json, config), config.slotAt(this.wallTime()));
+    const verifier = new Verifier(this.config, root, bootstrap, this.config.slotAt(this.wallTime()));
     const { slot } = verifier.finalized;
-    if (this.isTooOld(slot)) {
+    if (this.age.isTooOld(slot)) {
       this.staleRoot = root;
-      throw stale(line);
+      return undefined;
     }
-    this.checkpoints.save({ root, slot, origin: line.origin, isOriginTrusted: line.isOriginTrusted });
+    this.checkpoints.save({ root, slot, origin, isOriginTrusted, bootstrap });
     return verifier;
   }
-}
 
-function stale({ isOriginTrusted }: Line): Problem {
-  return new Problem(
-    'STALE_CHECKPOINT',
-    isOriginTrusted
-      ? "The consensus client's finalized checkpoint is more than two weeks old, so that client is out of sync. Wait " +
-          "for it, or give 'consensus' another URL."
-      : `The light client's checkpoint is more than two weeks old. ${NAME_A_CHECKPOINT}`,
-  );
+  private async fetchBootstrap(api: BeaconApi, root: Hex): Promise<Bootstrap | undefined> {
+    const json = root === this.staleRoot ? undefined : await api.bootstrap(root);
+    return json === undefined ? undefined : readBootstrap(json, this.config);
+  }
+
+  private requireBegun(slot: number): void {
+    if (slot > this.config.slotAt(this.wallTime()) + 1) {
+      const time = new Date(this.config.timeOf(slot)).toISOString();
+      throw new Problem(
+        'FUTURE_SLOT',
+        `The stored checkpoint is from ${time}, later than this machine's clock. Correct the clock.`,
+      );
+    }
+  }
+
+  private stale({ isOriginTrusted }: Candidate): Problem {
+    return new Problem(
+      'STALE_CHECKPOINT',
+      isOriginTrusted
+        ? `The consensus client's finalized checkpoint is more than ${this.age.limit} old, so that client is out of ` +
+            "sync. Wait for it, or give 'consensus' another URL."
+        : `The light client's checkpoint is more than ${this.age.limit} old. ${NAME_A_CHECKPOINT}`,
+    );
+  }
 }
 
 function notServed(root: Hex): Problem {

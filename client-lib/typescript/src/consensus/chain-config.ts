@@ -111,6 +111,11 @@ export class ChainConfig {
     return slot >= epoch * this.slotsPerEpoch;
   }
 
+  /** Returns the last fork that began after one slot, and no later than another. */
+  forkBetween(after: number, until: number): Fork | undefined {
+    return this.forks.filter((fork) => !this.hasBegun(fork, after) && this.hasBegun(fork, until)).at(-1);
+  }
+
   /** Returns the fork version of a slot from Capella on. */
   versionAt(slot: number): Hex {
     return this.forks.filter((fork) => this.hasBegun(fork, slot)).at(-1)!.version!;

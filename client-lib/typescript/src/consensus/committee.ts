@@ -1,7 +1,7 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { bytesToNumberBE } from '@noble/curves/utils.js';
 import { yieldIfDue } from '../yielding.js';
-import { hashPair, merkleize, rootOfBytes } from './ssz.js';
+import { hashPair, merkleize, rootOfBytes, toHex } from './ssz.js';
 
 /** The consensus layer uses the proof-of-possession scheme of BLS signatures. */
 const CIPHERSUITE = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_';
@@ -33,6 +33,11 @@ export class Committee {
     private readonly sumOfKeys: Uint8Array,
   ) {
     this.root = hashPair(merkleize(keys.map(rootOfBytes)), rootOfBytes(sumOfKeys));
+  }
+
+  /** Returns the committee as the Beacon API writes it. */
+  toJson(): object {
+    return { pubkeys: this.keys.map(toHex), aggregate_pubkey: toHex(this.sumOfKeys) };
   }
 
   /** Returns whether exactly these seats made the signature. Lets the event loop run between the expensive steps. */

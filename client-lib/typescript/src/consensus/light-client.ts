@@ -4,19 +4,26 @@ import type { BeaconApi } from './beacon-api.js';
 import { Bootstrapper } from './bootstrapper.js';
 import type { ChainConfig } from './chain-config.js';
 import { Checkpoints } from './checkpoints.js';
+import type { ConsensusServer } from './consensus-server.js';
+import { Failover, type Outcome } from './failover.js';
 import { claimedSlot, hasSupermajority, readUpdate, type Update } from './messages.js';
-import { Problem, unknownFork, type Warning } from './problem.js';
-import { compareSpec } from './spec-comparison.js';
+import { Problem, sinceFork, unknownFork, type Warning } from './problem.js';
 import { toHex } from './ssz.js';
 import type { Verifier } from './verifier.js';
+import { WeakSubjectivity } from './weak-subjectivity.js';
 
 const MAX_UPDATES = 16;
-const SPEC_INTERVAL_MILLIS = 3_600_000;
+/** The newest signed block is one or two slots old, and three after an empty slot. */
+const USUAL_HEAD_SLOTS = 3;
+/** The finalized block is two or three epochs old. */
+const USUAL_FINALITY_EPOCHS = 4;
 
 export interface LightClientSettings {
   readonly config: ChainConfig;
   /** The user's checkpoint root, in lower case. */
   readonly checkpoint: Hex | undefined;
+  /** The age beyond which a checkpoint is refused. Default: 14. */
+  readonly maxCheckpointDays?: number | undefined;
   /** The age of the newest head beyond which the chain counts as stalled; 0 for no limit. */
   readonly maxAgeSeconds: number;
 }
@@ -31,20 +38,22 @@ export class LightClient {
   private readonly config: ChainConfig;
   private readonly checkpoints: Checkpoints;
   private readonly bootstrapper: Bootstrapper;
+  private readonly servers: Failover;
+  private readonly age: WeakSubjectivity;
   private verifier: Verifier | undefined;
-  private otherConfig: Warning | undefined;
-  private specAskedAt = -Infinity;
-  private finalityQuarter: number | undefined;
+  private ageWarning: Warning | undefined;
 
   constructor(
-    private readonly api: BeaconApi,
+    apis: readonly BeaconApi[],
     private readonly settings: LightClientSettings,
     notes: Notes,
     private readonly wallTime: () => number,
   ) {
     this.config = settings.config;
     this.checkpoints = new Checkpoints(notes, this.config);
-    this.bootstrapper = new Bootstrapper(api, this.config, this.checkpoints, settings.checkpoint, wallTime);
+    this.servers = new Failover(apis, this.config, wallTime);
+    this.age = new WeakSubjectivity(this.config, wallTime, settings.maxCheckpointDays);
+    this.bootstrapper = new Bootstrapper(this.config, this.age, this.checkpoints, settings.checkpoint, wallTime);
   }
 
   /** The execution blocks of the last verified heads, newest first. A failed poll keeps them. */
@@ -57,9 +66,9 @@ export class LightClient {
   }
 
   get warnings(): Warning[] {
-    const { verified } = this.checkpoints;
-    const trusted = verified?.isOriginTrusted ? trustedCheckpoint(verified.origin) : undefined;
-    return [this.otherConfig, trusted].filter((warning) => warning !== undefined);
+    return [...this.servers.warnings, ...this.checkpoints.warnings, this.ageWarning].filter(
+      (warning) => warning !== undefined,
+    );
   }
 
   /** Whether it has stopped for good. */
@@ -67,23 +76,14 @@ export class LightClient {
     return this.problem?.code === 'CONFLICTING_COMMITTEES';
   }
 
-  /** Asks the consensus client for news, and sets `problem`. Calls must not overlap. */
+  /** Asks the consensus clients for news, and sets `problem`. Calls must not overlap. */
   async poll(): Promise<void> {
     if (this.isStopped) {
       return;
     }
     try {
-      await this.compareSpecIfDue();
-      this.requireKnownFork();
-      const verifier = await this.bootstrapIfNeeded();
-      const { knownPeriod } = verifier;
-      await this.followCommittees(verifier);
-      // An update with a committee has finality too. Asking again would make this the most expensive poll.
-      if (verifier.knownPeriod === knownPeriod) {
-        await this.followFinality(verifier);
-      }
-      await this.followHead(verifier);
-      this.problem = this.stall(verifier);
+      await this.servers.poll((server, shouldYield) => this.takeTurn(server, shouldYield));
+      this.problem = this.verifier && !this.isFresh(this.verifier) ? this.stall(this.verifier) : undefined;
     } catch (error) {
       if (!(error instanceof Problem)) {
         throw error;
@@ -97,14 +97,18 @@ export class LightClient {
     return this.config.slotAt(this.wallTime());
   }
 
-  private async compareSpecIfDue(): Promise<void> {
-    if (Math.abs(this.wallTime() - this.specAskedAt) >= SPEC_INTERVAL_MILLIS) {
-      this.specAskedAt = this.wallTime();
-      try {
-        this.otherConfig = compareSpec(this.config, await this.api.spec());
-      } catch {
-        // Nothing rests on the server's config, and many proxies serve only the light-client routes.
-      }
+  private async takeTurn(server: ConsensusServer, shouldYield: () => boolean): Promise<Outcome> {
+    await server.compareSpecIfDue(this.wallTime());
+    if (shouldYield()) {
+      return 'yielded';
+    }
+    this.requireKnownFork();
+    const verifier = await this.bootstrapIfNeeded(server.api);
+    this.ageWarning ??= this.age.warningFor(verifier.newest.slot);
+    try {
+      return await this.follow(verifier, server, shouldYield);
+    } catch (error) {
+      throw error instanceof Problem ? this.namingFork(error, verifier) : error;
     }
   }
 
@@ -115,37 +119,51 @@ export class LightClient {
     }
   }
 
-  private async bootstrapIfNeeded(): Promise<Verifier> {
-    if (this.verifier !== undefined && this.bootstrapper.isTooOld(this.verifier.newest.slot)) {
-      this.verifier = undefined;
+  private async bootstrapIfNeeded(api: BeaconApi): Promise<Verifier> {
+    if (this.verifier !== undefined && this.age.isTooOld(this.verifier.newest.slot)) {
+      this.verifier = this.ageWarning = undefined;
     }
-    return (this.verifier ??= await this.bootstrapper.start());
+    return (this.verifier ??= await this.bootstrapper.start(api));
   }
 
-  private async followCommittees(verifier: Verifier): Promise<void> {
+  private async follow(verifier: Verifier, server: ConsensusServer, shouldYield: () => boolean): Promise<Outcome> {
+    const { knownPeriod } = verifier;
+    await this.followCommittees(verifier, server.api, shouldYield);
+    if (shouldYield()) {
+      return 'yielded';
+    }
+    // An update with a committee has finality too. Asking again would make this the most expensive poll.
+    const asksFinality = verifier.knownPeriod === knownPeriod && server.claimFinalityPoll(this.currentSlot());
+    if (asksFinality) {
+      await this.followFinality(verifier, server.api);
+    }
+    if (shouldYield()) {
+      return 'yielded';
+    }
+    await this.followHead(verifier, server.api);
+    return this.progressOf(verifier, asksFinality);
+  }
+
+  private async followCommittees(verifier: Verifier, api: BeaconApi, shouldYield: () => boolean): Promise<void> {
     // A signature may be one slot ahead of the clock.
     const period = this.config.periodOf(this.currentSlot() + 1);
-    for (let asked = -1; verifier.knownPeriod < period && verifier.knownPeriod > asked;) {
+    for (let asked = -1; verifier.knownPeriod < period && verifier.knownPeriod > asked && !shouldYield();) {
       asked = verifier.knownPeriod;
-      for await (const json of this.api.updates(asked, Math.min(period - asked, MAX_UPDATES))) {
+      for await (const json of api.updates(asked, Math.min(period - asked, MAX_UPDATES))) {
         await this.accept(verifier, readUpdate(json, this.config));
       }
     }
   }
 
-  private async followFinality(verifier: Verifier): Promise<void> {
-    const quarter = Math.floor((4 * this.currentSlot()) / this.config.slotsPerEpoch);
-    if (quarter !== this.finalityQuarter) {
-      this.finalityQuarter = quarter;
-      const finality = await this.api.finalityUpdate();
-      if (finality !== undefined && claimedSlot(finality, 'finalized_header') > verifier.finalized.slot) {
-        await this.acceptIfSupermajority(verifier, finality);
-      }
+  private async followFinality(verifier: Verifier, api: BeaconApi): Promise<void> {
+    const finality = await api.finalityUpdate();
+    if (finality !== undefined && claimedSlot(finality, 'finalized_header') > verifier.finalized.slot) {
+      await this.acceptIfSupermajority(verifier, finality);
     }
   }
 
-  private async followHead(verifier: Verifier): Promise<void> {
-    const optimistic = await this.api.optimisticUpdate();
+  private async followHead(verifier: Verifier, api: BeaconApi): Promise<void> {
+    const optimistic = await api.optimisticUpdate();
     if (claimedSlot(optimistic, 'attested_header') > verifier.newest.slot) {
       await this.acceptIfSupermajority(verifier, optimistic);
     }
@@ -162,31 +180,57 @@ export class LightClient {
   private async accept(verifier: Verifier, update: Update): Promise<void> {
     const before = verifier.finalized;
     await verifier.accept(update, this.currentSlot());
-    const { root, slot } = verifier.finalized;
-    // Consensus clients reliably keep bootstraps only for blocks in an epoch's first slot.
-    if (slot > before.slot && slot % this.config.slotsPerEpoch === 0) {
-      this.checkpoints.save({ ...this.checkpoints.verified!, root: toHex(root), slot });
+    const { finalized, bootstrap } = verifier;
+    if (finalized.slot > before.slot && bootstrap !== undefined) {
+      this.checkpoints.save({
+        ...this.checkpoints.verified!,
+        root: toHex(finalized.root),
+        slot: finalized.slot,
+        bootstrap,
+      });
     }
   }
 
-  private stall({ newest }: Verifier): Problem | undefined {
+  private progressOf(verifier: Verifier, hasAskedFinality: boolean): Outcome {
+    const { newest, finalized } = verifier;
+    if (this.currentSlot() - newest.slot > USUAL_HEAD_SLOTS || !this.isFresh(verifier)) {
+      return { behind: this.stall(verifier) };
+    }
+    if (hasAskedFinality && this.currentSlot() - finalized.slot > this.usualFinalitySlots()) {
+      const message = `The consensus client has sent no finalized block since ${this.dateOf(finalized.slot)}.`;
+      return { behind: new Problem('STALLED', `${message} Check that it is in sync.`) };
+    }
+    return 'current';
+  }
+
+  private isFresh({ newest }: Verifier): boolean {
     const { maxAgeSeconds } = this.settings;
-    const time = this.config.timeOf(newest.slot);
-    if (maxAgeSeconds === 0 || this.wallTime() - time <= 1000 * maxAgeSeconds) {
-      return undefined;
-    }
-    return new Problem(
-      'STALLED',
-      `The light client has verified no block since ${new Date(time).toISOString()}. The consensus client lags or ` +
-        "withholds updates, or too few validators sign. Check this machine's clock, or give 'consensus' another URL.",
-    );
+    return maxAgeSeconds === 0 || this.wallTime() - this.config.timeOf(newest.slot) <= 1000 * maxAgeSeconds;
   }
-}
 
-function trustedCheckpoint(root: Hex): Warning {
-  const message =
-    `The light client began with the checkpoint ${root}, which was trusted on the word of the consensus client ` +
-    "('consensus'). Unless that client is your own, compare the root with another source, or set a finalized " +
-    "checkpoint root in 'consensus.checkpoint'.";
-  return { code: 'TRUSTED_CHECKPOINT', message };
+  private stall(verifier: Verifier): Problem {
+    const message =
+      `The light client has verified no block since ${this.dateOf(verifier.newest.slot)}. The consensus client lags or ` +
+      "withholds updates, or too few validators sign. Check this machine's clock, or give 'consensus' another URL.";
+    return this.namingFork(new Problem('STALLED', message), verifier);
+  }
+
+  /** Names the fork at which a server's blocks ended. After a restart, the newest block is a finalized one. */
+  private namingFork(problem: Problem, { newest }: Verifier): Problem {
+    if (!['NO_LIGHT_CLIENT_API', 'STALLED', 'UNREACHABLE', 'INVALID_UPDATE'].includes(problem.code)) {
+      return problem;
+    }
+    // The wallet may have slept through the fork at which a server lost its routes.
+    const reach = problem.code === 'NO_LIGHT_CLIENT_API' ? Infinity : this.usualFinalitySlots();
+    const fork = this.config.forkBetween(newest.slot, Math.min(this.currentSlot(), newest.slot + reach));
+    return fork === undefined ? problem : sinceFork(fork.name, problem);
+  }
+
+  private usualFinalitySlots(): number {
+    return USUAL_FINALITY_EPOCHS * this.config.slotsPerEpoch;
+  }
+
+  private dateOf(slot: number): string {
+    return new Date(this.config.timeOf(slot)).toISOString();
+  }
 }

@@ -86,7 +86,7 @@ function hasPart(message: Fields, part: string, branch: StateBranch): boolean {
   return (message.has(part) || message.has(branch)) && !readBranch(message, branch).every(isZero);
 }
 
-function readCommittee(committee: Fields, { seats }: ChainConfig): Committee {
+export function readCommittee(committee: Fields, { seats }: ChainConfig): Committee {
   const keys = committee.list('pubkeys', 48, seats);
   requireThat(keys.length === seats, `a sync committee has fewer than ${seats} keys`);
   return new Committee(keys, committee.bytes('aggregate_pubkey', 48));

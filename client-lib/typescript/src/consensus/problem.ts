@@ -12,9 +12,12 @@ export type ProblemCode =
 
 /** What the user should know even while the light client advances. */
 export interface Warning {
-  readonly code: 'OTHER_CONFIG' | 'TRUSTED_CHECKPOINT';
+  readonly code: 'DAMAGED_CHECKPOINT' | 'OLD_CHECKPOINT' | 'OTHER_CONFIG' | 'SERVER_FAILED' | 'TRUSTED_CHECKPOINT';
   readonly message: string;
 }
+
+export const NAME_A_CHECKPOINT =
+  "Set 'consensus.checkpoint' to a recent finalized checkpoint root, from a source that you trust.";
 
 /** Ends a poll. The message has the remedy, and never the URL or a server's own words. */
 export class Problem extends Error {
@@ -38,6 +41,16 @@ export function invalidUpdate(flaw: string): Problem {
     'INVALID_UPDATE',
     `The light client rejected a message from the consensus client: ${flaw}. If it persists, check that 'consensus' ` +
       'serves this chain, or use another consensus client.',
+  );
+}
+
+/** Adds that a problem began at a fork, for which many consensus clients serve no light-client data at first. */
+export function sinceFork(name: string, { code, message }: Problem): Problem {
+  const title = name[0] + name.slice(1).toLowerCase();
+  return new Problem(
+    code,
+    `No usable block has come since the fork ${title} began. Not every consensus client serves light clients under ` +
+      `${title}: upgrade yours, or add another to 'consensus.url'. ${message}`,
   );
 }
 

@@ -43,6 +43,12 @@ export class Verifier {
     return Math.max(...this.committees.keys());
   }
 
+  /** What a later start needs; undefined if finality lags so far that its committee is no longer kept. */
+  get bootstrap(): Bootstrap | undefined {
+    const committee = this.committees.get(this.config.periodOf(this.finalized.slot));
+    return committee && { header: this.finalized, committee };
+  }
+
   /** Takes an update of any kind, or throws a `Problem` and changes nothing. Calls must not overlap. */
   async accept(update: Update, currentSlot: number): Promise<void> {
     const { attested, finalized, nextCommittee, signatureSlot } = update;

@@ -77,6 +77,8 @@ const SHARED_EVENTS = ['connect', 'disconnect'];
  * const balance = await createPublicClient({ transport: custom(ethereum) }).getBalance({ address });
  */
 export async function connectProvider(settings: WalletSettings<PartyNames, AnyNotes>): Promise<WalletProvider> {
+  const light = settings.consensus === undefined ? undefined : await import('./light-client/consensus.js');
+  const consensusSettings = light?.consensusSettingsOf(settings.consensus!, settings.tor);
   requireValid(settings);
   const notes = await openNotes(settings.notes);
   let consensus: Consensus | undefined;
@@ -92,9 +94,8 @@ export async function connectProvider(settings: WalletSettings<PartyNames, AnyNo
       await link.requireConnection();
     }
     const chainId = new ChainId(settings.chainId, link.parties);
-    if (settings.consensus !== undefined) {
-      const loaded = await import('./light-client/consensus.js');
-      consensus = new loaded.Consensus(settings.consensus, settings, chainId.value, link.parties, notes, SYSTEM_CLOCK);
+    if (light && consensusSettings) {
+      consensus = new light.Consensus(consensusSettings, settings, chainId.value, link.parties, notes, SYSTEM_CLOCK);
     }
     const kept = new WalletNotes(notes, chainId);
     await kept.load(consensus ? [consensus.noteKey] : []);

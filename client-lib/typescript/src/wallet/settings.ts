@@ -12,7 +12,7 @@ import { contractListOf, type PublicContracts } from './contracts/contract-list.
 import { UNKNOWN_CHAIN } from './contracts/list-entries.js';
 import type { Fork } from './evm/forks.js';
 import { logContractsOf } from './history/log-contract.js';
-import { type ConsensusSettings, consensusSettingsOf } from './light-client/settings.js';
+import type { ConsensusSettings } from './light-client/settings.js';
 import type { EvmWorker } from './worker/evm-client.js';
 
 const MAX_COVER_SECONDS = 60;
@@ -33,10 +33,10 @@ export interface WalletSettings<
   readonly startOffline?: boolean | undefined;
   /**
    * Turns on the built-in light client, so that only blocks count which Ethereum's sync committee has signed. Give the
-   * URL of a consensus client with the light-client API, best with a `checkpoint`. Default: none, which leaves the
+   * URLs of consensus clients with the light-client API, best with a `checkpoint`. Default: none, which leaves the
    * choice of blocks to `headers`, or else to both parties together.
    */
-  readonly consensus?: ConsensusSettings | string | undefined;
+  readonly consensus?: ConsensusSettings | string | readonly string[] | undefined;
   /**
    * Handles the methods for accounts, signing and sending transactions. Give a wallet, an execution client, or an
    * execution client's URL.
@@ -112,7 +112,7 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
   requireNoFlagNames(settings);
   requireValidCover(settings);
   requireValidRemembering(settings);
-  requireValidConsensus(settings);
+  requireOneSource(settings);
   if (settings.startOffline && settings.chainId === undefined) {
     throw new MorphogenError('REQUEST_INVALID', "startOffline: needs 'chainId', which cannot be fetched offline.");
   }
@@ -161,14 +161,10 @@ function requireNoFlagNames(settings: object): void {
   }
 }
 
-function requireValidConsensus({ consensus, headers, tor }: WalletSettings<PartyNames, AnyNotes>): void {
-  if (consensus === undefined) {
-    return;
-  }
-  if (headers !== undefined) {
+function requireOneSource({ consensus, headers }: WalletSettings<PartyNames, AnyNotes>): void {
+  if (consensus !== undefined && headers !== undefined) {
     throw new MorphogenError('REQUEST_INVALID', "consensus: conflicts with 'headers'. Leave one of them out.");
   }
-  consensusSettingsOf(consensus, tor);
 }
 
 function requireValidRemembering({

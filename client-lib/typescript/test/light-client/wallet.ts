@@ -3,7 +3,7 @@ import type { MorphogenError } from '../../src/failure.js';
 import { usualNotes } from '../../src/read/corruption.js';
 import type { Clock } from '../../src/wallet/clock.js';
 import { ChainId } from '../../src/wallet/head/chain-id.js';
-import { Consensus } from '../../src/wallet/light-client/consensus.js';
+import { Consensus, consensusSettingsOf } from '../../src/wallet/light-client/consensus.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { GENESIS_MILLIS, StoryChain } from '../story/chain.js';
 import { storyEvm } from '../story/evm.js';
@@ -55,7 +55,8 @@ export class LightWallet {
       async () => {},
     ));
     const notes = usualNotes();
-    const consensus = (this.consensus = new Consensus(beacon.settings, settings, TEST_CHAIN, parties, notes, clock));
+    const checked = consensusSettingsOf(beacon.settings);
+    const consensus = (this.consensus = new Consensus(checked, settings, TEST_CHAIN, parties, notes, clock));
     const peers = { parties, consensus, notes, chainId: new ChainId(TEST_CHAIN, parties), evm: storyEvm(clock) };
     const absent = { headers: undefined, upstream: undefined, fallback: undefined };
     const listeners = { notify: ignore, tell: ignore, warn: ignore, report: ignore };

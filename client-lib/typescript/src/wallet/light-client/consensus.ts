@@ -16,7 +16,9 @@ import { LightClientSource } from '../head/light-client-source.js';
 import type { Parties } from '../head/parties.js';
 import type { TrustedBlocks } from '../head/trusted-execution-client.js';
 import { Poller } from './poller.js';
-import { type ConsensusSettings, consensusSettingsOf } from './settings.js';
+import type { CheckedSettings } from './settings.js';
+
+export { consensusSettingsOf } from './settings.js';
 
 const TIMEOUT_MILLIS = 10_000;
 
@@ -24,7 +26,7 @@ const TIMEOUT_MILLIS = 10_000;
 export class Consensus {
   /** The key under which `notes` keeps the checkpoint. */
   readonly noteKey: string;
-  private readonly api: BeaconApi;
+  private readonly apis: readonly BeaconApi[];
   private readonly client: LightClient;
   private readonly poller: Poller;
   private readonly hasCheckpoint: boolean;
@@ -34,21 +36,21 @@ export class Consensus {
   private told: readonly string[] = [];
 
   constructor(
-    given: ConsensusSettings | string,
+    { servers, checkpoint, maxCheckpointDays, config: keys }: CheckedSettings,
     wallet: { readonly tor?: boolean | undefined; readonly maxAgeSeconds?: number | undefined },
     chainId: number,
     private parties: Parties,
     notes: Notes,
     private readonly clock: Clock,
   ) {
-    const { url, checkpoint, config: keys, fetch } = consensusSettingsOf(given, wallet.tor);
     const config = ChainConfig.of(chainId, keys);
     const maxAgeSeconds = Number(wallet.maxAgeSeconds ?? DEFAULT_MAX_AGE_SECONDS);
     this.maxAgeSeconds = maxAgeSeconds;
     this.noteKey = checkpointKey(config);
     this.hasCheckpoint = checkpoint !== undefined;
-    this.api = new BeaconApi(url, stretched(TIMEOUT_MILLIS, wallet), fetch);
-    this.client = new LightClient(this.api, { config, checkpoint, maxAgeSeconds }, notes, () => clock.wallTime());
+    this.apis = servers.map(({ url, fetch }) => new BeaconApi(url, stretched(TIMEOUT_MILLIS, wallet), fetch));
+    const settings = { config, checkpoint, maxCheckpointDays, maxAgeSeconds };
+    this.client = new LightClient(this.apis, settings, notes, () => clock.wallTime());
     this.poller = new Poller(this.client, config, () => isOffline(this.parties), clock);
   }
 
@@ -106,6 +108,6 @@ export class Consensus {
   }
 
   close(): void {
-    this.api.close();
+    this.apis.forEach((api) => api.close());
   }
 }

@@ -15,6 +15,7 @@ import { sha256, sparseTree, toBytes, toHex, ZERO } from './merkle.mjs';
  * @property {Fork} fork
  * @property {import('./body.mjs').ExecutionBlock} execution
  * @property {Block} [finalized]
+ * @property {Committee} committee
  * @property {Committee} nextCommittee
  * @property {Record<string, string>} beacon the header in JSON
  * @property {Body} body
@@ -74,11 +75,12 @@ export class BeaconChain {
   addBlock({ slot, execution, parent = this.head, finalized = parent?.finalized, nextCommittee }) {
     const fork = this.schedule.forkAt(slot);
     const period = this.schedule.periodOf(slot);
+    const committee = this.committee(period);
     nextCommittee ??= this.committee(period + 1);
     const indexOf = (path) => SSZ_BY_FORK[fork].BeaconState.getPathInfo(path).gindex;
     const leaves = new Map([
       [indexOf(FINALIZED_ROOT), finalized ? toBytes(finalized.root) : ZERO],
-      [indexOf(CURRENT_COMMITTEE), this.committee(period).root],
+      [indexOf(CURRENT_COMMITTEE), committee.root],
       [indexOf(NEXT_COMMITTEE), nextCommittee.root],
     ]);
     const state = sparseTree(leaves, `state ${slot}`);
@@ -88,7 +90,7 @@ export class BeaconChain {
     const root = toHex(ssz.phase0.BeaconBlockHeader.hashTreeRoot(header));
     const beacon = ssz.phase0.BeaconBlockHeader.toJson(header);
     const branch = (path) => state.branch(indexOf(path)).map(toHex);
-    this.head = { slot, root, fork, execution, finalized, nextCommittee, beacon, body, branch };
+    this.head = { slot, root, fork, execution, finalized, committee, nextCommittee, beacon, body, branch };
     return this.head;
   }
 
@@ -99,7 +101,7 @@ export class BeaconChain {
   bootstrap(block) {
     const data = {
       header: headerOf(block, block.fork),
-      current_sync_committee: this.committee(this.schedule.periodOf(block.slot)).toJson(),
+      current_sync_committee: block.committee.toJson(),
       current_sync_committee_branch: block.branch(CURRENT_COMMITTEE),
     };
     return { version: block.fork, data };

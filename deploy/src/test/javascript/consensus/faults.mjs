@@ -8,6 +8,24 @@ import { NEVER } from './config.mjs';
 /** @type {Fault} */
 export const withoutLightClientApi = (path, reply) => (path.includes('/light_client/') ? 404 : reply);
 
+/** @type {Fault} */
+export const withoutBootstraps = (path, reply) => (path.includes('/bootstrap/') ? 500 : reply);
+
+/**
+ * Replaces every light-client message of Gloas.
+ *
+ * @param {(last: Reply | undefined) => unknown} instead gets the route's last reply before the fork
+ * @returns {Fault}
+ */
+export function endingAtGloas(instead) {
+  const last = new Map();
+  return (path, reply) => {
+    if ([reply].flat().some(({ version }) => version === 'gloas')) return instead(last.get(path));
+    last.set(path, reply);
+    return reply;
+  };
+}
+
 /**
  * Labels the light clients' messages with a fork of this name.
  *

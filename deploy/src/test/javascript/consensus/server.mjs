@@ -32,10 +32,30 @@ export async function startConsensus(ethereumNode, options = {}) {
   await follower.growTo(isStepped ? follower.head.slot + 1 : now() - 1);
 
   /** @param {string} path */
-  async function answer(path) {
+  async function rightReply(path) {
     // A block is signed in the slot after its own.
     if (!consensus.isStepped) await follower.growTo(now() - 1);
-    const reply = replyTo(new URL(path, consensus.url), follower);
+    return replyTo(new URL(path, consensus.url), follower);
+  }
+
+  const consensus = Object.assign(await serve(rightReply), {
+    checkpoint,
+    config,
+    follower,
+    /** It may be changed at any time: setting it stalls the chain, and clearing it lets the chain catch up. */
+    isStepped,
+    advance: (slots = 1) => follower.growTo(follower.head.slot + slots),
+    /** Starts another server of the same chain, with its own faults. */
+    another: () => serve(rightReply),
+  });
+  return consensus;
+}
+
+/** @param {(path: string) => Promise<object | number>} rightReply */
+async function serve(rightReply) {
+  /** @param {string} path */
+  async function answer(path) {
+    const reply = await rightReply(path);
     return consensus.fault ? consensus.fault(path, reply) : reply;
   }
 
@@ -54,16 +74,10 @@ export async function startConsensus(ethereumNode, options = {}) {
 
   const consensus = {
     url: `http://127.0.0.1:${server.address().port}`,
-    checkpoint,
-    config,
-    follower,
-    /** It may be changed at any time: setting it stalls the chain, and clearing it lets the chain catch up. */
-    isStepped,
     /** @type {Fault | undefined} It may be set at any time; faults.mjs has some. */
     fault: undefined,
     /** @type {{ path: string, port: number }[]} each with the client's port */
     requests: [],
-    advance: (slots = 1) => follower.growTo(follower.head.slot + slots),
     stop: () => server.close().closeAllConnections(),
   };
   return consensus;

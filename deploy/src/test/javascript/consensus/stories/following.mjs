@@ -11,29 +11,31 @@ export const FOLLOWING = [
   story('it follows from Capella to Gloas, with finalized blocks of the fork before', (s) => {
     const start = s.begin(8);
     const heads = [start];
-    const follow = (block, more) => {
+    const follow = (block) => {
       heads.unshift(block);
       const asks = [finality(s.chain.finalityUpdate(block)), s.head(block)];
-      s.poll({ at: block.slot + 1, asks, heads: [...heads], finalized: block.finalized, ...more });
+      const { finalized } = block;
+      s.poll({ at: block.slot + 1, asks, heads: [...heads], finalized, stored: record(finalized, start) });
     };
-    // Slot 9 begins no epoch, so it is not stored. Slot 23 is signed in Electra's first slot, with Deneb's version.
+    // Slot 23 is signed in Electra's first slot, with Deneb's version.
     const capella = s.block(9);
     const deneb = s.block(16);
     follow(s.block(23, { finalized: capella }));
     const electra = s.block(24);
-    follow(s.block(25, { finalized: deneb }), { stored: record(deneb, start) });
+    follow(s.block(25, { finalized: deneb }));
     const fulu = s.block(32);
-    follow(s.block(39, { finalized: electra }), { stored: record(electra, start) });
+    follow(s.block(39, { finalized: electra }));
     const gloas = s.block(40);
-    follow(s.block(41, { finalized: fulu }), { stored: record(fulu, start) });
-    follow(s.block(49, { finalized: gloas }), { stored: record(gloas, start) });
+    follow(s.block(41, { finalized: fulu }));
+    follow(s.block(49, { finalized: gloas }));
   }),
 
   story('a message of Gloas finalizes a block of Capella', (s) => {
     const start = s.begin(8);
     const finalized = s.block(9);
     const head = s.block(41, { finalized });
-    s.poll({ at: 42, asks: [finality(s.chain.finalityUpdate(head)), s.head(head)], heads: [head, start], finalized });
+    const asks = [finality(s.chain.finalityUpdate(head)), s.head(head)];
+    s.poll({ at: 42, asks, heads: [head, start], finalized, stored: record(finalized, start) });
   }),
 
   story(
@@ -66,15 +68,10 @@ export const FOLLOWING = [
       const all = handovers.map((block) => s.chain.update(block));
       s.poll({
         at: head.slot + 1,
-        asks: [
-          s.spec(),
-          s.bootstrap(stored),
-          updates(0, 11, all.slice(0, 4)),
-          updates(4, 7, all.slice(4)),
-          s.head(head),
-        ],
+        asks: [s.spec(), updates(0, 11, all.slice(0, 4)), updates(4, 7, all.slice(4)), s.head(head)],
         heads: [head, ...handovers.toReversed(), stored],
         finalized: stored,
+        warnings: ['OLD_CHECKPOINT'],
         stored: record(stored, start),
       });
       s.poll({

@@ -3,7 +3,7 @@ import { BeaconChain } from '../chain.mjs';
 import { NEVER } from '../config.mjs';
 import { forgedUpdates } from '../faults.mjs';
 import { sha256, toHex } from '../merkle.mjs';
-import { changed, CONFIG, finality, optimistic, story, updates } from './story.mjs';
+import { changed, CONFIG, finality, optimistic, record, story, updates } from './story.mjs';
 
 const ZERO = `0x${'00'.repeat(32)}`;
 const FORGED = { hash: toHex(sha256('forged')) };
@@ -23,7 +23,7 @@ export const LYING = [
     s.begin(32);
     const block = s.block(39);
     const otherChain = new BeaconChain({ ...CONFIG, GENESIS_VALIDATORS_ROOT: toHex(sha256('another chain')) });
-    s.poll({ at: 40, asks: [finality(), s.head(block, { domainFork: 'gloas' })], problem });
+    s.poll({ at: 40, asks: [finality(), s.head(block, { domainFork: 'gloas' })], problem, fork: 'Gloas' });
     s.poll({ at: 40, asks: [optimistic(otherChain.optimisticUpdate(block))], problem });
     s.poll({ at: 40, asks: [s.head(block, { signatureSlot: 39 })], problem });
   }),
@@ -49,7 +49,7 @@ export const LYING = [
     for (const reply of [{}, [], ...changes.map((change) => changed(right, change))]) {
       s.poll({ at: 33, asks: [optimistic(reply)], problem });
     }
-    s.poll({ at: 64, asks: [updates(0, 1, { data: [] })], problem });
+    s.poll({ at: 64, asks: [updates(0, 1, { data: [] })], problem, fork: 'Gloas' });
   }),
 
   story('a head without an execution block, or with blob gas before Deneb, is refused', (s) => {
@@ -142,7 +142,7 @@ export const LYING = [
     (s) => {
       const start = s.block(48);
       s.checkpoint = start.root;
-      const stored = { root: start.root, slot: 48, origin: start.root, isOriginTrusted: false };
+      const stored = record(start);
       s.poll({ at: 55, asks: [s.spec(404), ...s.quietStart(start)], heads: [start], finalized: start, stored });
       s.poll({ at: 56, asks: [], offers: [s.head(s.block(55))], problem: 'UNKNOWN_FORK' });
     },

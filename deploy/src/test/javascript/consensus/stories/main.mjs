@@ -1,8 +1,10 @@
 // Prints the light client's stories as JSON, the same at every run. The README beside the vectors has the format.
 //
 //   node main.mjs | gzip -9n > stories.json.gz
+import { FAILOVER } from './failover.mjs';
 import { FOLLOWING } from './following.mjs';
 import { LYING } from './lying.mjs';
+import { RESTARTING } from './restarting.mjs';
 import { STARTING } from './starting.mjs';
 import { CONFIG } from './story.mjs';
 
@@ -23,12 +25,14 @@ const withIds = (poll) => ({
   replies: Object.fromEntries(Object.entries(poll.replies).map(([path, reply]) => [path, idOf(reply)])),
 });
 
-const stories = [...FOLLOWING, ...STARTING, ...LYING]
+const stories = [...FOLLOWING, ...STARTING, ...RESTARTING, ...LYING, ...FAILOVER]
   .map((write) => write())
-  .map(({ name, config, checkpoint, stored, polls }) => ({
+  .map(({ name, config, servers, checkpoint, maxCheckpointDays, stored, polls }) => ({
     name,
     config,
+    servers,
     checkpoint,
+    maxCheckpointDays,
     stored,
     polls: polls.map(withIds),
   }));

@@ -1,14 +1,10 @@
 // From which checkpoint the light client starts.
-import { changed, DAY_SLOTS, finality, optimistic, record, serversCheckpoint, story } from './story.mjs';
+import { bareRecord, changed, DAY_SLOTS, finality, ONE_PERIOD, only, optimistic } from './story.mjs';
+import { record, serversCheckpoint, story } from './story.mjs';
 
-/** No committee changes, so no signature needs checking. */
-const ONE_PERIOD = { EPOCHS_PER_SYNC_COMMITTEE_PERIOD: '65536' };
 const TWO_WEEKS = 14 * DAY_SLOTS;
 const STALE = 'STALE_CHECKPOINT';
 const TRUSTED = ['TRUSTED_CHECKPOINT'];
-
-/** @type {(block: import('../chain.mjs').Block) => object} */
-const only = (block) => ({ heads: [block], finalized: block });
 
 export const STARTING = [
   story('a restart begins at the newest stored checkpoint', (s) => {
@@ -18,13 +14,13 @@ export const STARTING = [
     const asks = [finality(s.chain.finalityUpdate(head)), optimistic(500)];
     const stored = record(finalized, start);
     s.poll({ at: 58, asks, heads: [head, start], finalized, stored, problem: 'UNREACHABLE' });
-    s.poll({ at: 59, restart: true, asks: [s.spec(), ...s.quietStart(finalized)], ...only(finalized) });
+    s.poll({ at: 59, restart: true, asks: [s.spec(), finality(), s.head(finalized)], ...only(finalized) });
   }),
 
-  story("if the stored checkpoint is withheld, it begins at the user's", (s) => {
+  story("if the bootstrap of a stored checkpoint is withheld, it begins at the user's", (s) => {
     const [given, later] = [s.block(48), s.block(56)];
     s.checkpoint = given.root;
-    s.stored = record(later, given);
+    s.stored = bareRecord(later, given);
     s.poll({ at: 57, asks: [s.spec(), s.bootstrap(later, 503)], problem: 'UNREACHABLE' });
     s.poll({ at: 58, asks: [s.bootstrap(later, 500), ...s.quietStart(given)], ...only(given), stored: record(given) });
   }),
@@ -83,9 +79,9 @@ export const STARTING = [
       const given = s.block(48);
       s.checkpoint = given.root;
       const at = 48 + TWO_WEEKS;
-      const started = { ...only(given), stored: record(given), problem: 'STALLED' };
+      const started = { ...only(given), stored: record(given), problem: 'STALLED', warnings: ['OLD_CHECKPOINT'] };
       s.poll({ at, asks: [s.spec(), ...s.quietStart(given)], ...started });
-      s.poll({ at, seconds: 1, asks: [s.bootstrap(given)], heads: [], finalized: null, problem: STALE });
+      s.poll({ at, seconds: 1, asks: [s.bootstrap(given)], heads: [], finalized: null, warnings: [], problem: STALE });
       s.poll({ at: at + 1, asks: [], offers: [s.bootstrap(given)], problem: STALE });
     },
     ONE_PERIOD,
@@ -97,8 +93,8 @@ export const STARTING = [
       const [given, later] = [s.block(48), s.block(48 + 2 * TWO_WEEKS)];
       s.checkpoint = given.root;
       s.stored = record(later, given);
-      const offers = [s.bootstrap(given)];
-      s.poll({ at: later.slot + 1, asks: [s.spec(), ...s.quietStart(later)], offers, ...only(later) });
+      const offers = [s.bootstrap(given), s.bootstrap(later)];
+      s.poll({ at: later.slot + 1, asks: [s.spec(), finality(), s.head(later)], offers, ...only(later) });
       const asks = [s.spec(), s.bootstrap(given, 404), s.head(later)];
       const nothing = { heads: [], finalized: null };
       s.poll({ at: later.slot + TWO_WEEKS + 1, restart: true, asks, ...nothing, problem: STALE });
@@ -119,7 +115,7 @@ export const STARTING = [
     });
     const asks = [finality(s.chain.finalityUpdate(head)), s.head(head)];
     s.poll({ at: 58, asks, heads: [head, first], finalized, stored: record(finalized, first, true) });
-    const again = [s.spec(), ...s.quietStart(finalized)];
+    const again = [s.spec(), finality(), s.head(finalized)];
     s.poll({ at: 59, restart: true, asks: again, ...only(finalized), warnings: TRUSTED });
   }),
 
@@ -127,16 +123,16 @@ export const STARTING = [
     const [origin, later] = [s.block(48), s.block(56)];
     s.checkpoint = origin.root;
     s.stored = record(later, origin, true);
-    s.poll({ at: 57, asks: [s.spec(), ...s.quietStart(later)], ...only(later), stored: record(later, origin) });
+    s.poll({ at: 57, asks: [s.spec(), finality(), s.head(later)], ...only(later), stored: record(later, origin) });
   }),
 
   story('without a checkpoint, a stored one is used, and withholding it forces no other', (s) => {
     const [origin, later, offered] = [s.block(40), s.block(48), s.block(56)];
-    s.stored = record(later, origin);
+    s.stored = bareRecord(later, origin);
     const offers = [serversCheckpoint(offered), s.bootstrap(offered), s.bootstrap(origin)];
     const asks = [s.spec(), s.bootstrap(later, 404), s.head(offered)];
     s.poll({ at: 57, asks, offers, problem: 'CHECKPOINT_NOT_SERVED' });
-    s.poll({ at: 58, asks: s.quietStart(later), offers, ...only(later) });
+    s.poll({ at: 58, asks: s.quietStart(later), offers, ...only(later), stored: record(later, origin) });
   }),
 
   story(
@@ -164,10 +160,11 @@ export const STARTING = [
     ONE_PERIOD,
   ),
 
-  story('an unreadable record counts as none', (s) => {
+  story('an unreadable record is reported, and counts as none', (s) => {
     const given = s.block(48);
     s.checkpoint = given.root;
     s.stored = { ...record(given), root: '0x12' };
-    s.poll({ at: 49, asks: [s.spec(), ...s.quietStart(given)], ...only(given), stored: record(given) });
+    const warnings = ['DAMAGED_CHECKPOINT'];
+    s.poll({ at: 49, asks: [s.spec(), ...s.quietStart(given)], ...only(given), stored: record(given), warnings });
   }),
 ];

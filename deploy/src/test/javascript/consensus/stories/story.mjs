@@ -1,12 +1,14 @@
 // The language in which the light client's stories are written. Every expectation is stated by the story, and none
 // comes from a light client.
+import { VectorCompositeType } from '@chainsafe/ssz';
+import { ssz } from '@lodestar/types';
 import { BeaconChain } from '../chain.mjs';
-import { sha256, toHex } from '../merkle.mjs';
+import { sha256, toBytes, toHex } from '../merkle.mjs';
 
 /** @typedef {import('../chain.mjs').Block} Block */
-/** @typedef {[path: string, reply: object | number]} Exchange a number is an HTTP status, and 0 no connection */
+/** @typedef {[path: string, reply: object | number, seconds?: number]} Exchange a number is an HTTP status, and 0 no connection */
 /**
- * @typedef {object} Poll What is left out of the last four stays as it was after the poll before.
+ * @typedef {object} Poll What is left out of the last six stays as it was after the poll before.
  * @property {number} at the slot at whose start it happens
  * @property {number} [seconds] how much later
  * @property {boolean} [restart]
@@ -16,6 +18,8 @@ import { sha256, toHex } from '../merkle.mjs';
  * @property {Block[]} [heads] newest first
  * @property {Block | null} [finalized]
  * @property {string[]} [warnings]
+ * @property {string | null} [fork] the one that the problem or a warning names as the beginning of the trouble
+ * @property {number[]} [blamed] the servers that they name, counted from 1
  * @property {object | null} [stored]
  */
 
@@ -39,6 +43,8 @@ export const CONFIG = {
 export const DAY_SLOTS = 7200;
 /** Periods as long as mainnet's, some 27 hours. */
 export const LONG_PERIODS = { EPOCHS_PER_SYNC_COMMITTEE_PERIOD: '1024' };
+/** No committee changes. */
+export const ONE_PERIOD = { EPOCHS_PER_SYNC_COMMITTEE_PERIOD: '65536' };
 
 const LIGHT_CLIENT = '/eth/v1/beacon/light_client';
 
@@ -57,13 +63,42 @@ export const serversCheckpoint = ({ root, slot }) => [
   { data: { finalized: { epoch: `${slot >> 3}`, root } } },
 ];
 
-/** @type {(block: Block, origin?: Block, isOriginTrusted?: boolean) => object} */
-export const record = (block, origin = block, isOriginTrusted = false) => ({
+/**
+ * Moves exchanges from the first server to another.
+ *
+ * @type {(server: number, ...exchanges: Exchange[]) => Exchange[]}
+ */
+export const on = (server, ...exchanges) => exchanges.map(([path, ...rest]) => [`/${server}${path}`, ...rest]);
+/** @type {(seconds: number, exchange: Exchange) => Exchange} */
+export const taking = (seconds, [path, reply]) => [path, reply, seconds];
+/** @type {(block: Block) => object} */
+export const only = (block) => ({ heads: [block], finalized: block });
+
+/**
+ * A checkpoint as release 0.7.0 stored it.
+ *
+ * @type {(block: Block, origin?: Block, isOriginTrusted?: boolean) => object}
+ */
+export const bareRecord = (block, origin = block, isOriginTrusted = false) => ({
   root: block.root,
   slot: block.slot,
   origin: origin.root,
   isOriginTrusted,
 });
+
+/** @type {typeof bareRecord} */
+export const record = (block, ...origin) => {
+  const { slot, root, beacon, execution, committee } = block;
+  const header = { parentRoot: beacon.parent_root, stateRoot: beacon.state_root, executionHash: execution.hash };
+  const leaves = [
+    toBytes(CONFIG.GENESIS_VALIDATORS_ROOT),
+    ssz.Slot.hashTreeRoot(slot),
+    ...[root, ...Object.values(header)].map(toBytes),
+    committee.root,
+  ];
+  const checksum = toHex(new VectorCompositeType(ssz.Root, leaves.length).hashTreeRoot(leaves));
+  return { ...bareRecord(block, ...origin), bootstrap: { ...header, checksum, committee: committee.toJson() } };
+};
 
 /**
  * Returns a copy of a reply whose data is changed.
@@ -80,6 +115,10 @@ export function changed(reply, change) {
 export class Story {
   /** @type {string | undefined} the user's checkpoint root */
   checkpoint;
+  /** @type {number | undefined} */
+  maxCheckpointDays;
+  /** @type {number | undefined} how many there are, if more than one */
+  servers;
   /** @type {object | undefined} the record that is stored at the start */
   stored;
   /** @type {object[]} */
@@ -153,17 +192,20 @@ export class Story {
   /** @param {Poll} poll */
   poll({ at, seconds = 0, restart, asks, offers = [], problem = null, ...state }) {
     this.#last = { heads: [], finalized: null, warnings: [], stored: this.stored ?? null, ...this.#last, ...state };
-    const { heads, finalized, warnings, stored } = this.#last;
+    const { heads, finalized, warnings, stored, fork = null, blamed = [] } = this.#last;
     this.polls.push({
       time: this.chain.schedule.timeOf(at) + seconds,
       restart,
       replies: Object.fromEntries([...offers, ...asks]),
+      delays: Object.fromEntries(asks.map(([path, , delay]) => [path, delay])),
       expect: {
         requests: asks.map(([path]) => path),
         heads: heads.map(({ execution }) => execution.hash),
         finalized: finalized?.execution.hash ?? null,
         problem,
         warnings,
+        fork,
+        blamed,
         stored,
       },
     });

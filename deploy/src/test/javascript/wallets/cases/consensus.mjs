@@ -2,7 +2,8 @@
 import { mkdirSync, mkdtempSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MAINNET, NEVER } from '../../consensus/config.mjs';
-import { forgedUpdates, namingFork, statingConfig, withoutLightClientApi } from '../../consensus/faults.mjs';
+import { endingAtGloas, forgedUpdates, namingFork, statingConfig } from '../../consensus/faults.mjs';
+import { withoutBootstraps, withoutLightClientApi } from '../../consensus/faults.mjs';
 import { expect, expectError } from '../lib/context.mjs';
 import { ENDPOINTS, pathWithoutNodeJs } from '../lib/endpoints.mjs';
 import { emptyList, stateEmptyLists, windowOf } from '../lib/party-proxy.mjs';
@@ -20,12 +21,15 @@ const MAX_LAG = 8;
 /** Each refused update makes a wallet pause for 4 s, so the short tier has only these. */
 const SHORT_FORGERIES = ['under two thirds', 'an index as before Gloas'];
 const TRUSTED = /began with the checkpoint (0x\w{64}), which was trusted/;
+const OLD = /went on from a block that was more than 7 days old/;
 const STALLED = /has (verified|sent) no block.* since/;
 /** For gateways that run no call, which then start sooner. */
 const NO_EVM = { flags: ['--no-evm'] };
 
 const newestOf = (c) => rpc(c.node, 'eth_getBlockByNumber', 'latest', false);
 const says = (wallet, words) => until(`${words}`, async () => words.test(await wallet.told()));
+/** The provider has no log beside its events. */
+const logs = (wallet, words) => says({ told: wallet.printed ?? wallet.told }, words);
 const refuses = ({ url }, words) =>
   until(`${words}`, async () => {
     expectError('a balance', await ask(url, 'eth_getBalance', PAYEE, 'latest'), words);
@@ -84,11 +88,10 @@ async function withholds(c, wallet, reads, forged) {
   await Promise.all(reads.map(withheld));
 }
 
-/** Lets a wallet store a checkpoint that is `SLEPT_DAYS` old, wakes it with no other, and requires today's answers. */
-async function catchesUp(c, config) {
-  const consensus = await pastMainnet(c, SLEPT_DAYS + 0.01, config);
+/** Lets a wallet store an old checkpoint, wakes it at a server without bootstraps, and requires today's answers. */
+async function catchesUp(c, days, config) {
+  const consensus = await pastMainnet(c, days + 0.01, config);
   await consensus.advance(2 * consensus.follower.chain.schedule.epochSlots);
-  const stored = consensus.follower.head.finalized.root;
   const { hash } = await newestOf(c);
   const asleep = await c.another({ ...NO_EVM, consensus: consensus.setting });
   await reaches(asleep, hash);
@@ -99,12 +102,45 @@ async function catchesUp(c, config) {
   await payer.pay();
   const today = await payer.pay();
   await c.settled();
-  Object.assign(consensus, { isStepped: false, requests: [] });
+  Object.assign(consensus, { isStepped: false, requests: [], fault: withoutBootstraps });
   const awake = c.stopAtEnd(await asleep.again({ consensus: { url: consensus.url, config } }));
   await agrees(c, awake, payer.reads, today);
-  expect('bootstraps', bootstrapsOf(consensus), [stored]);
+  expect('bootstraps', bootstrapsOf(consensus), []);
   expect('a warning', TRUSTED.test(await awake.told()), false);
-  return consensus;
+  return { follower: consensus.follower, awake };
+}
+
+/** Returns keys that move mainnet's genesis, so that the built-in epoch of Gloas began some days ago, whatever the date. */
+const gloasSince = (days) => ({
+  GENESIS_TIME: Math.floor(Date.now() / 1000) - days * DAY_SECONDS - MAINNET.GLOAS_FORK_EPOCH * 32 * 12,
+});
+
+/** Requires that no read is refused, although the first of two servers gives `instead` for all messages of Gloas. */
+async function outlivesItsServer(c, instead) {
+  const gloasSlot = PERIOD_SLOTS - EPOCH_SLOTS;
+  const first = Object.assign(await steppedConsensus(c, gloasSlot), { fault: endingAtGloas(instead) });
+  const second = c.stopAtEnd(await first.another());
+  await first.follower.growTo(gloasSlot - 1);
+  const wallet = await c.another({ ...NO_EVM, consensus: { ...first.setting, url: [first.url, second.url] } });
+  const payer = await newPayer(c);
+  await agrees(c, wallet, payer.reads, (await newestOf(c)).hash);
+
+  // These blocks also reach the next committee.
+  for (let blocks = 0; blocks <= MAX_LAG; blocks += 3) {
+    await c.chain.mine(2);
+    const paid = await payer.pay();
+    await first.advance(2);
+    await sign(first);
+    const refusals = [];
+    await until('the signed block', async () => {
+      const { error } = await ask(wallet.url, ...payer.reads[0], 'latest');
+      if (error) refusals.push(error);
+      return error || (await rpc(wallet.url, 'eth_getBlockByNumber', 'latest', false)).hash === paid;
+    });
+    expect('refused reads', refusals, []);
+    await agrees(c, wallet, payer.reads, paid);
+  }
+  return wallet;
 }
 
 /** Requires that a wallet gives no value, but this message, and that its repeated polls do not repeat the message. */
@@ -257,13 +293,47 @@ export const alone = {
   },
 
   async 'consensus-catches-up'(c) {
-    await catchesUp(c);
+    await catchesUp(c, SLEPT_DAYS);
   },
 
-  /** Moves mainnet's genesis, so that the built-in epoch of Gloas began a week ago, whatever the date. */
+  async 'consensus-restarts-without-bootstraps'(c) {
+    for (const days of [1 / 24, 5]) {
+      const { awake } = await catchesUp(c, days, gloasSince(7));
+      expect('a warning of the age', OLD.test(await awake.told()), false);
+      await awake.stop();
+    }
+  },
+
+  async 'consensus-outlives-a-server-without-gloas'(c) {
+    const wallet = await outlivesItsServer(c, () => 404);
+    const words = /Server 1 of 2: .*does not serve the light.client API/;
+    await says(wallet, words);
+    await logs(wallet, words);
+  },
+
+  async 'consensus-outlives-a-server-that-repeats-itself'(c) {
+    await outlivesItsServer(c, (last) => last ?? []);
+  },
+
+  async 'consensus-outlives-a-server-that-hangs'(c) {
+    await says(await outlivesItsServer(c, () => new Promise(() => {})), /Server 1 of 2: .*does not answer/);
+  },
+
+  async 'consensus-warns-of-an-old-checkpoint'(c) {
+    const consensus = Object.assign(await pastMainnet(c, 10, gloasSince(20)), { isStepped: false });
+    const strict = { ...consensus.setting, maxCheckpointDays: 7 };
+    const refusal = await c.another({ ...NO_EVM, consensus: strict }).catch((error) => error.message);
+    expect(refusal, /is more than 7 days old/.test(refusal), true);
+
+    const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting });
+    await agrees(c, wallet, (await newPayer(c)).reads, (await newestOf(c)).hash);
+    await says(wallet, OLD);
+    await logs(wallet, OLD);
+  },
+
   async 'consensus-catches-up-across-gloas'(c) {
-    const genesis = Math.floor(Date.now() / 1000) - 7 * DAY_SECONDS - MAINNET.GLOAS_FORK_EPOCH * 32 * 12;
-    const { follower } = await catchesUp(c, { GENESIS_TIME: genesis });
+    const { follower, awake } = await catchesUp(c, SLEPT_DAYS, gloasSince(7));
+    await says(awake, OLD);
     expect('the forks', [follower.blocks[0].fork, follower.head.fork], ['fulu', 'gloas']);
   },
 
@@ -320,20 +390,29 @@ export const alone = {
 
   async 'consensus-through-a-proxy'(c) {
     const [consensus, socks] = [await steppedConsensus(c), c.stopAtEnd(await startSocks())];
-    const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting, proxy: socks.url });
+    const servers = [
+      Object.assign(consensus, { fault: withoutLightClientApi }),
+      c.stopAtEnd(await consensus.another()),
+    ];
+    const setting = { ...consensus.setting, url: servers.map(({ url }) => url) };
+    const wallet = await c.another({ ...NO_EVM, consensus: setting, proxy: socks.url });
     const payer = await newPayer(c);
     const paid = await payer.pay();
     await sign(consensus);
     await agrees(c, wallet, payer.reads, paid);
 
-    const isToServer = ({ targetPort }) => targetPort === Number(new URL(consensus.url).port);
-    const own = socks.connections.filter(isToServer);
-    const direct = consensus.requests.filter(({ port }) => !own.some(({ ownPort }) => ownPort === port));
-    expect('requests beside the proxy', direct, []);
-    // The provider's circuits are its caller's choice.
-    if (c.kind === 'gateway') {
-      const sharing = socks.connections.filter((one) => !isToServer(one) && own.some(({ user }) => user === one.user));
-      expect("other peers on the consensus client's circuit", sharing, []);
+    for (const server of servers) {
+      const isToServer = ({ targetPort }) => targetPort === Number(new URL(server.url).port);
+      const own = socks.connections.filter(isToServer);
+      const direct = server.requests.filter(({ port }) => !own.some(({ ownPort }) => ownPort === port));
+      expect('requests beside the proxy', direct, []);
+      // The provider's circuits are its caller's choice.
+      if (c.kind === 'gateway') {
+        const sharing = socks.connections.filter(
+          (one) => !isToServer(one) && own.some(({ user }) => user === one.user),
+        );
+        expect("other peers on the consensus client's circuit", sharing, []);
+      }
     }
   },
 

@@ -25,7 +25,7 @@ final class ExecutionClientConnections implements AutoCloseable {
     ExecutionClientConnections(GatewaySettings.Peers peers) {
         this.peers = peers;
         // The light client starts only once the chain id is known, but a URL that the proxy refuses should fail now.
-        peers.consensus().ifPresent(consensus -> peers.proxy().isolatedRoute(consensus.url()));
+        peers.consensus().ifPresent(consensus -> consensus.urls().forEach(peers.proxy()::isolatedRoute));
         try {
             this.upstream = peers.upstream().map(url -> parts.add(new EthereumNodeClient(url, peers.proxy())));
             this.relay = peers.relay().map(url -> Relay.Node.at(url.toString(), relayAt(url)));

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.morphogen.client.PartySettings;
-import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.dashboard.Overview;
 import org.morphogen.gateway.state.Remembered;
 import org.morphogen.transport.Endpoint;
@@ -33,10 +32,10 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .map(url -> node("Source of headers", url, "That you follow the chain")
                         .sees("Requests for safe, finalized and old blocks"))
                 .ifPresent(rows::add);
-        peers.consensus()
-                .map(consensus -> node("Consensus client", consensus.url(), "That you follow the chain")
-                        .sees("When the gateway last ran, by the stored checkpoint"))
-                .ifPresent(rows::add);
+        consensusUrls()
+                .map(url -> node("Consensus client", url, "That you follow the chain")
+                        .sees("The day on which the gateway last ran; by probing, the time too"))
+                .forEach(rows::add);
         rows.addAll(List.of(network(), neighbours(), maker()));
         return rows.stream().map(Row::observer).toList();
     }
@@ -104,17 +103,19 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .hides(READS)
                 .seesUnless(hasProxy(), "Which parties you use", "--proxy, with Tor");
         GatewaySettings.Peers peers = settings.peers();
-        Stream.of(
-                        peers.relay(),
-                        peers.upstream(),
-                        peers.headers(),
-                        peers.consensus().map(ConsensusSettings::url))
-                .flatMap(Optional::stream)
+        Stream.concat(
+                        Stream.of(peers.relay(), peers.upstream(), peers.headers())
+                                .flatMap(Optional::stream),
+                        consensusUrls())
                 .filter(this::travelsInPlainText)
                 .map(Observers::hostOf)
                 .distinct()
                 .forEach(host -> row.sees("Everything sent to " + host).remedy("https:// for " + host));
         return row;
+    }
+
+    private Stream<URI> consensusUrls() {
+        return settings.peers().consensus().stream().flatMap(consensus -> consensus.urls().stream());
     }
 
     private boolean travelsInPlainText(URI url) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.dashboard.Overview;
 import org.morphogen.gateway.ethereum.ExecutionClientProxy;
@@ -66,7 +67,33 @@ class ObserversTest {
                         "Source of headers", row -> assertThat(row.sees()).contains(IP_ADDRESS));
     }
 
+    @Test
+    void eachConsensusClientHasItsRow() {
+        ConsensusSettings consensus = new ConsensusSettings(
+                List.of(URI.create("https://a.example"), KEYED.orElseThrow()), Optional.empty(), 14, Optional.empty());
+        List<Overview.Observer> all = observers(
+                new GatewaySettings.Peers(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(consensus),
+                        ExecutionClientProxy.NONE),
+                Optional.empty(),
+                "127.0.0.1");
+
+        assertThat(all)
+                .filteredOn(row -> row.role().equals("Consensus client"))
+                .extracting(Overview.Observer::name)
+                .containsExactly("a.example", "….rpc.example");
+        assertThat(all.toString()).contains("Everything sent to ….rpc.example").doesNotContain("KEY");
+    }
+
     private static Map<String, Overview.Observer> rows(
+            GatewaySettings.Peers peers, Optional<Duration> cover, String host) {
+        return Maps.uniqueIndex(observers(peers, cover, host), Overview.Observer::role);
+    }
+
+    private static List<Overview.Observer> observers(
             GatewaySettings.Peers peers, Optional<Duration> cover, String host) {
         GatewaySettings settings = new GatewaySettings(
                 new Endpoint(host, 8545),
@@ -81,6 +108,6 @@ class ObserversTest {
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Duration.ZERO, false, cover),
                 HistoryLimits.USUAL,
                 _ -> ContractList.NONE);
-        return Maps.uniqueIndex(new Observers(settings, List.of(), true, false).all(), Overview.Observer::role);
+        return new Observers(settings, List.of(), true, false).all();
     }
 }

@@ -110,6 +110,10 @@ record BeaconApi(Supplier<EthereumNodeHttp> http) {
                             (status, body) -> new Reply(status, status == OK ? JSON.readTree(body) : JSON.nullNode()));
         } catch (IOException e) {
             throw unreachable(HttpFailures.describe(e));
+        } catch (RuntimeException e) {
+            // A reply that trips the transport must not keep the next server from its turn. Its message may have the
+            // URL.
+            throw unreachable(e.getClass().getName());
         }
         if (reply.status() != OK && !lacking.contains(reply.status())) {
             throw unreachable("HTTP status " + reply.status());

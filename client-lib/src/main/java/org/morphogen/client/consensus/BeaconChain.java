@@ -208,6 +208,18 @@ public final class BeaconChain {
         return scheduledAt(slot).fork();
     }
 
+    boolean hasBegun(Fork fork, long slot) {
+        return forks.stream().anyMatch(one -> one.fork() == fork && one.epoch() <= slot / epochSlots);
+    }
+
+    /** Returns the last fork that began after one slot, and no later than another. */
+    Optional<Fork> forkBetween(long after, long until) {
+        return forks.reversed().stream()
+                .map(Scheduled::fork)
+                .filter(fork -> !hasBegun(fork, after) && hasBegun(fork, until))
+                .findFirst();
+    }
+
     /** Returns the domain of sync committee signatures over the block of this slot. */
     Bytes32 domainAt(long slot) throws SyncException {
         return scheduledAt(slot).domain();

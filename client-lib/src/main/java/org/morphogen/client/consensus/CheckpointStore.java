@@ -11,14 +11,17 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Keeps the light client's newest checkpoint, as a short text, for its next start. Use one store for each chain. Whoever
- * can write to it decides which chain is followed.
+ * Keeps the light client's newest checkpoint and its sync committee, as a text of about 52 KB, for the next start. Use
+ * one store for each chain. Whoever can write to it decides which chain is followed.
  */
 public interface CheckpointStore {
     /** Returns what was written last. */
     Optional<String> read() throws IOException;
 
-    /** Replaces the text. The light client calls this about once in each epoch. */
+    /**
+     * Replaces the text. The light client calls this about once in each epoch. If it throws, the checkpoint is offered
+     * alone, in under 1 KB; the next start then needs a bootstrap from a consensus client.
+     */
     void write(String text) throws IOException;
 
     /** Returns a store that ends with the process. */

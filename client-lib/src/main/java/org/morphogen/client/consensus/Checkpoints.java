@@ -1,53 +1,44 @@
 package org.morphogen.client.consensus;
 
-import java.io.IOException;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.morphogen.client.consensus.SyncException.Kind;
 import org.morphogen.hash.Bytes32;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the weak subjectivity checkpoint to bootstrap from, and stores later ones. By withholding a bootstrap, the
  * consensus client cannot make it fall back to a checkpoint that rests on that client's word. Not thread-safe.
  */
 final class Checkpoints {
-    private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
-    /** The validators of an older checkpoint may have exited, and so have nothing to lose by signing another chain. */
-    private static final Duration MAX_AGE = Duration.ofDays(14);
-
     private static final int MAX_STALE_ROOTS = 4;
 
     private final BeaconChain chain;
-    private final BeaconApi api;
+    private final WeakSubjectivity age;
     private final Optional<Bytes32> named;
-    private final CheckpointStore store;
+    private final CheckpointKeeper keeper;
     private final InstantSource clock;
     /** The slots of checkpoints that proved too old, which spares fetching them at each poll. */
     private final Map<Bytes32, Long> staleSlots = new HashMap<>();
 
-    private Optional<StoredCheckpoint> current = Optional.empty();
-    private boolean hasFailedToStore;
-
-    Checkpoints(LightClientSettings settings, BeaconApi api) {
+    Checkpoints(LightClientSettings settings) {
         this.chain = settings.chain();
-        this.api = api;
+        this.age = settings.weakSubjectivity();
         this.named = settings.checkpoint();
-        this.store = settings.store();
+        this.keeper = new CheckpointKeeper(chain, settings.store());
         this.clock = settings.clock();
     }
 
-    LightClientStore bootstrap() throws SyncException, InterruptedException {
-        Optional<StoredCheckpoint> stored = current.isPresent() ? current : read();
+    /** Asks the consensus client only if the chosen checkpoint was not stored with its committee. */
+    LightClientStore bootstrap(BeaconApi api) throws SyncException, InterruptedException {
+        Optional<StoredCheckpoint> stored = keeper.load();
         if (named.isEmpty()) {
-            return fromStoredOrServer(stored);
+            return fromStoredOrServer(api, stored);
         }
         try {
-            return fromNamed(named.get(), stored.filter(one -> one.origin().equals(named)));
+            return fromNamed(api, named.get(), stored.filter(one -> one.origin().equals(named)));
         } catch (SyncException e) {
             // Release 0.6.0 let an old --checkpoint stay in a service's command, and did not store the origin. A server
             // cannot fake that a checkpoint is old.
@@ -56,34 +47,33 @@ final class Checkpoints {
             if (released.isEmpty() || e.kind() != Kind.STALE_CHECKPOINT) {
                 throw e;
             }
-            return open(released.get()).orElseThrow(() -> e);
+            return openUnlessStale(api, released.get()).orElseThrow(() -> e);
         }
     }
 
-    private LightClientStore fromNamed(Bytes32 root, Optional<StoredCheckpoint> descendant)
+    private LightClientStore fromNamed(BeaconApi api, Bytes32 root, Optional<StoredCheckpoint> descendant)
             throws SyncException, InterruptedException {
-        boolean hasExpired = descendant.filter(this::isStale).isPresent();
-        Optional<LightClientStore> found = Optional.empty();
-        if (descendant.isPresent() && !hasExpired && !descendant.get().root().equals(root)) {
-            found = open(descendant.get().confirmed());
-        }
-        if (found.isEmpty()) {
-            found = open(StoredCheckpoint.first(root, /* isTrusted= */ false));
+        Optional<StoredCheckpoint> usable = descendant.filter(one -> !isStale(one));
+        Optional<LightClientStore> found =
+                usable.isPresent() ? open(api, usable.get().confirmed()) : Optional.empty();
+        if (found.isEmpty() && usable.filter(one -> one.root().equals(root)).isEmpty()) {
+            found = open(api, StoredCheckpoint.first(root, /* isTrusted= */ false));
         }
         if (found.isPresent()) {
             return found.get();
         }
         if (isStale(root)) {
-            throw stale("--checkpoint: it");
+            // Another server may have the stored one, so this server must not make the start fail.
+            throw usable.map(one -> notServed(one.root())).orElseGet(() -> stale("--checkpoint: it"));
         }
         api.requireLightClientApi();
-        throw hasExpired ? stale("--checkpoint: it") : notServed(root);
+        throw descendant.isPresent() && usable.isEmpty() ? stale("--checkpoint: it") : notServed(root);
     }
 
-    private LightClientStore fromStoredOrServer(Optional<StoredCheckpoint> stored)
+    private LightClientStore fromStoredOrServer(BeaconApi api, Optional<StoredCheckpoint> stored)
             throws SyncException, InterruptedException {
         if (stored.isPresent() && !isStale(stored.get())) {
-            Optional<LightClientStore> found = openUnlessStale(stored.get());
+            Optional<LightClientStore> found = openUnlessStale(api, stored.get());
             if (found.isPresent()) {
                 return found.get();
             }
@@ -92,16 +82,17 @@ final class Checkpoints {
                 .isPresent()) {
             throw stale("The stored checkpoint");
         }
-        return openUnlessStale(StoredCheckpoint.first(api.finalizedCheckpoint(), /* isTrusted= */ true))
+        return openUnlessStale(api, StoredCheckpoint.first(api.finalizedCheckpoint(), /* isTrusted= */ true))
                 .orElseThrow(() -> new SyncException(
                         Kind.STALE_CHECKPOINT,
-                        SyncException.SERVER + " has no finalized checkpoint from the last two weeks. Check that it is"
-                                + " in sync on " + chain.name() + ", and this machine's clock."));
+                        SyncException.SERVER + " has no finalized checkpoint under " + age.limit()
+                                + " old. Check that it is" + " in sync on " + chain.name()
+                                + ", and this machine's clock."));
     }
 
-    private Optional<LightClientStore> openUnlessStale(StoredCheckpoint checkpoint)
+    private Optional<LightClientStore> openUnlessStale(BeaconApi api, StoredCheckpoint checkpoint)
             throws SyncException, InterruptedException {
-        Optional<LightClientStore> found = open(checkpoint);
+        Optional<LightClientStore> found = open(api, checkpoint);
         if (found.isEmpty() && !isStale(checkpoint)) {
             api.requireLightClientApi();
             throw notServed(checkpoint.root());
@@ -110,40 +101,53 @@ final class Checkpoints {
     }
 
     /** Bootstraps from a checkpoint; empty if that is stale or not served. */
-    private Optional<LightClientStore> open(StoredCheckpoint checkpoint) throws SyncException, InterruptedException {
+    private Optional<LightClientStore> open(BeaconApi api, StoredCheckpoint checkpoint)
+            throws SyncException, InterruptedException {
+        if (checkpoint.bootstrap().isPresent()) {
+            requireBegun(checkpoint.slot().orElseThrow());
+            keeper.save(checkpoint);
+            return Optional.of(
+                    new LightClientStore(chain, checkpoint.bootstrap().get()));
+        }
         Bytes32 root = checkpoint.root();
         Optional<Message> bootstrap = isStale(root) ? Optional.empty() : api.bootstrap(root);
         if (bootstrap.isEmpty()) {
             return Optional.empty();
         }
         LightClientStore opened = new LightClientStore(chain, root, bootstrap.get(), chain.slotAt(clock.instant()));
-        if (isTooOld(opened.finalized().slot())) {
+        if (age.isTooOld(opened.finalized().slot())) {
             if (staleSlots.size() == MAX_STALE_ROOTS) {
                 staleSlots.clear();
             }
             staleSlots.put(root, opened.finalized().slot());
             return Optional.empty();
         }
-        write(checkpoint.movedTo(opened.finalized()));
+        keeper.save(checkpoint.movedTo(opened.bootstrap().orElseThrow()));
         return Optional.of(opened);
     }
 
     private boolean isStale(StoredCheckpoint checkpoint) {
-        return checkpoint.slot().filter(this::isTooOld).isPresent() || isStale(checkpoint.root());
+        return checkpoint.slot().filter(age::isTooOld).isPresent() || isStale(checkpoint.root());
     }
 
     private boolean isStale(Bytes32 root) {
-        return Optional.ofNullable(staleSlots.get(root)).filter(this::isTooOld).isPresent();
+        return Optional.ofNullable(staleSlots.get(root)).filter(age::isTooOld).isPresent();
     }
 
-    boolean isTooOld(long slot) {
-        return chain.timeOf(slot).plus(MAX_AGE).isBefore(clock.instant());
+    private void requireBegun(long slot) throws SyncException {
+        if (slot > chain.slotAt(clock.instant()) + LightClientStore.MAX_SLOTS_AHEAD) {
+            throw new SyncException(
+                    Kind.FUTURE_SLOT,
+                    "The stored checkpoint is from " + chain.timeOf(slot)
+                            + ", later than this machine's clock. Correct the clock.");
+        }
     }
 
-    private static SyncException stale(String subject) {
+    private SyncException stale(String subject) {
         return new SyncException(
                 Kind.STALE_CHECKPOINT,
-                subject + " is more than two weeks old, too old to be safe." + SyncException.CHECKPOINT_ADVICE);
+                subject + " is more than " + age.limit() + " old, too old to be safe."
+                        + SyncException.CHECKPOINT_ADVICE);
     }
 
     private static SyncException notServed(Bytes32 root) {
@@ -154,47 +158,32 @@ final class Checkpoints {
                         + " a newer checkpoint." + SyncException.CHECKPOINT_ADVICE);
     }
 
-    /** Stores a newly finalized block if it begins its epoch, since not all servers have bootstraps for others. */
-    void keep(BeaconHeader finalized) {
-        if (finalized.slot() % chain.epochSlots() == 0) {
-            current.filter(one -> !one.root().equals(finalized.root())).ifPresent(one -> write(one.movedTo(finalized)));
-        }
-    }
-
-    private Optional<StoredCheckpoint> read() {
-        try {
-            return store.read().flatMap(StoredCheckpoint::parse);
-        } catch (IOException e) {
-            LOG.debug("The stored checkpoint cannot be read: {}", e.toString());
-            return Optional.empty();
-        }
-    }
-
-    private void write(StoredCheckpoint checkpoint) {
-        current = Optional.of(checkpoint);
-        try {
-            store.write(checkpoint.text());
-            hasFailedToStore = false;
-        } catch (IOException e) {
-            if (!hasFailedToStore) {
-                LOG.warn("The light client's checkpoint cannot be stored for the next start: {}", e.toString());
-            }
-            hasFailedToStore = true;
-        }
+    /** Stores the finalized block with its committee, if that block is new. */
+    void keep(Bootstrap finalized) {
+        keeper.current()
+                .filter(one -> !one.root().equals(finalized.header().root()))
+                .ifPresent(one -> keeper.save(one.movedTo(finalized)));
     }
 
     /** Returns the checkpoint on which all that the light client has verified rests. */
     Optional<Bytes32> origin() {
-        return current.flatMap(StoredCheckpoint::origin);
+        return keeper.current().flatMap(StoredCheckpoint::origin);
+    }
+
+    Stream<Warning> warnings() {
+        return Stream.concat(
+                originWarning().map(text -> new Warning(Warning.Kind.TRUSTED_CHECKPOINT, text)).stream(),
+                keeper.warning().stream());
     }
 
     /** Returns a warning unless the light client's trust goes back to the user's checkpoint. */
-    Optional<String> warning() {
-        if (named.isPresent() && current.isPresent() && origin().isEmpty()) {
+    private Optional<String> originWarning() {
+        if (named.isPresent() && keeper.current().isPresent() && origin().isEmpty()) {
             return Optional.of("--checkpoint is too old, so the light client began with the"
                     + " checkpoint that release 0.6.0 had stored." + SyncException.CHECKPOINT_ADVICE);
         }
-        return current.filter(StoredCheckpoint::isOriginTrusted)
+        return keeper.current()
+                .filter(StoredCheckpoint::isOriginTrusted)
                 .flatMap(StoredCheckpoint::origin)
                 .map(root -> "The light client began with the checkpoint " + root
                         + ", which was trusted on the word of the consensus client (--consensus). Unless that client"

@@ -38,6 +38,10 @@ enum Fork {
         return compareTo(other) < 0;
     }
 
+    String title() {
+        return name().charAt(0) + name().substring(1).toLowerCase(Locale.ROOT);
+    }
+
     String epochKey() {
         return name() + BeaconConfig.EPOCH_SUFFIX;
     }

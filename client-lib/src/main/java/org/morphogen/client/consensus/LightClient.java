@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.morphogen.client.consensus.LightClientSync.State;
 import org.morphogen.client.consensus.SyncException.Kind;
 import org.morphogen.client.proof.HeadSource;
@@ -50,7 +50,9 @@ public final class LightClient implements HeadSource, AutoCloseable {
     private final Semaphore resumed = new Semaphore(0);
     private final Thread poller =
             Thread.ofPlatform().daemon().name("light-client").unstarted(this::keepPolling);
-    private volatile EthereumNodeHttp http;
+    /** One for each consensus client. */
+    private volatile List<EthereumNodeHttp> http;
+
     private volatile CountDownLatch firstPoll = new CountDownLatch(1);
     private volatile State state;
     private volatile boolean isPaused;
@@ -60,13 +62,17 @@ public final class LightClient implements HeadSource, AutoCloseable {
         this.chain = settings.chain();
         this.settings = settings;
         this.http = settings.openHttp();
-        this.sync = new LightClientSync(settings, new BeaconApi(() -> http));
+        this.sync = new LightClientSync(
+                settings,
+                IntStream.range(0, http.size())
+                        .mapToObj(i -> new BeaconApi(() -> http.get(i)))
+                        .toList());
         this.state = sync.state();
     }
 
     /**
-     * Tries once to bootstrap, and then polls in the background. A consensus client that fails is a {@link #problem},
-     * and is asked again.
+     * Tries once to bootstrap, and then polls in the background. If all consensus clients fail, that is a
+     * {@link #problem}, and they are asked again.
      *
      * @throws MorphogenException SETTINGS_INVALID if the settings' checkpoint is too old, or BouncyCastle is missing
      */
@@ -101,10 +107,13 @@ public final class LightClient implements HeadSource, AutoCloseable {
         polling.lockInterruptibly();
         CountDownLatch awaited = firstPoll;
         try {
-            boolean hadFailed = state.hasFailed();
+            State before = state;
             state = sync.poll();
+            state.warnings().stream()
+                    .filter(warning -> !before.warnings().contains(warning))
+                    .forEach(warning -> LOG.warn("{}", warning.text()));
             // One failure is usual after sleep, when the first request meets a dead connection.
-            return hadFailed && state.hasFailed()
+            return before.hasFailed() && state.hasFailed()
                     ? failurePause()
                     : chain.slotDuration().dividedBy(POLLS_PER_SLOT);
         } finally {
@@ -142,16 +151,13 @@ public final class LightClient implements HeadSource, AutoCloseable {
         }
     }
 
-    /**
-     * Stops polling and closes the connections, until {@link #resume}. The verified committees stay in memory, so the
-     * consensus client gets no request for a checkpoint that would tell it when the pause began.
-     */
+    /** Stops polling and closes the connections, until {@link #resume}. What was verified stays in memory. */
     public synchronized void pause() {
         isPaused = true;
-        http.close();
+        http.forEach(EthereumNodeHttp::close);
     }
 
-    /** Ends a pause, with a new transport from the settings. {@link #heads} waits for the next poll. */
+    /** Ends a pause, with new transports from the settings. {@link #heads} waits for the next poll. */
     public synchronized void resume() {
         if (isPaused && !isClosed) {
             http = settings.openHttp();
@@ -224,11 +230,12 @@ public final class LightClient implements HeadSource, AutoCloseable {
         return state.has(Kind.CONFLICTING_COMMITTEES);
     }
 
-    /** Returns what to show the user: that the checkpoint was taken on trust, or that fork schedules differ. */
+    /**
+     * Returns what to show the user: that the checkpoint was taken on trust, old or damaged, that fork schedules differ,
+     * or that one of several consensus clients has failed.
+     */
     public List<String> warnings() {
-        State now = state;
-        return Stream.concat(now.checkpointWarning().stream(), now.configWarning().stream())
-                .toList();
+        return state.warnings().stream().map(Warning::text).toList();
     }
 
     State state() {
@@ -240,7 +247,7 @@ public final class LightClient implements HeadSource, AutoCloseable {
         synchronized (this) {
             isClosed = true;
             poller.interrupt();
-            http.close();
+            http.forEach(EthereumNodeHttp::close);
         }
         firstPoll.countDown();
         try {

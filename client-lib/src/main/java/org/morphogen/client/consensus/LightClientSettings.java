@@ -3,8 +3,10 @@ package org.morphogen.client.consensus;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
@@ -18,17 +20,24 @@ public final class LightClientSettings {
     /** How long a request may take, unless {@link #withTransport} says otherwise. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    private final EthereumNodeUrl url;
+    /** The age at which a checkpoint is refused, unless {@link #withMaxCheckpointDays} says otherwise. */
+    public static final int DEFAULT_MAX_CHECKPOINT_DAYS = 14;
+
+    private static final int MAX_CHECKPOINT_DAYS = 365;
+    private static final int MAX_SERVERS = 8;
+
+    private final List<URI> servers;
     private final BeaconChain chain;
     private Optional<Bytes32> checkpoint = Optional.empty();
     private Supplier<CheckpointStore> store = CheckpointStore::inMemory;
     private Duration maxAge = Duration.ofMinutes(2);
-    private Supplier<HttpTransport> transport = () -> new DirectHttp(DEFAULT_TIMEOUT);
-    private Duration timeout = DEFAULT_TIMEOUT;
+    private int maxCheckpointDays = DEFAULT_MAX_CHECKPOINT_DAYS;
+    private Function<URI, HttpTransport> transport = any -> new DirectHttp(DEFAULT_TIMEOUT);
+    private Function<URI, Duration> timeout = any -> DEFAULT_TIMEOUT;
     private InstantSource clock = InstantSource.system();
 
-    private LightClientSettings(EthereumNodeUrl url, BeaconChain chain) {
-        this.url = url;
+    private LightClientSettings(List<URI> servers, BeaconChain chain) {
+        this.servers = servers;
         this.chain = chain;
     }
 
@@ -38,22 +47,53 @@ public final class LightClientSettings {
      * @param consensus the URL of its Beacon API. User and password in it are sent as basic authorization
      */
     public static LightClientSettings of(URI consensus, BeaconChain chain) {
-        if (!String.valueOf(consensus.getScheme()).matches("(?i)https?") || consensus.getHost() == null) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    "A consensus client needs a URL such as http://127.0.0.1:5052.");
-        }
-        return new LightClientSettings(EthereumNodeUrl.of(consensus), chain);
+        return of(List.of(consensus), chain);
     }
 
     /**
-     * Names a finalized checkpoint root of the last two weeks. Without one, and without a stored one, the light client
+     * Names up to eight consensus clients. The light client begins with the first, and moves on when one fails, lies,
+     * is slow or falls behind.
+     */
+    public static LightClientSettings of(List<URI> consensus, BeaconChain chain) {
+        List<URI> servers = List.copyOf(consensus);
+        if (servers.isEmpty() || servers.size() > MAX_SERVERS) {
+            throw FailureReason.SETTINGS_INVALID.because("Name from 1 to " + MAX_SERVERS + " consensus clients.");
+        }
+        if (servers.stream().map(LightClientSettings::urlOf).distinct().count() < servers.size()) {
+            throw FailureReason.SETTINGS_INVALID.because("A consensus client is named twice. Leave one out.");
+        }
+        return new LightClientSettings(servers, chain);
+    }
+
+    private static EthereumNodeUrl urlOf(URI server) {
+        if (!String.valueOf(server.getScheme()).matches("(?i)https?") || server.getHost() == null) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "A consensus client needs a URL such as http://127.0.0.1:5052.");
+        }
+        return EthereumNodeUrl.of(server);
+    }
+
+    /**
+     * Names a recent finalized checkpoint root. Without one, and without a stored one, the light client
      * trusts the consensus client's, and {@linkplain LightClient#warnings warns} of that.
      */
     public LightClientSettings withCheckpoint(Bytes32 root) {
         return with(copy -> copy.checkpoint = Optional.of(root));
     }
 
-    /** Keeps newer checkpoints, so that the first one can stay for as long as the client runs every two weeks. */
+    /**
+     * Sets the age, from 1 to 365 days, beyond which a given or stored checkpoint is refused. From Gloas on, one that
+     * is over 7 days old causes a {@linkplain LightClient#warnings warning}.
+     */
+    public LightClientSettings withMaxCheckpointDays(int days) {
+        if (days < 1 || days > MAX_CHECKPOINT_DAYS) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--max-checkpoint-days: must be from 1 to " + MAX_CHECKPOINT_DAYS + ".");
+        }
+        return with(copy -> copy.maxCheckpointDays = days);
+    }
+
+    /** Keeps newer checkpoints with their committees, so that only the first start needs a bootstrap. */
     public LightClientSettings withStore(CheckpointStore checkpoints) {
         return with(copy -> copy.store = () -> checkpoints);
     }
@@ -69,10 +109,16 @@ public final class LightClientSettings {
     /**
      * Replaces the direct connection, which ignores the proxy of the parties' settings.
      *
-     * @param transports makes each light client's transport, which that client closes
+     * @param transports makes a transport for each consensus client, which the light client closes
      * @param requestTimeout for a request with its whole reply
      */
     public LightClientSettings withTransport(Supplier<HttpTransport> transports, Duration requestTimeout) {
+        return withTransports(any -> transports.get(), any -> requestTimeout);
+    }
+
+    /** Does the same by each consensus client's URL, for example to reach only some through a proxy. */
+    public LightClientSettings withTransports(
+            Function<URI, HttpTransport> transports, Function<URI, Duration> requestTimeout) {
         return with(copy -> {
             copy.transport = transports;
             copy.timeout = requestTimeout;
@@ -85,10 +131,11 @@ public final class LightClientSettings {
     }
 
     private LightClientSettings with(Consumer<LightClientSettings> change) {
-        LightClientSettings copy = new LightClientSettings(url, chain);
+        LightClientSettings copy = new LightClientSettings(servers, chain);
         copy.checkpoint = checkpoint;
         copy.store = store;
         copy.maxAge = maxAge;
+        copy.maxCheckpointDays = maxCheckpointDays;
         copy.transport = transport;
         copy.timeout = timeout;
         copy.clock = clock;
@@ -96,8 +143,15 @@ public final class LightClientSettings {
         return copy;
     }
 
-    EthereumNodeHttp openHttp() {
-        return new EthereumNodeHttp(url, timeout, EthereumNodeHttp.Encoding.GZIP, transport.get());
+    List<EthereumNodeHttp> openHttp() {
+        return servers.stream()
+                .map(url -> new EthereumNodeHttp(
+                        urlOf(url), timeout.apply(url), EthereumNodeHttp.Encoding.GZIP, transport.apply(url)))
+                .toList();
+    }
+
+    WeakSubjectivity weakSubjectivity() {
+        return new WeakSubjectivity(chain, clock, maxCheckpointDays);
     }
 
     BeaconChain chain() {

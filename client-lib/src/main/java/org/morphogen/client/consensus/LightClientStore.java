@@ -26,16 +26,14 @@ final class LightClientStore {
     private BeaconHeader finalized;
 
     LightClientStore(BeaconChain chain, Bytes32 checkpoint, Message bootstrap, long currentSlot) throws SyncException {
-        this.chain = chain;
-        this.finalized = BeaconHeader.read(bootstrap.field("header"), chain);
-        require(finalized.root().equals(checkpoint), "a block other than the checkpoint");
+        this(chain, Bootstrap.verify(bootstrap, checkpoint, chain));
         requireBegun(finalized.slot(), currentSlot);
-        SyncCommittee committee = new SyncCommittee(bootstrap.field("current_sync_committee"), chain.seats());
-        bootstrap
-                .field("current_sync_committee_branch")
-                .requireProves(
-                        committee.root(), chain.forkAt(finalized.slot()).currentCommitteeIndex, finalized.stateRoot());
-        committees.put(chain.periodOf(finalized.slot()), committee);
+    }
+
+    LightClientStore(BeaconChain chain, Bootstrap verified) {
+        this.chain = chain;
+        this.finalized = verified.header();
+        committees.put(chain.periodOf(finalized.slot()), verified.committee());
         heads.add(finalized);
     }
 
@@ -165,6 +163,12 @@ final class LightClientStore {
 
     BeaconHeader finalized() {
         return finalized;
+    }
+
+    /** Returns what a later start needs; empty if finality lags so far that its committee is no longer kept. */
+    Optional<Bootstrap> bootstrap() {
+        return Optional.ofNullable(committees.get(chain.periodOf(finalized.slot())))
+                .map(committee -> new Bootstrap(finalized, committee));
     }
 
     /** Returns the newest period whose committee is known. */

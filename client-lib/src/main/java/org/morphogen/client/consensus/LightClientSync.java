@@ -1,32 +1,32 @@
 package org.morphogen.client.consensus;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.morphogen.client.consensus.Failover.Outcome;
 import org.morphogen.client.consensus.SyncException.Kind;
 import org.morphogen.hash.Bytes32;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides what each poll asks for, from the clock and the verified chain alone. Not thread-safe. */
 final class LightClientSync {
-    private static final Logger LOG = LoggerFactory.getLogger(LightClientSync.class);
-    private static final Duration CONFIG_INTERVAL = Duration.ofHours(1);
-    private static final int FINALITY_POLLS_PER_EPOCH = 4;
+    /** The newest signed block is one or two slots old, and three after an empty slot. */
+    private static final int USUAL_HEAD_SLOTS = 3;
+    /** The finalized block is two or three epochs old. */
+    private static final int USUAL_FINALITY_EPOCHS = 4;
 
     private final BeaconChain chain;
-    private final BeaconApi api;
+    private final Failover servers;
+    private final WeakSubjectivity age;
     private final Checkpoints checkpoints;
     private final InstantSource clock;
     private final Duration maxAge;
 
     private Optional<LightClientStore> store = Optional.empty();
     private Optional<SyncException> problem = Optional.empty();
-    private Optional<String> configWarning = Optional.empty();
-    private Instant configAskedAt = Instant.EPOCH;
-    private long finalityPoll = -1;
+    private Optional<Warning> ageWarning = Optional.empty();
 
     /** What is known after a poll. Heads are newest first. */
     record State(
@@ -34,8 +34,7 @@ final class LightClientSync {
             Optional<BeaconHeader> finalized,
             Optional<Bytes32> origin,
             Optional<SyncException> problem,
-            Optional<String> checkpointWarning,
-            Optional<String> configWarning) {
+            List<Warning> warnings) {
         boolean hasFailed() {
             return problem.isPresent() && !has(Kind.STALLED);
         }
@@ -45,33 +44,36 @@ final class LightClientSync {
         }
     }
 
-    private interface Step {
-        void run() throws SyncException, InterruptedException;
-    }
-
-    LightClientSync(LightClientSettings settings, BeaconApi api) {
+    LightClientSync(LightClientSettings settings, List<BeaconApi> apis) {
         this.chain = settings.chain();
-        this.api = api;
-        this.checkpoints = new Checkpoints(settings, api);
+        this.servers = new Failover(apis, chain, settings.clock());
+        this.age = settings.weakSubjectivity();
+        this.checkpoints = new Checkpoints(settings);
         this.clock = settings.clock();
         this.maxAge = settings.maxAge();
     }
 
     /** Does the part of a first poll that judges the checkpoint. */
     State bootstrap() throws InterruptedException {
-        return attempt(this::openStore);
+        return attempt((server, shouldYield) ->
+                open(server, shouldYield).isPresent() ? new Outcome.Current() : new Outcome.Yielded());
     }
 
     State poll() throws InterruptedException {
-        return attempt(() -> follow(openStore()));
+        if (attempt(this::takeTurn).problem().isEmpty()) {
+            problem = store.map(LightClientStore::newest)
+                    .filter(newest -> !isFresh(newest))
+                    .map(this::stalled);
+        }
+        return state();
     }
 
-    private State attempt(Step step) throws InterruptedException {
+    private State attempt(Failover.Turn turn) throws InterruptedException {
         if (state().has(Kind.CONFLICTING_COMMITTEES)) {
             return state();
         }
         try {
-            step.run();
+            servers.poll(turn);
             problem = Optional.empty();
         } catch (SyncException e) {
             problem = Optional.of(e);
@@ -80,62 +82,76 @@ final class LightClientSync {
         return state();
     }
 
-    private LightClientStore openStore() throws SyncException, InterruptedException {
-        compareConfig();
-        chain.requireKnownFork(currentSlot());
-        store = store.filter(open -> !checkpoints.isTooOld(open.newest().slot()));
-        if (store.isEmpty()) {
-            store = Optional.of(checkpoints.bootstrap());
+    private Outcome takeTurn(ConsensusServer server, BooleanSupplier shouldYield)
+            throws SyncException, InterruptedException {
+        Optional<LightClientStore> open = open(server, shouldYield);
+        if (open.isEmpty()) {
+            return new Outcome.Yielded();
         }
-        return store.get();
-    }
-
-    private void compareConfig() throws InterruptedException {
-        if (Duration.between(configAskedAt, clock.instant()).abs().compareTo(CONFIG_INTERVAL) < 0) {
-            return;
-        }
-        configAskedAt = clock.instant();
         try {
-            api.config()
-                    .ifPresent(
-                            theirs -> configWarning = chain.differenceTo(theirs)
-                                    .map(
-                                            difference ->
-                                                    SyncException.SERVER + " " + difference + " on " + chain.name()
-                                                            + ". Upgrade whichever is older, or correct the light client with --consensus-config."));
-        } catch (SyncException | IllegalArgumentException e) {
-            LOG.debug("The consensus client's config cannot be compared: {}", e.getMessage());
+            return follow(open.get(), server, shouldYield);
+        } catch (SyncException e) {
+            throw namingFork(e, open.get().newest());
         }
     }
 
-    private void follow(LightClientStore open) throws SyncException, InterruptedException {
+    /** Returns the store, after a bootstrap if it needs one; empty if the turn has to yield. */
+    private Optional<LightClientStore> open(ConsensusServer server, BooleanSupplier shouldYield)
+            throws SyncException, InterruptedException {
+        server.compareConfigIfDue(clock.instant());
+        if (shouldYield.getAsBoolean()) {
+            return Optional.empty();
+        }
+        chain.requireKnownFork(currentSlot());
+        store = store.filter(open -> !age.isTooOld(open.newest().slot()));
+        if (store.isEmpty()) {
+            ageWarning = Optional.empty();
+            store = Optional.of(checkpoints.bootstrap(server.api()));
+        }
+        if (ageWarning.isEmpty()) {
+            ageWarning = age.warningFor(store.orElseThrow().newest().slot());
+        }
+        return store;
+    }
+
+    private Outcome follow(LightClientStore open, ConsensusServer server, BooleanSupplier shouldYield)
+            throws SyncException, InterruptedException {
         long lastPeriod = open.lastPeriod();
-        learnCommittees(open);
+        learnCommittees(open, server.api(), shouldYield);
+        if (shouldYield.getAsBoolean()) {
+            return new Outcome.Yielded();
+        }
         // An update with a committee has finality too. Asking again would make this the most expensive poll.
-        if (open.lastPeriod() == lastPeriod) {
-            followFinality(open);
+        boolean asksFinality = open.lastPeriod() == lastPeriod && server.claimFinalityPoll(currentSlot());
+        Optional<Message> finality = asksFinality ? server.api().finalityUpdate() : Optional.empty();
+        if (finality.isPresent()) {
+            acceptIfNewer(open, finality.get(), "finalized_header", open.finalized());
         }
-        acceptIfNewer(open, api.optimisticUpdate(), "attested_header", open.newest());
-        if (!isFresh(open.newest())) {
-            throw stalled(open.newest());
+        if (shouldYield.getAsBoolean()) {
+            return new Outcome.Yielded();
         }
+        acceptIfNewer(open, server.api().optimisticUpdate(), "attested_header", open.newest());
+        return progressOf(open, asksFinality);
     }
 
-    private void followFinality(LightClientStore open) throws SyncException, InterruptedException {
-        long due = FINALITY_POLLS_PER_EPOCH * currentSlot() / chain.epochSlots();
-        if (due != finalityPoll) {
-            finalityPoll = due;
-            Optional<Message> update = api.finalityUpdate();
-            if (update.isPresent()) {
-                acceptIfNewer(open, update.get(), "finalized_header", open.finalized());
-            }
+    private Outcome progressOf(LightClientStore open, boolean hasAskedFinality) {
+        if (currentSlot() - open.newest().slot() > USUAL_HEAD_SLOTS || !isFresh(open.newest())) {
+            return new Outcome.Behind(stalled(open.newest()));
         }
+        if (hasAskedFinality && currentSlot() - open.finalized().slot() > usualFinalitySlots()) {
+            return new Outcome.Behind(new SyncException(
+                    Kind.STALLED,
+                    SyncException.SERVER + " has sent no finalized block since "
+                            + chain.timeOf(open.finalized().slot()) + ". Check that it is in sync."));
+        }
+        return new Outcome.Current();
     }
 
-    private void learnCommittees(LightClientStore open) throws SyncException, InterruptedException {
+    private void learnCommittees(LightClientStore open, BeaconApi api, BooleanSupplier shouldYield)
+            throws SyncException, InterruptedException {
         long wanted = chain.periodOf(currentSlot() + LightClientStore.MAX_SLOTS_AHEAD);
         long known = -1;
-        while (known < open.lastPeriod() && open.lastPeriod() < wanted) {
+        while (known < open.lastPeriod() && open.lastPeriod() < wanted && !shouldYield.getAsBoolean()) {
             known = open.lastPeriod();
             for (Message reply : api.updates(known, (int) Math.min(wanted - known, BeaconApi.MAX_UPDATES))) {
                 accept(open, BeaconApi.dataOf(reply));
@@ -153,7 +169,7 @@ final class LightClientSync {
 
     private void accept(LightClientStore open, Message update) throws SyncException {
         open.accept(update, currentSlot());
-        checkpoints.keep(open.finalized());
+        open.bootstrap().ifPresent(checkpoints::keep);
     }
 
     /** Thread-safe. */
@@ -163,11 +179,28 @@ final class LightClientSync {
 
     /** Thread-safe. */
     SyncException stalled(BeaconHeader newest) {
-        return new SyncException(
+        SyncException stall = new SyncException(
                 Kind.STALLED,
                 SyncException.SERVER + " has sent no block with two thirds of the sync committee's signatures since "
                         + chain.timeOf(newest.slot())
                         + ". Check that it is in sync, and this machine's clock, or use another consensus client.");
+        return namingFork(stall, newest);
+    }
+
+    /** Names the fork at which a server's blocks ended. After a restart, the newest block is a finalized one. */
+    private SyncException namingFork(SyncException failure, BeaconHeader newest) {
+        long until = switch (failure.kind()) {
+            // The wallet may have slept through the fork.
+            case NO_LIGHT_CLIENT_API -> currentSlot();
+            case STALLED, UNREACHABLE, INVALID_UPDATE -> Math.min(currentSlot(), newest.slot() + usualFinalitySlots());
+            case CHECKPOINT_NOT_SERVED, STALE_CHECKPOINT, UNKNOWN_FORK, FUTURE_SLOT, CONFLICTING_COMMITTEES ->
+                newest.slot();
+        };
+        return chain.forkBetween(newest.slot(), until).map(failure::since).orElse(failure);
+    }
+
+    private long usualFinalitySlots() {
+        return USUAL_FINALITY_EPOCHS * chain.epochSlots();
     }
 
     private long currentSlot() {
@@ -180,7 +213,8 @@ final class LightClientSync {
                 store.map(LightClientStore::finalized),
                 checkpoints.origin(),
                 problem,
-                checkpoints.warning(),
-                configWarning);
+                Stream.of(checkpoints.warnings(), ageWarning.stream(), servers.warnings())
+                        .flatMap(some -> some)
+                        .toList());
     }
 }

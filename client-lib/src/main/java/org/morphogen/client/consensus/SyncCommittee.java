@@ -1,8 +1,12 @@
 package org.morphogen.client.consensus;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.bouncycastle.crypto.bls.BLS12_381G1;
@@ -38,6 +42,15 @@ final class SyncCommittee {
 
     Bytes32 root() {
         return root;
+    }
+
+    /** Returns the form that the constructor reads. */
+    JsonNode toJson() {
+        List<String> texts =
+                keys.stream().map(key -> "0x" + HexFormat.of().formatHex(key)).toList();
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        texts.subList(0, seats).forEach(json.putArray("pubkeys")::add);
+        return json.put("aggregate_pubkey", texts.getLast());
     }
 
     boolean hasSigned(BitSet signers, Bytes32 signingRoot, byte[] signature) {

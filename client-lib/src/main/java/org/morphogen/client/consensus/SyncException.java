@@ -10,7 +10,7 @@ final class SyncException extends Exception {
 
     static final String SERVER = "The consensus client (--consensus)";
     /** Consensus clients need not serve a bootstrap for a finalized block that is not a checkpoint. */
-    static final String CHECKPOINT_ADVICE = " Get a finalized checkpoint root under two weeks old (see "
+    static final String CHECKPOINT_ADVICE = " Get a recent finalized checkpoint root (see "
             + BeaconApi.FINALITY_CHECKPOINTS + ") from a source that you trust, and pass it as --checkpoint 0xROOT.";
 
     private final Kind kind;
@@ -47,6 +47,15 @@ final class SyncException extends Exception {
                 "The light client does not know the fork " + PrintableText.of(name)
                         + ". Upgrade Morphogen, or use your own execution client with --headers instead of"
                         + " --consensus.");
+    }
+
+    /** Adds that the trouble began at a fork, for which many consensus clients serve no light client data at first. */
+    SyncException since(Fork fork) {
+        return new SyncException(
+                kind,
+                "No usable block has come since the fork " + fork.title() + " began. Not every consensus client serves"
+                        + " light clients under " + fork.title() + ": upgrade yours, or add another --consensus. "
+                        + text());
     }
 
     Kind kind() {

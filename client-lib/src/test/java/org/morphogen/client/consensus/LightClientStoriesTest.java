@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class LightClientStoriesTest {
+    private static final Pattern FORK = Pattern.compile("since the fork (\\w+) began");
+
     static Stream<Named<JsonNode>> stories() {
         return Vectors.STORIES
                 .path("stories")
@@ -33,15 +37,20 @@ class LightClientStoriesTest {
 
             client.poll();
 
-            assertThat(outcome(server, client.state()))
+            assertThat(outcome(server, client))
                     .as("poll %d of '%s', with %s", i, story.path("name").asText(), client.problem())
                     .isEqualTo(poll.path("expect"));
-            assertThat(client.problem().orElse("")).doesNotContain("hidden", "127.0.0.1");
+            assertThat(told(client)).doesNotContain("hidden", "127.0.0.1");
         }
         client.close();
     }
 
-    private static JsonNode outcome(StoryServer server, LightClientSync.State state) throws IOException {
+    private static String told(LightClient client) {
+        return client.problem().orElse("") + client.warnings();
+    }
+
+    private static JsonNode outcome(StoryServer server, LightClient client) throws IOException {
+        LightClientSync.State state = client.state();
         ObjectNode outcome = Vectors.JSON.createObjectNode();
         server.requests.forEach(outcome.putArray("requests")::add);
         state.heads().stream()
@@ -52,10 +61,15 @@ class LightClientStoriesTest {
                 "finalized",
                 state.finalized().map(one -> one.executionHash().toString()).orElse(null));
         outcome.put("problem", state.problem().map(one -> one.kind().name()).orElse(null));
-        Stream.concat(
-                        state.configWarning().map(_ -> "OTHER_CONFIG").stream(),
-                        state.checkpointWarning().map(_ -> "TRUSTED_CHECKPOINT").stream())
+        state.warnings().stream()
+                .map(warning -> warning.kind().name())
+                .sorted()
                 .forEach(outcome.putArray("warnings")::add);
-        return outcome.set("stored", Vectors.JSON.readTree(server.store.read().orElse("null")));
+        Matcher fork = FORK.matcher(told(client));
+        outcome.put("fork", fork.find() ? fork.group(1) : null);
+        server.numbers()
+                .filter(number -> told(client).contains("Server " + number + " of "))
+                .forEach(outcome.putArray("blamed")::add);
+        return outcome.set("stored", server.stored());
     }
 }

@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.transport.http.HttpTransport;
 
-/** What the shared stories leave out: the background thread, files, and checkpoints of release 0.6.0. */
+/** What the shared stories leave out: the background thread, settings, stores, and checkpoints of release 0.6.0. */
 class LightClientTest {
     private static final Bytes32 WITHHELD = Bytes32.parse("11".repeat(32));
     private static final long FIFTEEN_DAYS = Duration.ofDays(15).toSeconds();
@@ -56,6 +61,7 @@ class LightClientTest {
 
         assertThat(again.problem()).isEmpty();
         assertThat(again.warnings()).isEmpty();
+        assertThat(bootstraps()).isOne();
         assertThat(folder.resolve("new").toFile().list()).containsExactly("checkpoint");
     }
 
@@ -77,6 +83,87 @@ class LightClientTest {
     }
 
     @Test
+    void aStoreForShortTextsKeepsTheCheckpointAlone() throws Exception {
+        CheckpointStore small = new CheckpointStore() {
+            @Override
+            public Optional<String> read() throws IOException {
+                return server.store.read();
+            }
+
+            @Override
+            public void write(String text) throws IOException {
+                if (text.length() > 1024) {
+                    throw new IllegalArgumentException("too long");
+                }
+                server.store.write(text);
+            }
+        };
+        polled(server.settings().withStore(small));
+
+        LightClient again = polled(server.settingsWithoutCheckpoint().withStore(small));
+
+        assertThat(again.problem()).isEmpty();
+        assertThat(again.warnings()).isEmpty();
+        assertThat(bootstraps()).isEqualTo(2);
+    }
+
+    @Test
+    void aTruncatedTextIsReportedAndKeepsAnIntactFirstLine() throws Exception {
+        polled(server.settings());
+        String text = server.store.read().orElseThrow();
+
+        for (int length : List.of(0, 1, 100, 255, 1024, text.length() - 2)) {
+            server.store.write(text.substring(0, length));
+            LightClient client = polled(server.settingsWithoutCheckpoint());
+
+            assertThat(client.warnings()).singleElement().asString().contains("was damaged");
+            assertThat(client.origin().isPresent()).isEqualTo(length > text.indexOf('\n'));
+        }
+    }
+
+    @Test
+    void aTransportThatThrowsLeavesTheTurnToTheNextServer() throws Exception {
+        StoryServer two = new StoryServer(Vectors.story("a server that hangs at the start"));
+        HttpTransport broken = new HttpTransport() {
+            @Override
+            public Response send(Request request) {
+                throw new IllegalStateException("hidden");
+            }
+
+            @Override
+            public void close() {}
+        };
+        LightClientSettings settings =
+                two.settings().withTransports(url -> url.getPath().equals("/2") ? two : broken, _ -> Waits.TIMEOUT);
+
+        try (LightClient client = LightClient.start(settings)) {
+            assertThat(client.heads()).isNotEmpty();
+            assertThat(client.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("Server 1 of 2")
+                    .doesNotContain("hidden");
+        }
+    }
+
+    @Test
+    void unusableSettingsAreRefused() {
+        BeaconChain chain = BeaconChain.of(1);
+        List<URI> nine = IntStream.rangeClosed(1, 9)
+                .mapToObj(port -> URI.create("http://127.0.0.1:" + port))
+                .toList();
+        URI first = nine.getFirst();
+
+        assertThatThrownBy(() -> LightClientSettings.of(List.of(), chain)).hasMessageContaining("from 1 to 8");
+        assertThatThrownBy(() -> LightClientSettings.of(nine, chain)).hasMessageContaining("from 1 to 8");
+        assertThatThrownBy(() -> LightClientSettings.of(List.of(first, first.resolve("/")), chain))
+                .hasMessageContaining("named twice");
+        assertThatThrownBy(() -> LightClientSettings.of(List.of(first, URI.create("localhost:1")), chain))
+                .hasMessageContaining("needs a URL");
+        assertThatThrownBy(() -> server.settings().withMaxCheckpointDays(0)).hasMessageContaining("from 1 to 365");
+    }
+
+    @Test
     void aBareRootOfAnEarlierReleaseIsAStoredCheckpoint() throws Exception {
         server.store.write(server.checkpoint() + "\n");
 
@@ -84,6 +171,8 @@ class LightClientTest {
 
         assertThat(client.problem()).isEmpty();
         assertThat(client.warnings()).isEmpty();
+        assertThat(polled(server.settingsWithoutCheckpoint()).problem()).isEmpty();
+        assertThat(bootstraps()).isOne();
     }
 
     @Test
@@ -109,6 +198,12 @@ class LightClientTest {
             assertThat(client.origin()).isEmpty();
             assertThat(client.warnings()).singleElement().asString().contains("release 0.6.0 had stored");
         }
+    }
+
+    private long bootstraps() {
+        return server.requests.stream()
+                .filter(path -> path.contains("/bootstrap/"))
+                .count();
     }
 
     private static LightClient polled(LightClientSettings settings) throws InterruptedException {

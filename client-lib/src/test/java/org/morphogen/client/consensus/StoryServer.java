@@ -1,6 +1,7 @@
 package org.morphogen.client.consensus;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -9,15 +10,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.http.HttpTransport;
 
-/** The consensus client and the clock of a story, at one of its polls. */
+/** The consensus clients and the clock of a story, at one of its polls. */
 final class StoryServer implements HttpTransport {
     final List<String> requests = new CopyOnWriteArrayList<>();
     final CheckpointStore store = CheckpointStore.inMemory();
     private final JsonNode story;
+    private final AtomicLong waitedSeconds = new AtomicLong();
     private volatile JsonNode poll;
     /** Moves the clock beyond the poll's time. */
     volatile long laterSeconds;
@@ -26,22 +30,40 @@ final class StoryServer implements HttpTransport {
         this.story = story;
         this.poll = story.at("/polls/0");
         if (story.has("stored")) {
-            store.write(story.path("stored").toString());
+            ObjectNode firstLine = story.path("stored").deepCopy();
+            JsonNode bootstrap = firstLine.remove("bootstrap");
+            store.write(firstLine + "\n" + (bootstrap == null ? "" : bootstrap + "\n"));
         }
+    }
+
+    /** Returns the stored lines as the one record that stories have. */
+    JsonNode stored() throws IOException {
+        List<String> lines = store.read().orElse("null").lines().toList();
+        JsonNode first = Vectors.JSON.readTree(lines.getFirst());
+        return lines.size() == 1 ? first : ((ObjectNode) first).set("bootstrap", Vectors.JSON.readTree(lines.get(1)));
+    }
+
+    IntStream numbers() {
+        return IntStream.rangeClosed(1, story.path("servers").asInt(1));
     }
 
     void turnTo(JsonNode next) {
         poll = next;
         requests.clear();
+        waitedSeconds.set(0);
     }
 
     LightClientSettings settingsWithoutCheckpoint() {
         BeaconConfig config =
                 BeaconConfig.of(Vectors.STORIES.path("config")).overlaidBy(BeaconConfig.of(story.path("config")));
-        return LightClientSettings.of(
-                        URI.create("http://me:hidden@127.0.0.1:1"), BeaconChain.of(Vectors.CHAIN_ID, config.keys()))
+        List<URI> urls = numbers()
+                .mapToObj(number -> URI.create("http://me:hidden@127.0.0.1:1/" + (number == 1 ? "" : number)))
+                .toList();
+        return LightClientSettings.of(urls, BeaconChain.of(Vectors.CHAIN_ID, config.keys()))
                 .withStore(store)
-                .withClock(() -> Instant.ofEpochSecond(poll.path("time").asLong() + laterSeconds))
+                .withMaxCheckpointDays(
+                        story.path("maxCheckpointDays").asInt(LightClientSettings.DEFAULT_MAX_CHECKPOINT_DAYS))
+                .withClock(() -> Instant.ofEpochSecond(poll.path("time").asLong() + waitedSeconds.get() + laterSeconds))
                 .withTransport(() -> this, Waits.TIMEOUT);
     }
 
@@ -59,6 +81,7 @@ final class StoryServer implements HttpTransport {
     public Response send(Request request) throws IOException {
         String path = request.target().toString().replaceFirst("http://[^/]*", "");
         requests.add(path);
+        waitedSeconds.addAndGet(poll.path("delays").path(path).asLong());
         JsonNode reply = poll.path("replies").path(path);
         int status = reply.isTextual() ? 200 : reply.asInt(404);
         if (status == 0) {

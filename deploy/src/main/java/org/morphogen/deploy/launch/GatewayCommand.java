@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
+import org.morphogen.client.consensus.LightClientSettings;
 import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
@@ -81,6 +83,7 @@ final class GatewayCommand implements Callable<Integer> {
                     "--headers",
                     "--consensus",
                     "--checkpoint",
+                    "--max-checkpoint-days",
                     "--consensus-config",
                     "--trust-change-lists",
                     "--max-age",
@@ -147,15 +150,23 @@ final class GatewayCommand implements Callable<Integer> {
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description = "Accept only blocks that the sync committee has signed. The built-in light client gets the"
-                    + " signatures from this consensus client, which need not be trusted.")
-    private @Nullable URI consensus;
+                    + " signatures from this consensus client, which need not be trusted. Repeatable: it moves on to"
+                    + " the next when one fails, lies or stalls.")
+    private List<URI> consensus = new ArrayList<>();
 
     @Option(
             names = "--checkpoint",
             paramLabel = "ROOT",
-            description = "Finalized checkpoint root, at most two weeks old, from which the light client starts."
+            description = "Recent finalized checkpoint root from which the light client starts."
                     + " Default: that of the previous run, or else the consensus client's, which is then trusted.")
     private @Nullable String checkpoint;
+
+    @Option(
+            names = "--max-checkpoint-days",
+            paramLabel = "DAYS",
+            description = "Refuse a given or stored checkpoint that is older than this. From Gloas on, one that is over"
+                    + " 7 days old causes a warning. Default: ${DEFAULT-VALUE}.")
+    private int maxCheckpointDays = LightClientSettings.DEFAULT_MAX_CHECKPOINT_DAYS;
 
     @Option(
             names = "--consensus-config",
@@ -337,7 +348,6 @@ final class GatewayCommand implements Callable<Integer> {
         require(
                 checkpoint == null || checkpoint.matches("(0x)?[0-9a-fA-F]{64}"),
                 "--checkpoint: must be 0x and 64 hex digits.");
-        require(consensusConfig == null || consensus != null, "--consensus-config: needs --consensus URL.");
         return new GatewaySettings(
                 Endpoint.parse(listen),
                 secretUrl ? Optional.of(UrlSecret.in(folder)) : Optional.empty(),
@@ -347,12 +357,11 @@ final class GatewayCommand implements Callable<Integer> {
                         Optional.ofNullable(upstream),
                         Optional.ofNullable(relay),
                         Optional.ofNullable(headers),
-                        Optional.ofNullable(consensus)
-                                .map(url -> new ConsensusSettings(
-                                        url,
-                                        Optional.ofNullable(checkpoint).map(Bytes32::parse),
-                                        Optional.ofNullable(consensusConfig))),
-                        proxy.forNodes(client, upstream, relay, headers, consensus)),
+                        consensusSettings(),
+                        proxy.forNodes(
+                                client,
+                                Stream.concat(Stream.of(upstream, relay, headers), consensus.stream())
+                                        .toArray(URI[]::new))),
                 noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
                 folder,
                 Remembered.of(!noRemember, rememberValues),
@@ -366,6 +375,24 @@ final class GatewayCommand implements Callable<Integer> {
                 new HistoryLimits(
                         searchBlocks, historyBlocks, blockMemory, nullReceipts, LogContract.parseAll(publicLogs)),
                 ContractList.load(publicContracts));
+    }
+
+    private Optional<ConsensusSettings> consensusSettings() {
+        if (consensus.isEmpty()) {
+            require(consensusConfig == null, "--consensus-config: needs --consensus URL.");
+            require(
+                    maxCheckpointDays == LightClientSettings.DEFAULT_MAX_CHECKPOINT_DAYS,
+                    "--max-checkpoint-days: needs --consensus URL.");
+            return Optional.empty();
+        }
+        require(
+                consensus.stream().noneMatch(url -> url.toString().matches("(?i).*[,;]https?://.*")),
+                "--consensus: takes one URL. Repeat the option for each consensus client.");
+        return Optional.of(new ConsensusSettings(
+                consensus,
+                Optional.ofNullable(checkpoint).map(Bytes32::parse),
+                maxCheckpointDays,
+                Optional.ofNullable(consensusConfig)));
     }
 
     private static void require(boolean condition, String otherwise) {

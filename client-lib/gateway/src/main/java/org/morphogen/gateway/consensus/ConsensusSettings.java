@@ -3,7 +3,9 @@ package org.morphogen.gateway.consensus;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.morphogen.client.consensus.BeaconChain;
 import org.morphogen.client.consensus.LightClient;
 import org.morphogen.client.consensus.LightClientSettings;
@@ -14,10 +16,20 @@ import org.morphogen.hash.Bytes32;
 /**
  * Where the gateway's light client syncs from.
  *
- * @param url a consensus client with the light client API
+ * @param urls consensus clients with the light client API, in the order in which they are tried
+ * @param maxCheckpointDays the age beyond which a checkpoint is refused
  * @param config a file that describes the beacon chain, or corrects a built-in one
  */
-public record ConsensusSettings(URI url, Optional<Bytes32> checkpoint, Optional<Path> config) {
+public record ConsensusSettings(
+        List<URI> urls, Optional<Bytes32> checkpoint, int maxCheckpointDays, Optional<Path> config) {
+    private static final long MAINNET = 1;
+
+    public ConsensusSettings {
+        urls = List.copyOf(urls);
+        // The light client starts only once the chain is known, but what is wrong on any chain should fail now.
+        var _ = LightClientSettings.of(urls, BeaconChain.of(MAINNET)).withMaxCheckpointDays(maxCheckpointDays);
+    }
+
     /**
      * Starts the light client.
      *
@@ -27,15 +39,16 @@ public record ConsensusSettings(URI url, Optional<Bytes32> checkpoint, Optional<
             throws InterruptedException {
         BeaconChain chain =
                 config.map(file -> BeaconChain.load(chainId, file)).orElseGet(() -> BeaconChain.of(chainId));
-        Duration timeout = proxy.stretched(url, LightClientSettings.DEFAULT_TIMEOUT);
-        LightClientSettings settings = LightClientSettings.of(url, chain)
+        Function<URI, Duration> timeout = url -> proxy.stretched(url, LightClientSettings.DEFAULT_TIMEOUT);
+        LightClientSettings settings = LightClientSettings.of(urls, chain)
+                .withMaxCheckpointDays(maxCheckpointDays)
                 .withStore(CheckpointFile.in(folder, chain))
                 .withMaxAge(maxAge)
-                .withTransport(() -> proxy.transportTo(url, timeout), timeout);
+                .withTransports(url -> proxy.transportTo(url, timeout.apply(url)), timeout);
         return LightClient.start(checkpoint.map(settings::withCheckpoint).orElse(settings));
     }
 
-    /** Omits the URL, which may hold a password. */
+    /** Omits the URLs, which may hold passwords. */
     @Override
     public String toString() {
         return "ConsensusSettings[hidden]";
