@@ -36,7 +36,7 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                 .map(url -> node("Consensus client", url, "That you follow the chain")
                         .sees("The day on which the gateway last ran; by probing, the time too"))
                 .forEach(rows::add);
-        rows.addAll(List.of(network(), neighbours(), maker()));
+        rows.addAll(List.of(network(), neighbours(), pages(), maker()));
         return rows.stream().map(Row::observer).toList();
     }
 
@@ -137,6 +137,14 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
                                 + " account that they guess",
                         "--secret-url")
                 .hides("The list of pending transactions, without the dashboard’s URL");
+    }
+
+    private static Row pages() {
+        return new Row("Web pages behind your wallet", "even with --secret-url")
+                .sees("Whether you have read an account that they guess, by the timing of answers")
+                .sees("The pending nonce of an account that they name, and what its pending transactions do")
+                .hides("This page")
+                .remedy("Limit the sites on which your wallet’s extension runs");
     }
 
     private static Row maker() {

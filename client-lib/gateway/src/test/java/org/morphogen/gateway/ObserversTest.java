@@ -58,6 +58,10 @@ class ObserversTest {
                 "127.0.0.1");
 
         assertThat(rows.toString()).doesNotContain("Everything sent");
+        assertThat(rows).hasEntrySatisfying("Web pages behind your wallet", row -> {
+            assertThat(row.sees().toString()).contains("an account that they guess");
+            assertThat(row.remedies().toString()).doesNotContain("--secret-url");
+        });
         assertThat(rows)
                 .doesNotContainKey("Upstream")
                 .hasEntrySatisfying(
