@@ -97,6 +97,10 @@ async function rescan(user: Hex, blockOfScan: number) {
   return (await probe(CANDIDATES, blockOfScan))[0];
 }
 
+test('a caller learns nothing by naming the block of its first scan', async () => {
+  assert.deepEqual(await rescan(CANDIDATES[40], 1), await rescan(CANDIDATES[63], 1));
+});
+
 for (const block of [2, 3]) {
   test(`a caller cannot retest at block ${block} the leaves that it has fetched before`, async () => {
     assert.deepEqual(await rescan(CANDIDATES[40], block), await rescan(CANDIDATES[63], block));

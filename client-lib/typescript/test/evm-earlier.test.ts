@@ -108,3 +108,12 @@ test('an estimate pays for a new checkpoint, whichever block has the last one', 
   assert.ok(dear > (await gasAt('latest', [])) + 15_000);
   assert.deepEqual([await gasAt('pending', [first]), await gasAt('latest', [first])], [dear, dear]);
 });
+
+test('an estimate fails if its second run meets a limit, instead of giving the low first result', async () => {
+  // Once slot 0 is set, it runs BLAKE2 for two million rounds.
+  const code = '0x5f54600657005b6220000060e01b5f525f5f60d55f60095afa';
+  const request = [{ from, to }, 'latest', { [to]: { code } }];
+
+  assert.match(String((await ask('eth_estimateGas', request, [])).result), /^0x/);
+  assert.match(String((await ask('eth_estimateGas', request, [approval(5, 1n)])).result), /precompile/);
+});

@@ -8,6 +8,7 @@ import { type Fields, quantity, word } from '../src/wallet/rpc/parameters.js';
 import { addressOf, blockOf, RETURN_WORD, TokenChain, Wallet } from './token-chain.js';
 
 const to = addressOf('contract');
+const BEACON_ROOTS = '0x000f3df6d732807ef1319fb7b8bb8522d0beac02';
 const FRACTION = 20_000_000;
 /** A full block under Amsterdam. With that fraction, its blob base fee is e^5. */
 const header = HeaderJson.parse({
@@ -28,6 +29,7 @@ function ask(code: string, method: EvmMethod, parameters: unknown[], blobs?: Cal
   const chain = new TokenChain();
   chain.put(to, code);
   chain.put(HISTORY, `5f3554${RETURN_WORD}`);
+  chain.put(BEACON_ROOTS, `611fff420654${RETURN_WORD}`);
   const wallet = new Wallet(chain, { accounts: 8, slots: 8, codes: 8 });
   return new Evm({ chainId: 1 }).answer(method, parameters, { header, ancestors: [], blobs }, wallet);
 }
@@ -37,8 +39,8 @@ async function simulated(code: string, blobs?: CallBlock['blobs']) {
   return calls[0];
 }
 
-function pending(code: string, blockOverrides?: Fields) {
-  const [call, funds] = [{ from: to, to, gasPrice: quantity(900) }, { [to]: { balance: quantity(10n ** 18n) } }];
+function pending(code: string, blockOverrides?: Fields, gasPrice = 900) {
+  const [call, funds] = [{ from: to, to, gasPrice: quantity(gasPrice) }, { [to]: { balance: quantity(10n ** 18n) } }];
   return ask(code + RETURN_WORD, 'eth_call', [call, 'pending', funds, blockOverrides]);
 }
 
@@ -57,6 +59,15 @@ for (const [name, code, value] of [
 
 test('the history contract has the hash of latest at pending', async () => {
   assert.equal(await ask('', 'eth_call', [{ to: HISTORY, data: word(9n) }, 'pending']), header.hash);
+});
+
+test("the beacon roots contract has the next block's time at pending", async () => {
+  assert.equal(await ask('', 'eth_call', [{ to: BEACON_ROOTS }, 'pending']), word(BigInt(header.timestamp + 12)));
+});
+
+test('a gas price that suits latest is enough at pending', async () => {
+  assert.equal(await pending('48', undefined, 810), word(810n));
+  await assert.rejects(pending('48', undefined, 799), /less than block base fee/);
 });
 
 test('block overrides apply to the pending block', async () => {

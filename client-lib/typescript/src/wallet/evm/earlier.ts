@@ -5,7 +5,7 @@ import { gasOf } from './call.js';
 import { type CallBlock, Environment } from './environment.js';
 import type { Fork } from './forks.js';
 import { type Attempt, Machine } from './machine.js';
-import { systemWrites } from './next-block.js';
+import { predictedWrites } from './next-block.js';
 import { type Message, messageOf, NO_BLOCK_OVERRIDES } from './request.js';
 import { RunState } from './state.js';
 import { InvalidMessage } from './validation.js';
@@ -27,7 +27,7 @@ export async function stateAfter(
   block: CallBlock,
 ): Promise<{ state: RunState; hasRun: boolean }> {
   const state = new RunState(attempt.reads);
-  state.override(systemWrites(block.header));
+  state.override(predictedWrites(block));
   let hasRun = false;
   for (const one of transactions) {
     if (one.nonce === (state.loadAccount(one.from)?.nonce ?? 0n)) {

@@ -1,6 +1,6 @@
 import { KECCAK256_NULL_S } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
-import { failed } from '../rpc/rpc-error.js';
+import { CODE, ProviderError } from '../rpc/rpc-error.js';
 import { quantity } from '../rpc/parameters.js';
 import { errorOf, OUT_OF_GAS } from './failures.js';
 import type { Machine, Outcome } from './machine.js';
@@ -13,6 +13,9 @@ const TRANSFER_GAS = 21_000n;
 const CALL_STIPEND = 2300n;
 /** Relative tolerance of eth_estimateGas's binary search, in thousandths: it stops within 1.5%. */
 const TOLERANCE = 15n;
+
+/** The transaction itself fails. Any other error of an estimate means that its gas is unknown. */
+export class FailingTransaction extends ProviderError {}
 
 const min = (...values: bigint[]): bigint => values.reduce((one, other) => (one < other ? one : other));
 
@@ -33,10 +36,11 @@ export async function estimate(machine: Machine, message: Message): Promise<Hex>
   }
   const ample = await runWithGas(machine, message, enough);
   if (ample === undefined || ample.halt === OUT_OF_GAS) {
-    throw failed(`gas required exceeds allowance (${enough})`);
+    throw new FailingTransaction(CODE.failed, `gas required exceeds allowance (${enough})`);
   }
   if (ample.halt !== undefined) {
-    throw errorOf(ample.halt, ample.returned);
+    const error = errorOf(ample.halt, ample.returned);
+    throw new FailingTransaction(error.code, error.message, error.data);
   }
   let tooLittle = ample.gasUsed - 1n;
   const probe = async (gas: bigint): Promise<void> => {
@@ -72,7 +76,10 @@ function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, b
     const funds = (machine.state().loadAccount(from)?.balance ?? 0n) - value;
     const forBlobs = BigInt(blobHashes?.length ?? 0) * GAS_PER_BLOB * blobFeeCap;
     if (funds <= forBlobs) {
-      throw failed(funds <= 0n ? 'insufficient funds for transfer' : 'insufficient funds for gas * price + value');
+      throw new FailingTransaction(
+        CODE.failed,
+        funds <= 0n ? 'insufficient funds for transfer' : 'insufficient funds for gas * price + value',
+      );
     }
     limits.push((funds - forBlobs) / feeCap);
   }
@@ -83,7 +90,7 @@ function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, b
 async function runWithGas(machine: Machine, message: Message, gas: bigint): Promise<Outcome | undefined> {
   const outcome = await machine.run(message, gas).catch((error: unknown) => {
     if (error instanceof InvalidMessage && !error.lacksGas) {
-      throw failed(`failed with ${gas} gas: ${error.message}`);
+      throw new FailingTransaction(CODE.failed, `failed with ${gas} gas: ${error.message}`);
     }
     return unlessInvalid(error);
   });

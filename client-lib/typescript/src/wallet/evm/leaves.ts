@@ -128,7 +128,9 @@ export class Leaves {
       return undefined;
     }
     const isCurrent = ({ blockHash }: CachedValue): boolean => blockHash === this.blockHash;
-    const shared = this.outdated.probe(kind, leaf, () => entry.newest, isCurrent) ?? entry.first;
+    const shared = isCurrent(entry.first)
+      ? entry.first
+      : (this.outdated.probe(kind, leaf, () => entry.newest, isCurrent) ?? entry.first);
     if (isCurrent(shared)) {
       this.values.set(leaf, shared);
     }

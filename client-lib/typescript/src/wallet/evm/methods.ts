@@ -6,10 +6,10 @@ import { createAccessList } from './access-list.js';
 import { call } from './call.js';
 import { precedingOf, stateAfter } from './earlier.js';
 import { type CallBlock, Environment } from './environment.js';
-import { estimate } from './estimate.js';
+import { estimate, FailingTransaction } from './estimate.js';
 import type { Fork } from './forks.js';
 import { type Attempt, Machine } from './machine.js';
-import { nextBlock, pendingBlock } from './next-block.js';
+import { nextBlock, pendingBlock, predictedWrites } from './next-block.js';
 import { type Message, readRequest } from './request.js';
 import { Simulation } from './simulate.js';
 import { readSimulation } from './simulation-request.js';
@@ -39,13 +39,12 @@ function ofOneMessage(
         new Machine(attempt, new Environment(fork, at, request.block), request.accounts);
       const runEarlier = async (next: CallBlock): Promise<{ same: Machine; later: Machine | undefined }> => {
         const { state, hasRun } = await stateAfter(preceding, attempt, fork, next);
-        return {
-          same: machineAt(next).after(state),
-          later: hasRun ? machineAt(nextBlock(next)).after(state) : undefined,
-        };
+        const [following, carried] = [nextBlock(next), state.copy()];
+        carried.override(predictedWrites(following));
+        return { same: machineAt(next).after(state), later: hasRun ? machineAt(following).after(carried) : undefined };
       };
       if (isPending(parameters[1])) {
-        const { same, later } = await runEarlier(pendingBlock(block, fork));
+        const { same, later } = await runEarlier(pendingBlock(block, fork, request.message.feeCap));
         return answer(same, request.message, chainId, async () => later);
       }
       // The fees stay those of the named block, for which the caller has chosen its own.
@@ -67,6 +66,8 @@ async function estimateBothWays(machine: Machine, message: Message, later: Later
   const results = (await Promise.allSettled([first, second])).flatMap((one) =>
     one.status === 'fulfilled' ? Number(one.value) : [],
   );
+  // If the second run meets a limit of ours, the first result may be far too low.
+  await second.catch((error: unknown) => error instanceof FailingTransaction || Promise.reject(error));
   return results.length > 0 ? quantity(Math.max(...results)) : second;
 }
 

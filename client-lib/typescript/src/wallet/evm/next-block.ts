@@ -34,15 +34,26 @@ export function nextBlock(parent: CallBlock, fees: BlockHeader['fields'] = {}): 
   return childOf(parent, header);
 }
 
-/** Returns the next block with its own fees. */
-export function pendingBlock(latest: CallBlock, fork: Fork): CallBlock {
+/**
+ * Returns the next block with its own fees.
+ *
+ * @param feeCap the request's. If it covers the base fee of `latest`, as eth_gasPrice does, the next one rises no higher
+ */
+export function pendingBlock(latest: CallBlock, fork: Fork, feeCap: bigint): CallBlock {
   const { header, blobs } = latest;
+  const baseFee = nextBaseFee(header);
+  const isCapped = HeaderJson.baseFee(header) <= feeCap && feeCap < baseFee;
   return nextBlock(latest, {
-    baseFeePerGas: quantity(nextBaseFee(header)),
+    baseFeePerGas: quantity(isCapped ? feeCap : baseFee),
     ...(isAtLeast(fork, 'cancun') && {
       excessBlobGas: quantity(nextExcess(header, blobScheduleOf(fork, blobs), isAtLeast(fork, 'osaka'))),
     }),
   });
+}
+
+/** Returns a predicted block's system writes. Its beacon root is unknown, so that of `latest` stands in. */
+export function predictedWrites({ header }: CallBlock): Map<Hex, AccountOverride> {
+  return systemWrites(header, header.fields.parentBeaconBlockRoot);
 }
 
 /**
