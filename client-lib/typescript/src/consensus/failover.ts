@@ -32,6 +32,8 @@ export class Failover {
   private readonly servers: readonly ConsensusServer[];
   /** The order of the next poll: the server that kept up last is first, and the one that failed last is last. */
   private order: readonly ConsensusServer[];
+  /** Those whose last turn failed slowly. They come after all others, since each may cost a timeout. */
+  private readonly hanging = new Set<ConsensusServer>();
 
   constructor(
     apis: readonly BeaconApi[],
@@ -49,19 +51,25 @@ export class Failover {
   }
 
   /** Gives servers their turns until one is current. Throws a `Problem` if all of them fail, or committees conflict. */
-  async poll(turn: Turn): Promise<void> {
+  async poll(turn: Turn, isHeadFresh: () => boolean): Promise<void> {
     const round: Round = { waiting: [...this.order], yielded: new Set(), failed: new Map(), behind: new Map() };
     while (round.waiting.length > 0) {
       const server = round.waiting.shift()!;
-      const hadAnswer = round.behind.size > 0;
+      const hadAnswer = round.behind.size > 0 && isHeadFresh();
       const deadline = this.wallTime() + SLOW_TURN_MILLIS;
       const isSlow = (): boolean => this.wallTime() >= deadline;
-      const mayYield = (hadAnswer || round.waiting.length > 0) && !round.yielded.has(server);
+      const mayYield = (hadAnswer || round.waiting.some((one) => !this.hanging.has(one))) && !round.yielded.has(server);
       const outcome = await turn(server, () => mayYield && isSlow()).catch(asServersFailure);
       this.record(round, server, outcome);
       if (isSlow() || round.failed.has(server)) {
         this.order = [...this.orderWithout(server), server];
       }
+      this.hanging.delete(server);
+      if (isSlow() && round.failed.has(server)) {
+        this.hanging.add(server);
+      }
+      this.order = this.hangingLast(this.order);
+      round.waiting = this.hangingLast(round.waiting);
       // After empty slots an honest server seems behind. Several that hang must not delay its next turn.
       if (isSlow() && hadAnswer) {
         break;
@@ -86,6 +94,10 @@ export class Failover {
     } else {
       round.behind.set(server, outcome.behind);
     }
+  }
+
+  private hangingLast(servers: readonly ConsensusServer[]): ConsensusServer[] {
+    return [...servers].sort((one, other) => Number(this.hanging.has(one)) - Number(this.hanging.has(other)));
   }
 
   private orderWithout(server: ConsensusServer): ConsensusServer[] {

@@ -82,7 +82,10 @@ export class LightClient {
       return;
     }
     try {
-      await this.servers.poll((server, shouldYield) => this.takeTurn(server, shouldYield));
+      await this.servers.poll(
+        (server, shouldYield) => this.takeTurn(server, shouldYield),
+        () => this.verifier !== undefined && this.isFresh(this.verifier),
+      );
       this.problem = this.verifier && !this.isFresh(this.verifier) ? this.stall(this.verifier) : undefined;
     } catch (error) {
       if (!(error instanceof Problem)) {

@@ -153,6 +153,20 @@ export const FAILOVER = [
     s.poll({ at: 50, asks, heads: [head, start], warnings: FAILED, blamed: [2] });
   }),
 
+  withServers(2, 'a slow server finishes its turn if the other has only a stale block', (s) => {
+    const start = s.begin();
+    const head = s.block(60);
+    const asks = [finality(), s.head(start), ...on(2, s.spec(), taking(9, finality()), s.head(head))];
+    s.poll({ at: 60, asks, heads: [head, start], warnings: FAILED, blamed: [1] });
+  }),
+
+  withServers(2, 'a slow server stays before one that hangs', (s) => {
+    const start = s.begin();
+    const asks = [taking(TIMEOUT_SECONDS, finality(0)), ...on(2, s.spec(), finality(), taking(9, s.head(start)))];
+    s.poll({ at: 50, asks, warnings: FAILED, blamed: [1] });
+    s.poll({ at: 51, seconds: 8, asks: on(2, s.head(start)) });
+  }),
+
   withServers(4, 'while one server answers, a poll waits for at most one that hangs', (s) => {
     const start = s.begin();
     const hanging = (server) => on(server, taking(TIMEOUT_SECONDS, s.spec(0)));

@@ -3,8 +3,8 @@ package org.morphogen.client.consensus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +27,9 @@ final class Failover {
 
     private final List<ConsensusServer> servers;
     /** The order of the next poll: the server that kept up last is first, and the one that failed last is last. */
-    private final Deque<ConsensusServer> order;
+    private final List<ConsensusServer> order;
+    /** Those whose last turn failed slowly. They come after all others, since each may cost a timeout. */
+    private final Set<ConsensusServer> hanging = new HashSet<>();
 
     private final InstantSource clock;
 
@@ -54,13 +56,13 @@ final class Failover {
                 .mapToObj(i -> new ConsensusServer(
                         apis.get(i), chain, count == 1 ? "" : "Server " + (i + 1) + " of " + count + ": "))
                 .toList();
-        this.order = new ArrayDeque<>(servers);
+        this.order = new ArrayList<>(servers);
         this.clock = clock;
     }
 
     /** Gives servers their turns until one is current. Throws if all of them fail, or committees conflict. */
-    void poll(Turn turn) throws SyncException, InterruptedException {
-        new Round().run(turn);
+    void poll(Turn turn, BooleanSupplier isHeadFresh) throws SyncException, InterruptedException {
+        new Round().run(turn, isHeadFresh);
     }
 
     Stream<Warning> warnings() {
@@ -70,23 +72,29 @@ final class Failover {
     }
 
     private final class Round {
-        private final Deque<ConsensusServer> waiting = new ArrayDeque<>(order);
+        private final List<ConsensusServer> waiting = new ArrayList<>(order);
         private final Set<ConsensusServer> yielded = new HashSet<>();
         private final Map<ConsensusServer, SyncException> failed = new HashMap<>();
         private final Map<ConsensusServer, SyncException> behind = new HashMap<>();
 
-        void run(Turn turn) throws SyncException, InterruptedException {
+        void run(Turn turn, BooleanSupplier isHeadFresh) throws SyncException, InterruptedException {
             while (!waiting.isEmpty()) {
                 ConsensusServer server = waiting.removeFirst();
-                boolean hadAnswer = !behind.isEmpty();
+                boolean hadAnswer = !behind.isEmpty() && isHeadFresh.getAsBoolean();
                 Instant deadline = clock.instant().plus(SLOW_TURN);
                 BooleanSupplier isSlow = () -> !clock.instant().isBefore(deadline);
-                boolean mayYield = (hadAnswer || !waiting.isEmpty()) && !yielded.contains(server);
+                boolean mayYield = (hadAnswer || !hanging.containsAll(waiting)) && !yielded.contains(server);
                 give(turn, server, () -> mayYield && isSlow.getAsBoolean());
                 if (isSlow.getAsBoolean() || failed.containsKey(server)) {
                     order.remove(server);
                     order.addLast(server);
                 }
+                hanging.remove(server);
+                if (isSlow.getAsBoolean() && failed.containsKey(server)) {
+                    hanging.add(server);
+                }
+                order.sort(Comparator.comparing(hanging::contains));
+                waiting.sort(Comparator.comparing(hanging::contains));
                 // After empty slots an honest server seems behind. Several that hang must not delay its next turn.
                 if (isSlow.getAsBoolean() && hadAnswer) {
                     break;

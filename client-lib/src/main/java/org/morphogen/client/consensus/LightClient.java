@@ -80,6 +80,7 @@ public final class LightClient implements HeadSource, AutoCloseable {
         LightClient client = withoutPolling(settings);
         try {
             client.state = client.sync.bootstrap();
+            client.state.warnings().forEach(warning -> LOG.warn("{}", warning.text()));
             if (settings.checkpoint().isPresent() && client.state.has(Kind.STALE_CHECKPOINT)) {
                 throw FailureReason.SETTINGS_INVALID.because(client.problem().orElseThrow());
             }

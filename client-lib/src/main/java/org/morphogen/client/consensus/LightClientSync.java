@@ -73,7 +73,8 @@ final class LightClientSync {
             return state();
         }
         try {
-            servers.poll(turn);
+            servers.poll(
+                    turn, () -> store.filter(open -> isFresh(open.newest())).isPresent());
             problem = Optional.empty();
         } catch (SyncException e) {
             problem = Optional.of(e);
