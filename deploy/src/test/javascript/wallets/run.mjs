@@ -25,6 +25,7 @@ const SHORT = {
     reorg upstream-forges carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
     simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings pending-is-the-next-block
     cover-ticks-on-the-system-clock two-names-tell-the-chain gateway-dashboard estimate-after-approval fill-transaction
+    consensus-outlives-a-server-without-gloas
     large-blocks consensus-refuses-forgeries gateway-consensus-catches-up-without-node-js consensus-crosses-the-fork`.split(
     /\s+/,
   ),
