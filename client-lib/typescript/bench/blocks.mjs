@@ -38,7 +38,9 @@ const own = await load(fileURLToPath(new URL('..', import.meta.url)));
 /** Returns a block's header, and the block with its receipts as a party sends it. */
 function read(/** @type {string} */ file) {
   /** @type {any[]} */
-  const [block, receipts] = [file, receiptsOf(file)].map((path) => JSON.parse(`${gunzipSync(readFileSync(path))}`));
+  const [block, receipts] = [file, receiptsOf(file)].map((path) =>
+    JSON.parse(gunzipSync(readFileSync(path)).toString()),
+  );
   const header = own.HeaderJson.parse(block);
   /** @type {any[]} */
   const transactions = block.transactions.map(own.Transaction.of);

@@ -89,14 +89,14 @@ export class BlockQueries {
   private async logsIn(latest: Block, range: Range, filter: LogFilter): Promise<Json[]> {
     const size = new AnswerSize();
     let logs: Json[] = [];
-    let failure: unknown;
+    let failure: Error | undefined;
     // Keep fetching blocks past the result limit. Stopping early would tell the server roughly how many logs match.
     for (const piece of piecesOf(range)) {
       for (const block of await this.store.withReceipts(latest, piece)) {
         try {
           logs = failure || logs.length > MAX_LOGS ? logs : logs.concat(filter.select(block, size));
         } catch (error) {
-          failure = error;
+          failure = error as Error;
         }
         if (block.rawBytes > LARGE_BLOCK_BYTES) {
           await new Promise<void>(afterPendingEvents);
