@@ -46,7 +46,7 @@ final class Failover {
 
     /** What a poll asks of one server. */
     interface Turn {
-        /** @param shouldYield tells between requests whether to leave the rest to the next server */
+        /** Asks one server. Between requests, {@code shouldYield} tells whether to leave the rest to the next. */
         Outcome take(ConsensusServer server, BooleanSupplier shouldYield) throws SyncException, InterruptedException;
     }
 
