@@ -24,6 +24,8 @@ const LATER_SCHEDULE = { target: quantity(32), max: quantity(48), baseFeeUpdateF
 const BLOB_BASE_FEE = `4a${RETURN_WORD}`;
 /** Creates a contract of 36,000 bytes, and reverts if that fails. */
 const FACTORY = '64618ca05ff35f52' + '6005601b5ff0' + '6014575f5ffd5b';
+/** Loses most of its gas to an invalid opcode, calls itself without gas, and reverts. */
+const BURNS_ITS_GAS = '60fe5f5360015f5ff0' + '5f5f5f5f305ffa' + '5f5ffd';
 
 function ask(code: string, method: EvmMethod, parameters: unknown[], blobs?: CallBlock['blobs']): Promise<any> {
   const chain = new TokenChain();
@@ -94,7 +96,7 @@ test('without a known schedule, only calls that need the blob base fee are refus
 
 test('state gas may take an estimate and an access list beyond 50 million', async () => {
   const gas = Number(await ask(FACTORY, 'eth_estimateGas', [{ to }]));
-  const { gasUsed, error } = await ask(FACTORY, 'eth_createAccessList', [{ to }]);
+  const { gasUsed, error } = await ask(FACTORY, 'eth_createAccessList', [{ to, gas: quantity(gas) }]);
 
   assert.equal(error, undefined);
   assert.ok(55e6 < Number(gasUsed) && Number(gasUsed) <= gas && gas < 57e6, `${gas}`);
@@ -104,7 +106,8 @@ test('a revert names the gas cap if a call has used that up', async () => {
   const capped = /^execution reverted .*50 million/;
 
   await assert.rejects(ask(FACTORY, 'eth_call', [{ to }]), { code: 3, message: capped });
+  assert.match((await ask(FACTORY, 'eth_createAccessList', [{ to }])).error, capped);
   assert.match((await simulated(FACTORY)).error.message, capped);
   await assert.rejects(ask(FACTORY, 'eth_call', [{ to, gas: quantity(49e6) }]), { message: 'execution reverted' });
-  await assert.rejects(ask('5f5ffd', 'eth_call', [{ to }]), { message: 'execution reverted' });
+  await assert.rejects(ask(BURNS_ITS_GAS, 'eth_call', [{ to }]), { message: 'execution reverted' });
 });

@@ -10,6 +10,7 @@ import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { quantity, word } from '../rpc/parameters.js';
 import { gasOf } from './call.js';
+import { CAP_NOTE, REVERTED } from './failures.js';
 import type { Frame } from './frame.js';
 import type { Machine } from './machine.js';
 import { SpeculationStopped } from './reads.js';
@@ -61,7 +62,7 @@ export async function createAccessList(
     }
   };
   for (let accessList = listOf(accessed); ; accessList = listOf(accessed)) {
-    const { halt, gasUsed } = await machine
+    const { halt, gasUsed, ranOutOfGas } = await machine
       .run({ ...message, accessList }, gasOf(message, machine.transactionGasCap), {
         observe: (evm) => evm.precompiles.forEach((_, address) => warm.add(`0x${address}`)),
         watch,
@@ -73,7 +74,8 @@ export async function createAccessList(
       throw new SpeculationStopped();
     }
     if (JSON.stringify(accessList) === JSON.stringify(listOf(accessed))) {
-      return { accessList, ...(halt !== undefined && { error: halt }), gasUsed: quantity(gasUsed) };
+      const note = halt === REVERTED && ranOutOfGas && message.gas === undefined ? CAP_NOTE : '';
+      return { accessList, ...(halt !== undefined && { error: halt + note }), gasUsed: quantity(gasUsed) };
     }
   }
 }

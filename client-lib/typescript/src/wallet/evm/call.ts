@@ -6,8 +6,8 @@ import { GAS_CAP, type Machine } from './machine.js';
 import type { Message } from './request.js';
 import { InvalidMessage } from './validation.js';
 
-export function gasOf({ gas }: Message, cap: bigint): bigint {
-  return gas !== undefined && gas < cap ? gas : cap;
+export function gasOf({ gas = GAS_CAP }: Message, cap: bigint): bigint {
+  return gas < cap ? gas : cap;
 }
 
 /** Answers eth_call. */

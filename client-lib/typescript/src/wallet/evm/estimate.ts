@@ -3,7 +3,7 @@ import type { Hex } from '../../hex.js';
 import { CODE, ProviderError } from '../rpc/rpc-error.js';
 import { quantity } from '../rpc/parameters.js';
 import { errorOf, OUT_OF_GAS } from './failures.js';
-import type { Machine, Outcome } from './machine.js';
+import { GAS_CAP, type Machine, type Outcome } from './machine.js';
 import { GAS_PER_BLOB } from './next-fees.js';
 import { SpeculationStopped } from './reads.js';
 import type { Message } from './request.js';
@@ -24,7 +24,8 @@ const min = (...values: bigint[]): bigint => values.reduce((one, other) => (one 
  * more gas than it finally uses: refunds come only at the end, and every subcall withholds 1/64 of the gas (EIP-150).
  */
 export async function estimate(machine: Machine, message: Message): Promise<Hex> {
-  let enough = maxGas(machine, message);
+  const most = maxGas(machine, message);
+  let enough = min(most, GAS_CAP);
   const { to, data } = message;
   const codeHash = to && data === '0x' && (machine.state().loadAccount(to)?.codeHash ?? KECCAK256_NULL_S);
   const isTransfer = codeHash === KECCAK256_NULL_S;
@@ -34,7 +35,14 @@ export async function estimate(machine: Machine, message: Message): Promise<Hex>
       return quantity(plain.gasUsed);
     }
   }
-  const ample = await runWithGas(machine, message, enough);
+  let ample = await runWithGas(machine, message, enough);
+  if (ample?.ranOutOfGas && most > enough) {
+    // Only a large deployment needs more gas than a call has. Other failures are reported at the usual cap.
+    const retried = await runWithGas(machine, message, most);
+    if (retried !== undefined && !retried.ranOutOfGas) {
+      [ample, enough] = [retried, most];
+    }
+  }
   if (ample === undefined || ample.halt === OUT_OF_GAS) {
     throw new FailingTransaction(CODE.failed, `gas required exceeds allowance (${enough})`);
   }

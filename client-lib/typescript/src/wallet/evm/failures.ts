@@ -6,6 +6,8 @@ import { CODE, failed, ProviderError } from '../rpc/rpc-error.js';
 export const OUT_OF_GAS = 'out of gas';
 export const REVERTED = 'execution reverted';
 
+export const CAP_NOTE = ' (an inner call ran out of gas, which is capped at 50 million here)';
+
 const HALTS: Readonly<Record<string, string>> = {
   revert: REVERTED,
   'code size to deposit exceeds maximum code size': 'max code size exceeded',
@@ -74,7 +76,7 @@ export function errorOf(halt: string, returned: Uint8Array, hitsCap = false): Pr
     return failed(halt);
   }
   const reason = reasonOf(returned);
-  const note = hitsCap ? ' (an inner call ran out of gas, which is capped at 50 million here)' : '';
+  const note = hitsCap ? CAP_NOTE : '';
   return new ProviderError(
     CODE.reverted,
     (reason === undefined ? halt : `${halt}: ${reason}`) + note,

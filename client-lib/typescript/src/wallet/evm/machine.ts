@@ -19,13 +19,16 @@ export const GAS_CAP = 50_000_000n;
 /** geth's default cap. From Amsterdam on, a transaction's gas beyond 2^24 pays only for state, which takes no time. */
 const CAP_WITH_STATE_GAS = 200_000_000n;
 
+/** A call frame with less gas has probably been limited by its caller. */
+const AMPLE_GAS = 2_000_000n;
+
 /** CPU cost of setting up one execution, in units of one simple EVM instruction. */
 const WORK_PER_RUN = 20_000;
 
 export interface Outcome {
   /** geth's message for a revert or an exceptional halt; undefined on success. */
   readonly halt: string | undefined;
-  /** Whether a call frame ran out of gas, and more than half of all gas is used. */
+  /** Whether a call frame ran out of ample gas, so that a higher gas limit might have helped. */
   readonly ranOutOfGas: boolean;
   readonly returned: Uint8Array;
   readonly gasUsed: bigint;
@@ -125,8 +128,9 @@ export class Machine {
         if (seesFees && call.message === undefined) {
           call.block = this.environment.blockFor();
         }
+        const { gasLimit = 0n } = call.message ?? call;
         const result = await reads.within(call, around ? () => around(call, run) : run);
-        ranOutOfGas ||= isOutOfGas(result.execResult);
+        ranOutOfGas ||= gasLimit > AMPLE_GAS && isOutOfGas(result.execResult);
         if (call.message === undefined) {
           state.endExecution();
         }
@@ -146,7 +150,7 @@ export class Machine {
     const peakGas = this.environment.has('amsterdam') ? blockGasSpent : execResult.executionGasUsed + intrinsic;
     return {
       halt: haltOf(execResult),
-      ranOutOfGas: ranOutOfGas && 2n * totalGasSpent > gas,
+      ranOutOfGas,
       returned: execResult.returnValue,
       gasUsed: totalGasSpent,
       peakGas: peakGas > floor ? peakGas : floor,

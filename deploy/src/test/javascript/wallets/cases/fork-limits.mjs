@@ -1,29 +1,33 @@
 // Calls whose answers depend on what a fork allows: large contracts, and more blobs.
+import { keccak256 } from 'viem';
 import { expect, expectError } from '../lib/context.mjs';
-import { ask, hex, rpc } from '../lib/util.mjs';
+import { ask, rpc } from '../lib/util.mjs';
 import { addressOf } from '../lib/world.mjs';
 
 const to = addressOf('overridden');
 /** Creates a contract of 36,000 bytes, and reverts if that fails. */
-const FACTORY = { [to]: { code: '0x64618ca05ff35f526005601b5ff06014575f5ffd5b' } };
+const FACTORY = { data: '0x64618ca05ff35f526005601b5ff06014575f5ffd5b' };
 const BLOB_BASE_FEE = { [to]: { code: '0x4a5f5260205ff3' } };
 const GAS_PER_BLOB = 1 << 17;
 
-export const reads = {
-  async 'estimate-a-large-deployment'(c) {
-    const request = [{ to, gas: hex(100e6) }, 'latest', FACTORY];
-
-    const { result } = await c.same('eth_estimateGas', ...request);
-
-    if (c.stack.fork === 'amsterdam') {
-      expect('it needs more gas than a call has', Number(result) > 50e6, true);
-      await c.same('eth_createAccessList', ...request);
-      expectError('the call', await ask(c.url, 'eth_call', ...request), /capped at 50 million/, 3);
-    }
-  },
-};
-
 export const alone = {
+  // The tests' geth caps estimates at 50 million gas, so the chain has to judge this one.
+  async 'estimate-a-large-deployment'(c) {
+    if (c.stack.fork !== 'amsterdam') {
+      await c.same('eth_estimateGas', FACTORY);
+      return;
+    }
+    const user = await c.user();
+    const gas = BigInt(await rpc(c.url, 'eth_estimateGas', { from: user.address, ...FACTORY }));
+    const signed = await user.signTransaction({ ...FACTORY, gas, chainId: 1, nonce: 0, maxFeePerGas: 10n ** 10n });
+    await c.chain.mine(1, { transactions: [signed] });
+
+    const { status, gasUsed } = await rpc(c.node, 'eth_getTransactionReceipt', keccak256(signed));
+    expect('the status', status, '0x1');
+    expect(`${gas} gas is within 2% of what was used`, Number(gas) < 1.02 * Number(gasUsed), true);
+    expectError('the call', await ask(c.url, 'eth_call', FACTORY), /capped at 50 million/, 3);
+  },
+
   async 'calls-under-a-later-blob-schedule'(c) {
     const later = { target: 1, max: 6, baseFeeUpdateFraction: 20_000_000n };
     const { options } = await c.parties({ view: (view) => Object.assign(view.blobSchedule, later) });
