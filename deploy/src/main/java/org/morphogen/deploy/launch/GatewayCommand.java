@@ -76,6 +76,7 @@ final class GatewayCommand implements Callable<Integer> {
                     "--upstream",
                     "--search-blocks",
                     "--history-blocks",
+                    "--block-memory",
                     "--public-logs",
                     "--null-receipts"),
             Group.of(
