@@ -216,8 +216,8 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--block-memory",
             paramLabel = "MIB",
-            description = "Memory for cached blocks and receipts, in MiB. Default: " + BlockMemory.DEFAULT_MEBIBYTES
-                    + ", or a sixth of the heap if that is less.")
+            description = "Memory for cached blocks and receipts, in MiB; at most a sixth of the heap. Default: "
+                    + BlockMemory.DEFAULT_MEBIBYTES + ".")
     private int blockMemory = HistoryLimits.USUAL.blockMemory();
 
     @Option(
@@ -317,10 +317,12 @@ final class GatewayCommand implements Callable<Integer> {
                 searchBlocks > 0 && searchBlocks <= MAX_SEARCH_BLOCKS,
                 "--search-blocks: must be from 1 to " + MAX_SEARCH_BLOCKS + ".");
         require(historyBlocks >= searchBlocks, "--history-blocks: must be at least --search-blocks.");
+        require(blockMemory > 0, "--block-memory: must be at least 1, in MiB.");
         require(
-                blockMemory > 0 && blockMemory <= BlockMemory.maxMebibytes(),
-                "--block-memory: must be from 1 to " + BlockMemory.maxMebibytes()
-                        + ", a sixth of the heap. For more, raise the heap, as with MORPHOGEN_JAVA_OPTS=-Xmx4g.");
+                blockMemory <= BlockMemory.maxMebibytes(),
+                "--block-memory: must be at most " + BlockMemory.maxMebibytes()
+                        + ", a sixth of the heap. For more, raise the heap, as with MORPHOGEN_JAVA_OPTS=-Xmx"
+                        + (7L * blockMemory) + "m.");
         require(
                 cover == null || (cover >= 1 && cover <= MAX_COVER_SECONDS),
                 "--cover: must be from 1 to " + MAX_COVER_SECONDS + " seconds. Leave it out for no cover traffic.");
