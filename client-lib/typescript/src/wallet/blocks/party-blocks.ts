@@ -230,6 +230,8 @@ export class PartyBlocks {
    */
   private widenTo(latest: Block, number: number): number {
     if (number < this.advanceTo(latest)) {
+      // Blocks that were followed once, but have left the cache, count towards a search's bytes too.
+      this.firstNeeded = Math.max(this.firstNeeded, this.oldestFollowed);
       const suffix = Math.min(this.reach, Math.max(ALIGNED, 2 ** Math.ceil(Math.log2(latest.number - number + 1))));
       this.first = Math.min(this.first, latest.number - suffix + 1);
       this.retainedBlocks = Math.max(this.retainedBlocks, suffix);

@@ -78,6 +78,7 @@ export const closing = {
       }
     }
 
+    if (hasLargeBlocks) requireLevelling(memory, kinds);
     await each(async ({ url, paid }) => {
       const { result } = await c.sameAt(url, 'eth_getTransactionReceipt', keccak256(paid));
       expect('the payment', result.status, '0x1');
@@ -86,8 +87,10 @@ export const closing = {
       await c.sameAt(url, 'eth_feeHistory', '0x14', 'latest', [50]);
       const old = { fromBlock: hex(first + count - Math.min(count / 2, 30)), address: TOKENS[0] };
       expectError('evicted logs', await ask(url, 'eth_getLogs', old), /does not fit into memory/);
-      expectError('a search', await ask(url, 'eth_getTransactionReceipt', keccak256('0x')), /were left out/);
+      await until('the end of a search', async () => {
+        const reply = await ask(url, 'eth_getTransactionReceipt', keccak256('0x'));
+        return !/Retrying in the background/.test(reply.error?.message) && reply;
+      }).then((reply) => expectError('a search', reply, /were left out/));
     });
-    if (hasLargeBlocks) requireLevelling(memory, kinds);
   },
 };

@@ -231,6 +231,8 @@ public final class PartyBlocks {
      */
     private synchronized long widenTo(BlockInfo latest, long number, Purpose purpose) {
         if (number < advanceTo(latest)) {
+            // Blocks that were followed once, but have left the cache, count towards a search's bytes too.
+            firstNeeded = Math.max(firstNeeded, oldestFollowed);
             int depth = Math.toIntExact(latest.number() - number + 1);
             int suffix = Math.min(reach, Math.max(BlockRange.ALIGNED, IntMath.ceilingPowerOfTwo(depth)));
             first = Math.min(first, latest.number() - suffix + 1);
