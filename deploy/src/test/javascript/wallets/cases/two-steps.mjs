@@ -63,6 +63,7 @@ async function walletThatLags(c) {
       Object.assign(serving, {
         changeLists: serving.changeLists.filter(isShown),
         window: serving.window.filter(isShown),
+        head: serving.window.findLast(isShown),
       });
     },
   });
