@@ -16,7 +16,11 @@ const names = () => both.parties.map(({ url }) => new URL(url).host);
 const state = (...ids: bigint[]) => ids.forEach((id, party) => (both.parties[party].behaviour.chainId = id));
 
 test('names mean what they mean in Java', () => {
-  const { valid, invalid } = vectors('party-names.json');
+  const { valid, lists, invalid } = vectors('party-names.json');
+  const origin = (url: string) => new URL(url).origin;
+  for (const { name, urls } of lists) {
+    assert.deepEqual(urlsOf([name])[0].map(origin), urls.map(origin));
+  }
   for (const { name, url } of valid) {
     assert.equal(new URL(urlsOf([name])[0][0]).origin, new URL(url).origin);
   }

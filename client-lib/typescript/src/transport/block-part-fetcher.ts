@@ -50,7 +50,7 @@ export class BlockPartFetcher {
   async headers(blocks: readonly Block[]): Promise<Map<Hex, BlockHeader>> {
     const lacking = new Map(blocks.map(({ hash, number }) => [hash, number]));
     const found = new Map<Hex, BlockHeader>();
-    await this.inTurn('parts', async (source) => {
+    await this.inTurn('parts', false, async (source) => {
       for (const asked = [...lacking.values()]; asked.length > 0;) {
         const sent = await askForHeaders(source, asked.splice(0, MAX_HEADERS));
         sent.filter(({ hash }) => lacking.delete(hash)).forEach((header) => found.set(header.hash, header));
@@ -68,22 +68,19 @@ export class BlockPartFetcher {
     const found: BlockHeader[] = [];
     const first = Math.max(0, child.number - count);
     let oldest = child;
-    await this.inTurn(
-      'parts',
-      apart(async (source) => {
-        // A source that gives them one by one would otherwise be asked thousands of times.
-        for (let from = oldest.number; oldest.number === from && from > first;) {
-          from = Math.max(first, from - MAX_HEADERS);
-          const numbers = Array.from({ length: oldest.number - from }, (_, i) => from + i);
-          const sent = new Map((await askForHeaders(source, numbers)).map((header) => [header.hash, header]));
-          while (oldest.number > from && sent.has(oldest.parentHash)) {
-            oldest = sent.get(oldest.parentHash)!;
-            found.push(oldest);
-          }
+    await this.inTurn('parts', true, async (source) => {
+      // A source that gives them one by one would otherwise be asked thousands of times.
+      for (let from = oldest.number; oldest.number === from && from > first;) {
+        from = Math.max(first, from - MAX_HEADERS);
+        const numbers = Array.from({ length: oldest.number - from }, (_, i) => from + i);
+        const sent = new Map((await askForHeaders(source, numbers)).map((header) => [header.hash, header]));
+        while (oldest.number > from && sent.has(oldest.parentHash)) {
+          oldest = sent.get(oldest.parentHash)!;
+          found.push(oldest);
         }
-        return oldest.number <= first;
-      }),
-    );
+      }
+      return oldest.number <= first;
+    });
     return found;
   }
 
@@ -128,12 +125,12 @@ export class BlockPartFetcher {
       await Promise.allSettled(Array.from({ length: BLOCKS_AT_ONCE }, work));
       return lacking.size === 0;
     };
-    await this.inTurn('blocks', isApart ? apart(fetch) : fetch);
+    await this.inTurn('blocks', isApart, fetch);
   }
 
   private async list(digest: Hex, fetch: (source: Source) => Promise<Uint8Array>): Promise<Uint8Array | undefined> {
     let found: Uint8Array | undefined;
-    await this.inTurn('parts', async (source) => {
+    await this.inTurn('parts', false, async (source) => {
       const list = await fetch(source).then(
         (gzip) => unpacked(gzip, MAX_LIST_BYTES),
         () => undefined,
@@ -145,9 +142,10 @@ export class BlockPartFetcher {
   }
 
   /** Asks one source after another, until all is there. */
-  private async inTurn(kind: 'parts' | 'blocks', isComplete: Task): Promise<void> {
+  private async inTurn(kind: 'parts' | 'blocks', isApart: boolean, task: Task): Promise<void> {
+    const isComplete = isApart ? apart(task) : task;
     this.parties.filter(({ isCutOff }) => isCutOff).forEach((party) => party.refresh());
-    const doors = (): Source[] => this.parties.flatMap((party) => party.doors());
+    const doors = (): Source[] => this.parties.flatMap((party) => party.doors(isApart));
     if (doors().length === 0) {
       // The outage may be long over, if nothing has asked for a view since.
       await Promise.allSettled(this.parties.map((party) => party.view()));

@@ -15,7 +15,7 @@ import {
   withId,
 } from './messages.js';
 import { Reachability } from './reachability.js';
-import { isExposed } from './separation.js';
+import { urlIn } from './separation.js';
 import { firstAnswer } from './side-by-side.js';
 import { stretched } from './tor.js';
 import type { Replica } from '../view/view.js';
@@ -171,9 +171,7 @@ export class Nodes {
   }
 
   private urlOf(node: string): string {
-    const url = `${this.scheme}://${node}`;
-    // An onion service needs no TLS, but its view may name a node beyond an exit relay.
-    return this.door.tor && isExposed(url, true) ? `wss://${node}` : url;
+    return urlIn(this.scheme, node, this.door.tor);
   }
 
   private stream(node: string): NodeStream {

@@ -1,4 +1,5 @@
 import { MorphogenError } from '../failure.js';
+import { MAX_HOSTS } from '../view/view.js';
 import { isExposed } from './separation.js';
 import { isOnion } from './tor.js';
 
@@ -12,7 +13,15 @@ const FORM = /^(https?:\/\/)?((?:([a-z\d][a-z\d.-]{0,253})|\[[\da-f:.]+\])(?::\d
 
 /** Returns the URLs of each party's coordinators. */
 export function urlsOf(parties: PartyNames): (readonly string[])[] {
-  return parties.map((party) => (typeof party === 'string' ? [urlOfName(party)] : party));
+  return parties.map((party) => (typeof party === 'string' ? urlsOfList(party) : party));
+}
+
+function urlsOfList(list: string): string[] {
+  const urls = list.split(',').map(urlOfName);
+  if (urls.length > MAX_HOSTS || new Set(urls.map((url) => new URL(url).protocol)).size > 1) {
+    throw new MorphogenError('REQUEST_INVALID', `parties: at most ${MAX_HOSTS} hosts each, all or none with https://.`);
+  }
+  return urls;
 }
 
 /** Without a scheme, loopback and onion services mean plain text, and all other hosts TLS. */

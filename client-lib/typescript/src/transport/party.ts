@@ -7,8 +7,9 @@ import { clientClosed, ConnectionPool } from './connection-pool.js';
 import { Heartbeat } from './heartbeat.js';
 import { fetchRequest, readPiece, watchRequest } from './messages.js';
 import { Reachability } from './reachability.js';
+import { urlIn } from './separation.js';
 import { firstAnswer } from './side-by-side.js';
-import { stretched } from './tor.js';
+import { isOnion, stretched } from './tor.js';
 
 const GET = 'morphogen.v1.ClusterViewService/Get';
 const WATCH = 'morphogen.v1.ClusterViewService/Watch';
@@ -57,12 +58,30 @@ export class Party {
   /** Since when all coordinators have sent older views than the newest, and how many have. */
   private older = { since: 0, count: 0 };
 
-  /** @param coordinators where they are, e.g. `wss://party.example:7200`; the one that has answered last comes first */
+  /** With those of the view, which could mark a client and so are never stored. The last to answer comes first. */
+  private coordinators: readonly string[];
+  /** When no coordinator that answered had ZooKeeper. For a while after that, lookups do not wait for the next try. */
+  private settledAt = -Infinity;
+
+  /** @param configured where the coordinators are, e.g. `wss://party.example:7200` */
   constructor(
     private readonly door: Door,
-    private coordinators: readonly string[],
+    private readonly configured: readonly string[],
   ) {
+    this.coordinators = configured;
     this.pool = new ConnectionPool(door);
+  }
+
+  /** Replaces the coordinators that the view has named, each as host:port. */
+  learn(names: readonly string[]): void {
+    const { configured, coordinators, door } = this;
+    const urls = names.map((name) => new URL(urlIn(configured[0].split(':')[0], name, door.tor)).origin);
+    const all = [...configured, ...urls.filter((url) => door.tor || !isOnion(url))];
+    this.coordinators = [...new Set([...coordinators.filter((url) => all.includes(url)), ...all])];
+    if (this.watch !== undefined && this.prefersAnother(this.newest)) {
+      this.stopWatching();
+      this.dueAt = 0;
+    }
   }
 
   /**
@@ -77,7 +96,11 @@ export class Party {
       this.dropConnections(this.watch.url, Infinity);
     }
     if (performance.now() >= this.dueAt) {
-      await (this.asking ??= this.askCoordinators().finally(() => (this.asking = undefined)));
+      this.asking ??= this.askCoordinators().finally(() => (this.asking = undefined));
+      this.asking.catch(() => {});
+      if (Math.abs(Date.now() - this.settledAt) >= SILENCE_MILLIS) {
+        await this.asking;
+      }
     }
     if (this.newest === undefined) {
       throw this.outage!.firstCause;
@@ -141,9 +164,14 @@ export class Party {
     throw last;
   }
 
-  /** Returns where the party's coordinators are; nowhere while it is cut off, or once it is closed. */
-  doors(): { readonly pool: ConnectionPool; readonly url: string }[] {
-    return this.isClosed || this.isCutOff ? [] : this.coordinators.map((url) => ({ pool: this.pool, url }));
+  /**
+   * Returns where the party's coordinators are; nowhere while it is cut off, or once it is closed.
+   *
+   * @param isApart leaves out the view's addresses, which would tie a connection to this client
+   */
+  doors(isApart = false): { readonly pool: ConnectionPool; readonly url: string }[] {
+    const urls = this.coordinators.filter((url) => !isApart || this.configured.includes(url));
+    return this.isClosed || this.isCutOff ? [] : urls.map((url) => ({ pool: this.pool, url }));
   }
 
   close(): void {
@@ -164,7 +192,8 @@ export class Party {
         mayHedge: () => true,
         goesOn: (_, failure) => failure.isForAnotherCoordinator && !this.isClosed,
       });
-      this.coordinators = [process, ...coordinators.filter((url) => url !== process)];
+      this.coordinators = [...new Set([process, ...this.coordinators])];
+      this.settledAt = -Infinity;
     } catch (error) {
       const failure = asFailure(error);
       if (!failure.isForAnotherCoordinator) {
@@ -176,6 +205,9 @@ export class Party {
         this.reachability.watchFailed(failure);
         const pause = Math.min(FIRST_RETRY_MILLIS * 2 ** this.outage.retries, MAX_RETRY_MILLIS);
         this.dueAt = began + pause * (1 + Math.random() / 8);
+      } else if (this.newest?.isZooKeeperAway) {
+        this.settledAt = Date.now();
+        this.dueAt = performance.now() + LAG_MILLIS;
       }
     }
   }
@@ -203,9 +235,10 @@ export class Party {
     try {
       await this.watchIfNewest(url, isOver);
     } catch (error) {
+      const { reason, message } = asFailure(error);
       // A coordinator with too many watchers still answers once.
-      if (asFailure(error).reason !== 'BUSY') {
-        throw error;
+      if (reason !== 'BUSY') {
+        throw this.configured.includes(url) ? error : new MorphogenError('UNAVAILABLE', message);
       }
       if (!this.accept(await this.get(url))) {
         throw this.isBehind(url);
@@ -232,7 +265,7 @@ export class Party {
       const received = (message: Uint8Array): void => {
         view = readView(this.door.party, message, view);
         const isNewest = this.accept(view);
-        if (this.watch?.call === call) {
+        if (this.watch?.call === call && !this.prefersAnother(view)) {
           return this.watch.heartbeat.viewArrived();
         }
         if (!isNewest || this.isClosed) {
@@ -302,7 +335,7 @@ export class Party {
       this.newest !== undefined && (view.cluster !== this.newest.cluster || view.version < this.newest.version);
     // A party that serves nothing after a restart: its nodes still answer for what it served before.
     const isEmpty = isOlder && view.generations.length === 0;
-    if (isOlder && !isEmpty && !this.hasRestarted()) {
+    if (isOlder && !isEmpty && (this.prefersAnother(view) || !this.hasRestarted())) {
       return false;
     }
     this.dueAt = performance.now() + (this.watch === undefined ? ALONE_MILLIS : SILENCE_MILLIS);
@@ -310,7 +343,11 @@ export class Party {
       this.newest = view;
       this.older = { since: 0, count: 0 };
     }
-    return true;
+    return !this.prefersAnother(view);
+  }
+
+  private prefersAnother(view: PartyView | undefined): boolean {
+    return view?.isZooKeeperAway === true && this.coordinators.length > 1;
   }
 
   /**

@@ -10,11 +10,7 @@ import type { PartyView } from '../view/view.js';
  * @param coordinators the URLs of party 0's coordinators, and of party 1's
  */
 export function requireSeparate(coordinators: readonly [string[], string[]], views: readonly PartyView[] = []): void {
-  const [zero, one] = coordinators.map((urls, party) => {
-    const replicas = (views[party]?.generations ?? []).flatMap(({ shards }) => shards.flatMap((of) => of.replicas));
-    const named = replicas.flatMap(({ endpoint, web }) => [endpoint, web]).filter((name) => name !== '');
-    return new Set([...urls, ...named.map((name) => `http://${name}`)].map(placeOf));
-  });
+  const [zero, one] = coordinators.map((urls, party) => placesOf(urls, views[party]));
   const both = [...one].find((place) => zero.has(place));
   if (both !== undefined) {
     throw new MorphogenError(
@@ -22,6 +18,27 @@ export function requireSeparate(coordinators: readonly [string[], string[]], vie
       `Both parties name ${both} as theirs. It would learn what is looked up, so the client sends nothing.`,
     );
   }
+}
+
+/**
+ * Returns the coordinators that a view names, unless the other party names them too. That is no failure, since coordinators
+ * get no keys, and two behind proxies may well advertise the same private address.
+ */
+export function ownCoordinators(view: PartyView, otherUrls: string[], other: PartyView): string[] {
+  const taken = placesOf(otherUrls, other, other.coordinators);
+  return (view.coordinators ?? []).filter((name) => !taken.has(placeOf(`http://${name}`)));
+}
+
+function placesOf(urls: string[], view?: PartyView, more: readonly string[] = []): Set<string> {
+  const replicas = (view?.generations ?? []).flatMap(({ shards }) => shards.flatMap((of) => of.replicas));
+  const named = replicas.flatMap(({ endpoint, web }) => [endpoint, web]).filter((name) => name !== '');
+  return new Set([...urls, ...[...named, ...more].map((name) => `http://${name}`)].map(placeOf));
+}
+
+/** Returns the URL of a host:port in a view. An onion service needs no TLS, but may name a process beyond an exit relay. */
+export function urlIn(scheme: string, name: string, tor?: boolean): string {
+  const url = `${scheme}://${name}`;
+  return tor && isExposed(url, true) ? `wss://${name}` : url;
 }
 
 /** Returns whether others on the network could read what is sent to this URL. */

@@ -2,7 +2,7 @@ import { type Agreement, agreementOf } from './agreement.js';
 import { asFailure, type MorphogenError } from '../failure.js';
 import { type Manifest, readManifest, requireCoverage } from './manifest.js';
 import type { Party } from '../transport/party.js';
-import { requireSeparate } from '../transport/separation.js';
+import { ownCoordinators, requireSeparate } from '../transport/separation.js';
 import type { PartyView } from './view.js';
 
 /** What both parties serve and agree on. A lookup uses the same one to its end. */
@@ -38,12 +38,21 @@ export class CommonViews {
     return this.updating;
   }
 
+  private newest(): Promise<[PartyView, PartyView]> {
+    return Promise.all([this.parties[0].view(), this.parties[1].view()]);
+  }
+
   private async update(): Promise<CommonView> {
-    const newest = await Promise.all([this.parties[0].view(), this.parties[1].view()]);
+    const newest = await this.newest();
     if (this.last !== undefined && newest.every((view, party) => view === this.last!.views[party])) {
       return this.last;
     }
-    const { views, agreement } = await this.agreeing(newest);
+    this.parties.forEach((party, i) =>
+      party.learn(ownCoordinators(newest[i], this.coordinators[1 - i], newest[1 - i])),
+    );
+    // A coordinator without ZooKeeper may just have named one with a newer view.
+    const mayBeOld = newest.some(({ isZooKeeperAway }) => isZooKeeperAway);
+    const { views, agreement } = await this.agreeing(mayBeOld ? await this.newest() : newest);
     requireSeparate(this.coordinators, views);
     const manifest = await this.manifestOf(agreement.generations[0].snapshot);
     agreement.generations.forEach((generation, party) => requireCoverage(party, generation, manifest));

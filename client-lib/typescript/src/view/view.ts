@@ -70,10 +70,16 @@ export interface PartyView {
   readonly maxCodeBytes: number;
   readonly chainId?: number | undefined;
   readonly chain: StatedChain;
+  /** host:port of its coordinators, for WebSockets. */
+  readonly coordinators?: readonly string[];
+  /** Whether the sender says that another coordinator may have a newer view. */
+  readonly isZooKeeperAway?: boolean;
   /** Newest first. */
   readonly generations: readonly Generation[];
 }
 
+/** The most coordinators in a party's name, and in its view. */
+export const MAX_HOSTS = 8;
 const MOST_EPOCHS = 4096;
 const MOST_EARLIER = 16;
 const MOST_SHARDS = 1 << 16;
@@ -99,6 +105,8 @@ export function readView(party: number, encoded: Uint8Array, previous?: PartyVie
       maxCodeBytes: view.maxCodeBytes,
       chainId: view.chainId > 0 && view.chainId <= Number.MAX_SAFE_INTEGER ? Number(view.chainId) : undefined,
       chain: statedBy(view),
+      coordinators: view.webCoordinators.slice(0, MAX_HOSTS).filter(Boolean).map(endpointOf),
+      isZooKeeperAway: view.zookeeperAway,
       generations: serving === undefined ? [] : [serving, ...earlier].map((served) => readGeneration(served, previous)),
     };
   } catch (error) {

@@ -16,6 +16,8 @@ export class VirtualNetwork {
   scanMillis = 0;
   /** What becomes of new connections. */
   state: 'online' | 'refusing' | 'silent' = 'online';
+  /** The hosts that are switched off. */
+  readonly off = new Set<string>();
   /** The URL of each connection that was tried. */
   readonly tried: string[] = [];
   /** Resets each connection that still works. */
@@ -103,7 +105,10 @@ export class VirtualNetwork {
       closed(1006);
     };
     const carry = (task: () => void, more = 0): void =>
-      void setTimeout(() => this.working.has(reset) && task(), this.delayMillis + more);
+      void setTimeout(
+        () => this.working.has(reset) && !this.off.has(new URL(url).hostname) && task(),
+        this.delayMillis + more,
+      );
     let receive: (message: Uint8Array) => void;
     const accept = (): void => {
       const { hostname, pathname } = new URL(url);

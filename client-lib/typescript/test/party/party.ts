@@ -51,6 +51,9 @@ export interface Behaviour {
   /** The length of the longest code, as the view states it. */
   maxCodeBytes?: number;
   chainId?: bigint;
+  /** The coordinators that the view names, and those that have lost ZooKeeper at version 6. */
+  coordinators?: string[];
+  withoutZooKeeper?: string[];
   /** Sent in place of the blocks' headers. */
   headers?: string[];
   /** Sent for any block's access list. */
@@ -147,7 +150,7 @@ export class FakeParty {
     switch (method) {
       case 'morphogen.v1.ClusterViewService/Get':
       case 'morphogen.v1.ClusterViewService/Watch':
-        return socket.send(this.view());
+        return socket.send(this.view(process));
       case 'morphogen.v1.ClusterViewService/GetHeaders': {
         const headers = (this.behaviour.headers ?? this.state.headers.slice(-EPOCHS - 1)).map((header) =>
           hexToBytes(header),
@@ -248,7 +251,8 @@ export class FakeParty {
   }
 
   /** Both parties number their generations differently. Shard 0 has the first chunk of each way, shard 1 the others. */
-  private view(): Uint8Array {
+  private view(process: string): Uint8Array {
+    const zookeeperAway = this.behaviour.withoutZooKeeper?.includes(process) ?? false;
     const digest = bytesToHex(sha256(this.state.manifest));
     const first = this.state.headers.length - EPOCHS;
     const window = Array.from({ length: EPOCHS }, (_, i) =>
@@ -261,7 +265,9 @@ export class FakeParty {
     }));
     return encode(ClusterViewSchema, {
       party: this.party,
-      version: BigInt(this.behaviour.version ?? 7),
+      version: zookeeperAway ? 6n : BigInt(this.behaviour.version ?? 7),
+      webCoordinators: this.behaviour.coordinators ?? [],
+      zookeeperAway,
       serving: {
         generation: BigInt(3 + this.party),
         snapshotDigest: hexToBytes(digest),

@@ -282,6 +282,21 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
    * @generated from field: bool past_amsterdam = 13;
    */
   pastAmsterdam: boolean;
+
+  /**
+   * @generated from field: repeated string coordinators = 14;
+   */
+  coordinators: string[];
+
+  /**
+   * @generated from field: repeated string web_coordinators = 15;
+   */
+  webCoordinators: string[];
+
+  /**
+   * @generated from field: bool zookeeper_away = 16;
+   */
+  zookeeperAway: boolean;
 };
 
 /**
@@ -409,6 +424,35 @@ export const ClusterViewSchema: GenMessage<ClusterView> =
       localName: 'pastAmsterdam',
       fieldKind: 'scalar',
     },
+    {
+      name: 'coordinators',
+      number: 14,
+      scalar: 9,
+      presence: 2,
+      utf8Validation: true,
+      listKind: 'scalar',
+      localName: 'coordinators',
+      fieldKind: 'list',
+    },
+    {
+      name: 'web_coordinators',
+      number: 15,
+      scalar: 9,
+      presence: 2,
+      utf8Validation: true,
+      listKind: 'scalar',
+      localName: 'webCoordinators',
+      fieldKind: 'list',
+    },
+    {
+      name: 'zookeeper_away',
+      number: 16,
+      scalar: 8,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'zookeeperAway',
+      fieldKind: 'scalar',
+    },
   ]);
 
 /**
@@ -528,6 +572,11 @@ export type ServedGeneration = Message<'morphogen.v1.ServedGeneration'> & {
    * @generated from field: uint32 kept_epochs = 12;
    */
   keptEpochs: number;
+
+  /**
+   * @generated from field: string stall_code = 13;
+   */
+  stallCode: string;
 };
 
 /**
@@ -646,6 +695,15 @@ export const ServedGenerationSchema: GenMessage<ServedGeneration> =
       presence: 2,
       utf8Validation: true,
       localName: 'keptEpochs',
+      fieldKind: 'scalar',
+    },
+    {
+      name: 'stall_code',
+      number: 13,
+      scalar: 9,
+      presence: 2,
+      utf8Validation: true,
+      localName: 'stallCode',
       fieldKind: 'scalar',
     },
   ]);

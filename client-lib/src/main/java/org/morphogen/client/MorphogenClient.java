@@ -240,7 +240,7 @@ public final class MorphogenClient implements AutoCloseable {
     /** Returns the settings of party 0 and of party 1, in whichever order they were given. Asks nobody. */
     public List<PartySettings> parties() {
         List<PartySettings> given = List.of(settings.party0(), settings.party1());
-        return views.parties().getFirst().endpoints().equals(settings.party0().coordinators())
+        return views.parties().getFirst().configured().equals(settings.party0().coordinators())
                 ? given
                 : given.reversed();
     }
@@ -506,7 +506,7 @@ public final class MorphogenClient implements AutoCloseable {
 
     private PartyRounds partyRounds(int party) {
         Coordinators coordinators = views.parties().get(party);
-        boolean isFirst = coordinators.endpoints().equals(settings.party0().coordinators());
+        boolean isFirst = coordinators.configured().equals(settings.party0().coordinators());
         PartySettings of = isFirst ? settings.party0() : settings.party1();
         return new PartyRounds(coordinators, of.roundToken(), settings.effectiveLookupDeadline());
     }

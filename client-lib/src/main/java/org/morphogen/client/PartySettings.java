@@ -36,13 +36,14 @@ public record PartySettings(
 
     /**
      * Returns the settings for a party such as {@code pir.a.example}, which means TLS with public trust at port 443, or
-     * {@code https://pir.a.example:8443}. Without a scheme, loopback and onion services mean plain text.
+     * {@code https://pir.a.example:8443}. Without a scheme, loopback and onion services mean plain text. Commas
+     * separate several hosts of the party.
      *
      * @throws IllegalArgumentException if the name is malformed
      */
     public static PartySettings named(String name) {
         PartyName parsed = PartyName.parse(name);
-        return new PartySettings(List.of(parsed.endpoint()), parsed.trust(), Optional.empty());
+        return new PartySettings(parsed.endpoints(), parsed.trust(), Optional.empty());
     }
 
     /** Omits the token. */

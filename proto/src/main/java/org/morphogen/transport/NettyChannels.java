@@ -4,6 +4,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.lang.ref.WeakReference;
@@ -20,6 +21,9 @@ import org.morphogen.failure.FailureReason;
 final class NettyChannels implements ChannelFactory {
     /** One for each kind of settings that the process has: its own, and one for each other party. */
     private static final Map<TlsSettings, Calling> CLIENTS = new ConcurrentHashMap<>();
+
+    /** gRPC tries a name's addresses in turn. With Netty's 30 s, a silent first one would outlast every deadline. */
+    private static final int MILLIS_PER_ADDRESS = 4_000;
 
     static {
         FrameLogSilencer.silence();
@@ -85,13 +89,20 @@ final class NettyChannels implements ChannelFactory {
         try {
             return route.proxy()
                     .map(proxy -> SocksChannels.builder(to, proxy, route.credential()))
-                    .orElseGet(() -> NettyChannelBuilder.forAddress(to.host(), to.port()));
+                    .orElseGet(() -> direct(to));
         } catch (IllegalArgumentException e) {
             throw FailureReason.SETTINGS_INVALID
                     .because(to + " is not a host name or address.")
                     .with("endpoint", to.toString())
                     .causedBy(e);
         }
+    }
+
+    private static NettyChannelBuilder direct(Endpoint to) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(to.host(), to.port());
+        return IpLiteral.parse(to.host()).isPresent()
+                ? builder
+                : builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, MILLIS_PER_ADDRESS);
     }
 
     /** Returns what all connections with these settings share, so that a changed file is read once. */

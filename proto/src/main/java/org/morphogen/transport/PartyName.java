@@ -1,16 +1,23 @@
 package org.morphogen.transport;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * All that a stranger needs to reach a party, such as {@code pir.a.example}. It does not tell the party's number.
+ * All that a stranger needs to reach a party, such as {@code pir.a.example} or {@code pir1.a.example,pir2.a.example}.
+ * It does not tell the party's number.
  *
  * @param tls whether to use TLS with public trust; plain text is only for loopback and onion services
  */
-public record PartyName(Endpoint endpoint, boolean tls) {
+public record PartyName(List<Endpoint> endpoints, boolean tls) {
+    /** The most coordinators in a name, and in a view. */
+    public static final int MAX_HOSTS = 8;
+
     private static final int TLS_PORT = 443;
     private static final int PLAIN_PORT = 80;
     private static final int MAX_PORT = 65_535;
@@ -20,6 +27,22 @@ public record PartyName(Endpoint endpoint, boolean tls) {
     private static final Pattern NUMERIC = Pattern.compile("(.*\\.)?\\d+\\.?");
 
     public PartyName {
+        endpoints = endpoints.stream().distinct().toList();
+        for (Endpoint endpoint : endpoints) {
+            requireUsable(endpoint, tls);
+        }
+    }
+
+    public PartyName(Endpoint endpoint, boolean tls) {
+        this(List.of(endpoint), tls);
+    }
+
+    /** Returns the first host. */
+    public Endpoint endpoint() {
+        return endpoints.getFirst();
+    }
+
+    private static void requireUsable(Endpoint endpoint, boolean tls) {
         if (endpoint.port() == 0) {
             throw new IllegalArgumentException("a party's port must be from 1 to " + MAX_PORT);
         }
@@ -30,12 +53,30 @@ public record PartyName(Endpoint endpoint, boolean tls) {
     }
 
     /**
-     * Parses {@code [https://]HOST[:PORT]}. Without a scheme, loopback and onion services mean plain text, and all
+     * Parses {@code [https://]HOST[:PORT]}, or several with commas between them.
+     * Without a scheme, loopback and onion services mean plain text, and all
      * other hosts TLS. The default port is 443 with TLS, and 80 without.
      *
      * @throws IllegalArgumentException with a text for the user
      */
     public static PartyName parse(String text) {
+        String[] parts = text.split(",", -1);
+        // A comma in a password or a path must not make a piece of it look like a host, which messages quote.
+        if (Stream.of(parts)
+                .anyMatch(part ->
+                        !FORM.matcher(part.strip().toLowerCase(Locale.ROOT)).matches())) {
+            throw malformed(text);
+        }
+        List<PartyName> hosts = Stream.of(parts).map(PartyName::parseHost).toList();
+        boolean tls = hosts.getFirst().tls;
+        if (hosts.size() > MAX_HOSTS || hosts.stream().anyMatch(host -> host.tls != tls)) {
+            throw new IllegalArgumentException(
+                    "a party has at most " + MAX_HOSTS + " hosts, and either all or none of them use https://");
+        }
+        return new PartyName(hosts.stream().map(PartyName::endpoint).toList(), tls);
+    }
+
+    private static PartyName parseHost(String text) {
         Matcher parts = FORM.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (!parts.matches()) {
             throw malformed(text);
@@ -64,6 +105,10 @@ public record PartyName(Endpoint endpoint, boolean tls) {
     /** Returns the shortest text that {@link #parse} reads as this name. */
     @Override
     public String toString() {
+        return endpoints.stream().map(this::shortest).collect(Collectors.joining(","));
+    }
+
+    private String shortest(Endpoint endpoint) {
         String whole = endpoint.toString();
         return (tls && allowsPlainText(endpoint) ? "https://" : "")
                 + (endpoint.port() == defaultPort(tls) ? whole.substring(0, whole.lastIndexOf(':')) : whole);

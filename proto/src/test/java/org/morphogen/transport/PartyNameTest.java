@@ -43,4 +43,18 @@ class PartyNameTest {
     void anAddressMayHaveLeadingZeros() {
         assertThat(PartyName.parse("192.000.002.010").endpoint()).isEqualTo(new Endpoint("192.000.002.010", 443));
     }
+
+    @Test
+    void aListNamesSeveralHostsOfOneParty() throws IOException {
+        assertThat(vectors("lists")).isNotEmpty().allSatisfy(vector -> {
+            PartyName name = PartyName.parse(vector.path("name").asText());
+            assertThat(name.endpoints())
+                    .map(host -> (name.tls() ? "https://" : "http://") + host)
+                    .isEqualTo(vector.path("urls")
+                            .valueStream()
+                            .map(JsonNode::asText)
+                            .toList());
+            assertThat(PartyName.parse(name.toString())).isEqualTo(name);
+        });
+    }
 }

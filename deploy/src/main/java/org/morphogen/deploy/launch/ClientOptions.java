@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
 /** The options that a client's command takes in place of the parties' two names. picocli sets the fields. */
 final class ClientOptions {
     static final String NAMES = "The two parties, in either order: a name such as pir.a.example, https://HOST:PORT for"
-            + " a port other than 443, or HOST:PORT on loopback or of an onion service.";
+            + " a port other than 443, or HOST:PORT on loopback or of an onion service. Commas separate"
+            + " several hosts of one party.";
 
     @Option(
             names = "--config",

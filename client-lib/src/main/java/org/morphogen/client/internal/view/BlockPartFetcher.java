@@ -69,12 +69,12 @@ public final class BlockPartFetcher {
     /** Twice what a block of 200 million gas can list. */
     private static final int MAX_LIST_BYTES = 32 << 20;
 
-    private final List<Source> sources = new ArrayList<>();
+    private final List<Coordinators> parties;
     private final Semaphore largeBlocks = new Semaphore(2, true);
     /** The source that was of use last, so that a silent one costs its deadline once. */
-    private volatile int preferred;
+    private volatile Source preferred;
     /** The same for blocks, which a party may lack although it has headers and lists. */
-    private volatile int preferredForBlocks;
+    private volatile Source preferredForBlocks;
 
     /** Which connection to a coordinator calls take. */
     public enum Connection {
@@ -93,10 +93,21 @@ public final class BlockPartFetcher {
 
     /** Creates a fetcher that asks the coordinators of these parties, first one that has answered. */
     public BlockPartFetcher(List<Coordinators> parties) {
-        parties.forEach(party -> party.endpoints().forEach(one -> sources.add(new Source(party, one))));
+        this.parties = List.copyOf(parties);
         Coordinators first = parties.get(ThreadLocalRandom.current().nextInt(parties.size()));
-        preferred = sources.indexOf(new Source(first, first.inTurn(0)));
+        preferred = new Source(first, first.inTurn(0));
         preferredForBlocks = preferred;
+    }
+
+    /** An address from the view may be this client's alone, and so would tie a connection to it. */
+    private List<Source> inTurn(Source first, Connection connection) {
+        List<Source> sources = new ArrayList<>();
+        for (Coordinators party : parties) {
+            (connection == Connection.APART ? party.configured() : party.endpoints())
+                    .forEach(one -> sources.add(new Source(party, one)));
+        }
+        Collections.rotate(sources, -Math.max(0, sources.indexOf(first)));
+        return sources;
     }
 
     /**
@@ -133,14 +144,14 @@ public final class BlockPartFetcher {
         List<BlockHeader> found = new ArrayList<>();
         BlockHeader oldest = child;
         long first = Math.max(0, child.block().number() - count);
-        for (int failures = 0, source = preferred;
-                failures < sources.size() && oldest.block().number() > first; ) {
+        List<Source> sources = inTurn(preferred, Connection.APART);
+        for (int failures = 0; failures < sources.size() && oldest.block().number() > first; ) {
             long end = oldest.block().number();
             List<Long> numbers = LongStream.range(Math.max(first, end - MAX_AT_ONCE), end)
                     .boxed()
                     .toList();
             Map<Bytes32, BlockHeader> sent = new HashMap<>();
-            askForHeaders(sources.get(source), Connection.APART, numbers)
+            askForHeaders(sources.get(failures), Connection.APART, numbers)
                     .forEach(one -> sent.put(one.block().hash(), one));
             while (oldest.block().number() > first && sent.containsKey(oldest.parentHash())) {
                 oldest = Objects.requireNonNull(sent.remove(oldest.parentHash()));
@@ -149,20 +160,20 @@ public final class BlockPartFetcher {
             // A source that gives them one by one would otherwise be asked thousands of times.
             if (oldest.block().number() > numbers.getFirst()) {
                 failures++;
-                source = (source + 1) % sources.size();
             } else {
-                preferred = source;
+                preferred = sources.get(failures);
             }
         }
         return found;
     }
 
     private void fetch(List<BlockInfo> lacking, Map<Bytes32, BlockHeader> found) {
-        int first = preferred;
-        for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
-            int source = (first + i) % sources.size();
+        for (Source source : inTurn(preferred, Connection.SHARED)) {
+            if (lacking.isEmpty()) {
+                return;
+            }
             List<Long> numbers = Lists.transform(lacking, BlockInfo::number);
-            for (BlockHeader header : askForHeaders(sources.get(source), Connection.SHARED, numbers)) {
+            for (BlockHeader header : askForHeaders(source, Connection.SHARED, numbers)) {
                 if (lacking.removeIf(block -> block.hash().equals(header.block().hash()))) {
                     found.put(header.block().hash(), header);
                     preferred = source;
@@ -189,13 +200,9 @@ public final class BlockPartFetcher {
     }
 
     private Optional<byte[]> list(Bytes32 digest, Function<ClusterViewServiceBlockingStub, ByteString> call) {
-        int first = preferred;
-        for (int i = 0; i < sources.size(); i++) {
-            int source = (first + i) % sources.size();
+        for (Source source : inTurn(preferred, Connection.SHARED)) {
             Optional<byte[]> list = ask(
-                            sources.get(source),
-                            Connection.SHARED,
-                            channel -> call.apply(sources.get(source).stub(channel, DEADLINE)))
+                            source, Connection.SHARED, channel -> call.apply(source.stub(channel, DEADLINE)))
                     .flatMap(gzip -> unpacked(gzip, MAX_LIST_BYTES));
             if (list.map(Keccak256::of).equals(Optional.of(digest))) {
                 preferred = source;
@@ -208,14 +215,15 @@ public final class BlockPartFetcher {
     /** Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them. */
     public void blocks(List<BlockHeader> headers, Connection connection, BiPredicate<BlockHeader, byte[]> accepts) {
         List<BlockHeader> lacking = new CopyOnWriteArrayList<>(headers);
-        int first = preferredForBlocks;
-        for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
-            int source = (first + i) % sources.size();
+        for (Source source : inTurn(preferredForBlocks, connection)) {
+            if (lacking.isEmpty()) {
+                return;
+            }
             Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
-            ask(sources.get(source), connection, channel -> {
+            ask(source, connection, channel -> {
                 Runnable worker = () -> {
                     for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
-                        if (tryFetchBlock(sources.get(source).stub(channel, deadlineOf(header)), header, accepts)) {
+                        if (tryFetchBlock(source.stub(channel, deadlineOf(header)), header, accepts)) {
                             lacking.remove(header);
                         }
                     }

@@ -55,6 +55,11 @@ public final class CommonViewFollower implements AutoCloseable {
         List<PartyView> views = claims.stream()
                 .map(claim -> ViewDecoder.decode(claim.party().party(), claim.view()))
                 .toList();
+        PartySeparationCheck separation = new PartySeparationCheck(parties);
+        separation.admitCoordinators(views);
+        views = views.stream()
+                .map(view -> withZooKeeper(parties.get(view.party()), view, deadline))
+                .toList();
         if (AgreeingViews.among(views.subList(0, 1), views.subList(1, 2)).isEmpty()) {
             // Perhaps the parties only seem to disagree, because one coordinator is cut off from its party or belongs
             // to another cluster. So ask all coordinators.
@@ -65,7 +70,7 @@ public final class CommonViewFollower implements AutoCloseable {
                     .orElseGet(() -> List.of(zero.getFirst(), one.getFirst()));
         }
         AgreedGenerations agreement = AgreedGenerations.of(views.get(0), views.get(1));
-        PartySeparationCheck separation = new PartySeparationCheck(parties);
+        separation.admitCoordinators(views);
         separation.require(views);
         return new CommonViewFollower(
                 parties, separation, new CommonView(views, agreement, fetch(parties, agreement, deadline)));
@@ -80,6 +85,7 @@ public final class CommonViewFollower implements AutoCloseable {
     public CommonView current(Deadline deadline) {
         List<PartyView> newest =
                 List.of(followers.get(0).current(), followers.get(1).current());
+        separation.admitCoordinators(newest);
         return last.parties().equals(newest) ? last : update(agreeing(newest), deadline);
     }
 
@@ -181,6 +187,21 @@ public final class CommonViewFollower implements AutoCloseable {
 
     private static PartyView read(Coordinators party, Deadline deadline) {
         return party.askSideBySide(deadline, (channel, tryUntil) -> read(party, channel, tryUntil));
+    }
+
+    /** Replaces the view of a coordinator that has lost ZooKeeper, if another one has not. */
+    private static PartyView withZooKeeper(Coordinators party, PartyView first, Deadline deadline) {
+        if (!first.isZooKeeperAway() || party.endpoints().size() == 1) {
+            return first;
+        }
+        return party.trySideBySide(deadline, (channel, until) -> {
+                    PartyView view = read(party, channel, until);
+                    if (view.isZooKeeperAway()) {
+                        throw FailureReason.UNAVAILABLE.because("The coordinator has lost ZooKeeper.");
+                    }
+                    return view;
+                })
+                .orElse(first);
     }
 
     /** Asks all coordinators of a party and returns their cluster views, at least one, the newest version first. */

@@ -6,13 +6,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.morphogen.client.internal.connection.Reachability;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
@@ -37,15 +40,18 @@ public final class Coordinators {
     private static final Duration HEDGE = Duration.ofSeconds(1);
 
     private final int party;
-    private final List<Endpoint> endpoints;
+    private final List<Endpoint> configured;
     private final PartyDialer dialer;
     private final Executor executor;
     private final SharedChannels shared;
     private final Reachability reachability = new Reachability(System::nanoTime);
-    /** The coordinator that answered first when they were last asked side by side. Turns begin with it. */
-    private volatile int quickest;
+    /** The configured ones, then those of the view. A party could mark a client by the latter, so they are never stored. */
+    private volatile List<Endpoint> endpoints;
 
-    private record Answer<T>(int coordinator, T value) {}
+    /** Turns begin with it. */
+    private volatile Endpoint preferred;
+
+    private record Answer<T>(Endpoint coordinator, T value) {}
 
     /**
      * Creates the object, without connecting.
@@ -59,7 +65,9 @@ public final class Coordinators {
             throw new IllegalArgumentException("coordinators: specify at least one for each party");
         }
         this.party = party;
-        this.endpoints = List.copyOf(endpoints);
+        this.configured = List.copyOf(endpoints);
+        this.endpoints = configured.stream().distinct().toList();
+        this.preferred = configured.getFirst();
         this.dialer = dialer;
         this.executor = executor;
         this.shared = new SharedChannels(coordinator -> dialer.channel(coordinator, executor), System::nanoTime);
@@ -67,8 +75,8 @@ public final class Coordinators {
 
     /** Returns the same coordinators as those of this party. */
     Coordinators numbered(int number) {
-        Coordinators numbered = new Coordinators(number, endpoints, dialer, executor);
-        numbered.quickest = quickest;
+        Coordinators numbered = new Coordinators(number, configured, dialer, executor);
+        numbered.preferred = preferred;
         return numbered;
     }
 
@@ -76,8 +84,32 @@ public final class Coordinators {
         return party;
     }
 
-    public List<Endpoint> endpoints() {
+    public List<Endpoint> configured() {
+        return configured;
+    }
+
+    List<Endpoint> endpoints() {
         return endpoints;
+    }
+
+    /** Replaces those that the view has named. Leaves out any that this client's TLS settings or proxy forbid. */
+    void learn(List<Endpoint> named) {
+        endpoints = Stream.concat(configured.stream(), named.stream().filter(this::mayDial))
+                .distinct()
+                .toList();
+    }
+
+    private boolean mayDial(Endpoint coordinator) {
+        try {
+            dialer.channel(coordinator, executor).shutdownNow();
+            return true;
+        } catch (MorphogenException e) {
+            return false;
+        }
+    }
+
+    void prefer(Endpoint coordinator) {
+        preferred = coordinator;
     }
 
     public PartyDialer dialer() {
@@ -115,7 +147,21 @@ public final class Coordinators {
 
     /** Returns the coordinator for the n-th attempt; the coordinators take turns. */
     Endpoint inTurn(int attempt) {
-        return endpoints.get(Math.floorMod(quickest + attempt, endpoints.size()));
+        List<Endpoint> all = inTurn();
+        return all.get(Math.floorMod(attempt, all.size()));
+    }
+
+    private List<Endpoint> inTurn() {
+        List<Endpoint> all = new ArrayList<>(endpoints);
+        Collections.rotate(all, -Math.max(0, all.indexOf(preferred)));
+        return all;
+    }
+
+    /** Returns the next coordinator to watch. The view's are for when a configured one has failed. */
+    Endpoint after(Endpoint last, boolean hasFailed) {
+        List<Endpoint> all = endpoints;
+        Endpoint next = all.get((all.indexOf(last) + 1) % all.size());
+        return hasFailed || !configured.contains(last) || configured.contains(next) ? next : all.getFirst();
     }
 
     /** Asks one coordinator over a new channel. Fails with the failure that the coordinator or gRPC reported. */
@@ -189,23 +235,34 @@ public final class Coordinators {
         }
     }
 
+    /** Makes one round of {@link #askSideBySide}; empty if none answers. */
+    <T> Optional<T> trySideBySide(Deadline deadline, Exchange<T> exchange) {
+        try {
+            return Optional.of(firstAnswer(deadline, exchange));
+        } catch (InterruptedException e) {
+            throw interrupted();
+        } catch (MorphogenException e) {
+            return Optional.empty();
+        }
+    }
+
     private <T> T firstAnswer(Deadline deadline, Exchange<T> exchange) throws InterruptedException {
         CompletionService<Answer<T>> answers = new ExecutorCompletionService<>(executor);
         List<Future<Answer<T>>> asked = new ArrayList<>();
-        int first = quickest;
+        List<Endpoint> all = inTurn();
         try {
             for (int failed = 0; ; ) {
-                if (asked.size() < endpoints.size()) {
-                    int next = (first + asked.size()) % endpoints.size();
-                    asked.add(answers.submit(() -> new Answer<>(
-                            next, ask(endpoints.get(next), channel -> exchange.over(channel, halfOf(deadline))))));
+                if (asked.size() < all.size()) {
+                    Endpoint next = all.get(asked.size());
+                    asked.add(answers.submit(() ->
+                            new Answer<>(next, ask(next, channel -> exchange.over(channel, halfOf(deadline))))));
                 }
                 Future<Answer<T>> ended = answers.poll(route().stretched(HEDGE).toNanos(), TimeUnit.NANOSECONDS);
                 if (ended != null && ended.state() == Future.State.SUCCESS) {
-                    quickest = ended.resultNow().coordinator();
+                    preferred = ended.resultNow().coordinator();
                     return ended.resultNow().value();
                 }
-                if (ended != null && (++failed == endpoints.size() || !isRetryable(ended.exceptionNow()))) {
+                if (ended != null && (++failed == all.size() || !isRetryable(ended.exceptionNow()))) {
                     Throwables.throwIfUnchecked(ended.exceptionNow());
                 }
             }

@@ -40,6 +40,8 @@ public final class PartySeparationCheck {
     /** The endpoints of party 0 and party 1 that passed the last check. */
     private volatile List<Set<Endpoint>> lastChecked = List.of();
 
+    private volatile List<List<Endpoint>> lastStated = List.of(List.of(), List.of());
+
     /** A port of a machine: {@code machine} is an address, or the name of a host whose address is unknown. */
     private record Place(Object machine, int port) {}
 
@@ -62,20 +64,52 @@ public final class PartySeparationCheck {
         if (named.equals(lastChecked)) {
             return;
         }
+        shared(named.get(0), named.get(1), resolver(named)).ifPresent(both -> {
+            throw FailureReason.PARTY_MISBEHAVES.because("Both parties name " + both
+                    + " as theirs, possibly spelled differently"
+                    + (both.isLoopback() ? " (all loopback addresses count as one)" : "")
+                    + ". It would learn what is looked up, so"
+                    + " the client sends nothing.");
+        });
+        lastChecked = named;
+    }
+
+    /**
+     * Lets each party use the coordinators that its view names, unless the other party names them too. That is no failure, since
+     * coordinators get no keys, and two behind proxies may well advertise the same private address.
+     */
+    void admitCoordinators(List<PartyView> views) {
+        List<List<Endpoint>> stated =
+                views.stream().map(PartyView::coordinators).toList();
+        if (stated.equals(lastStated)) {
+            return;
+        }
+        List<Set<Endpoint>> named =
+                List.of(endpoints(coordinators.get(0), views.get(0)), endpoints(coordinators.get(1), views.get(1)));
+        named.get(0).addAll(stated.get(0));
+        named.get(1).addAll(stated.get(1));
+        Function<String, Set<Object>> machines = resolver(named);
+        synchronized (this) {
+            for (int party = 0; party < stated.size(); party++) {
+                Set<Endpoint> others = named.get(1 - party);
+                coordinators
+                        .get(party)
+                        .learn(stated.get(party).stream()
+                                .filter(one ->
+                                        shared(others, List.of(one), machines).isEmpty())
+                                .toList());
+            }
+            lastStated = stated;
+        }
+    }
+
+    private Function<String, Set<Object>> resolver(List<Set<Endpoint>> named) {
         // A party could name a host for each client, and learn that client's resolver in spite of the proxy.
         Map<String, Set<Object>> machines =
                 coordinators.getFirst().route().proxy().isPresent()
                         ? Map.of()
                         : machines(named, coordinators.getFirst().executor());
-        shared(named.get(0), named.get(1), host -> machines.getOrDefault(host, Set.of(addressOrName(host))))
-                .ifPresent(both -> {
-                    throw FailureReason.PARTY_MISBEHAVES.because("Both parties name " + both
-                            + " as theirs, possibly spelled differently"
-                            + (both.isLoopback() ? " (all loopback addresses count as one)" : "")
-                            + ". It would learn what is looked up, so"
-                            + " the client sends nothing.");
-                });
-        lastChecked = named;
+        return host -> machines.getOrDefault(host, Set.of(addressOrName(host)));
     }
 
     private static Optional<Endpoint> shared(
@@ -92,8 +126,8 @@ public final class PartySeparationCheck {
     }
 
     private static Set<Endpoint> endpoints(Coordinators coordinators, PartyView view) {
-        Set<Endpoint> endpoints = new HashSet<>(coordinators.endpoints());
-        view.answered().stream()
+        Set<Endpoint> endpoints = new HashSet<>(coordinators.configured());
+        Stream.concat(view.serving().stream(), view.earlier().stream())
                 .flatMap(served -> served.shards().stream())
                 .forEach(shard -> shard.replicas().forEach(replica -> endpoints.add(replica.endpoint())));
         return endpoints;

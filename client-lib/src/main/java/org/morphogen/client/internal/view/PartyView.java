@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.transport.Endpoint;
 
 /**
  * The cluster view of one party: which generations it answers, and from which nodes. It has passed all checks that need
@@ -21,6 +22,8 @@ import org.morphogen.failure.FailureReason;
  * @param chainId empty if the party states none
  * @param isPastAmsterdam whether the party states that the chain has had a fork after Amsterdam
  * @param chain what else the party states of the chain
+ * @param coordinators where the party says that they are
+ * @param isZooKeeperAway whether the sender says that another coordinator may have a newer view
  */
 public record PartyView(
         int party,
@@ -32,12 +35,15 @@ public record PartyView(
         int maxCodeBytes,
         OptionalLong chainId,
         boolean isPastAmsterdam,
-        StatedChain chain) {
+        StatedChain chain,
+        List<Endpoint> coordinators,
+        boolean isZooKeeperAway) {
     /** Maximum number of earlier generations in a cluster view. */
     static final int MAX_EARLIER = 16;
 
     public PartyView {
         earlier = List.copyOf(earlier);
+        coordinators = List.copyOf(coordinators);
         if (earlier.size() > MAX_EARLIER) {
             throw new IllegalArgumentException("earlier: " + earlier.size() + " exceeds the limit of " + MAX_EARLIER);
         }

@@ -21,6 +21,7 @@ import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.WayChunks;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyName;
 
 /** Decodes the cluster view that a coordinator sends. Fails with PARTY_MISBEHAVES and names the invalid field. */
 final class ViewDecoder {
@@ -64,7 +65,12 @@ final class ViewDecoder {
                     view.getMaxCodeBytes(),
                     chainId(view.getChainId()),
                     view.getPastAmsterdam(),
-                    chain(view));
+                    chain(view),
+                    view.getCoordinatorsList().stream()
+                            .limit(PartyName.MAX_HOSTS)
+                            .map(address -> Endpoint.parse(name("coordinators", address)))
+                            .toList(),
+                    view.getZookeeperAway());
         } catch (IllegalArgumentException | MorphogenException e) {
             throw misbehaves(party, "its cluster view is invalid: " + e.getMessage(), Map.of());
         }

@@ -4,9 +4,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -29,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * coordinator, or from a party that was set up again. In both cases the other coordinators are asked in turn. The view
  * is accepted once all of them have been asked for a while and none has sent the newest one, or once a lookup finds
  * that the other party agrees with that cluster instead of the present one.
+ *
+ * <p>A coordinator that has lost ZooKeeper is left for the next. If all have, they are asked in turn, slowly.
  */
 final class ViewFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ViewFollower.class);
@@ -71,8 +75,11 @@ final class ViewFollower implements AutoCloseable {
     private volatile Optional<PartyView> empty = Optional.empty();
 
     private volatile boolean closed;
-    // Only the follower's own thread uses the next two fields.
+    // Only the follower's own thread uses the next three fields.
     private int attempt;
+    /** The coordinators that have lost ZooKeeper, since one last had it. */
+    private final Set<Endpoint> withoutZooKeeper = new HashSet<>();
+
     private Optional<Behind> behind = Optional.empty();
 
     private ViewFollower(Coordinators coordinators, PartyView first, Timeouts timeouts) {
@@ -169,14 +176,17 @@ final class ViewFollower implements AutoCloseable {
     private void follow() {
         int failures = 0;
         try {
-            for (; !closed; attempt++) {
+            for (Endpoint next = coordinators.inTurn(0); !closed; attempt++) {
                 long beganNanos = System.nanoTime();
-                watch(coordinators.inTurn(attempt));
+                next = coordinators.after(next, !watch(next));
                 Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
                 if (took.toNanos() > LONG_WATCH_NANOS) {
                     failures = 0;
                 }
-                Thread.sleep(pause(coordinators, ++failures, took));
+                Thread.sleep(
+                        withoutZooKeeper.containsAll(coordinators.endpoints())
+                                ? timeouts.lag()
+                                : pause(coordinators, ++failures, took));
             }
         } catch (InterruptedException e) {
             LOG.debug("Party {}: no longer following its view.", coordinators.party());
@@ -197,21 +207,24 @@ final class ViewFollower implements AutoCloseable {
         return Duration.ofMillis(Math.max(0, millis + jitter - took.toMillis()));
     }
 
-    private void watch(Endpoint coordinator) {
+    /** Returns whether the watch has ended with nothing against its coordinator. */
+    private boolean watch(Endpoint coordinator) {
         try {
-            coordinators.ask(coordinator, channel -> read(coordinator, channel));
-            LOG.debug("{}: its view is no longer watched.", coordinators.name(coordinator));
+            return coordinators.ask(coordinator, channel -> read(coordinator, channel));
         } catch (ViewWatch.DeadConnectionException e) {
             lost(coordinators.name(coordinator) + ": " + e.getMessage());
             coordinators.reachability().dropSilent(e.silence);
         } catch (MorphogenException e) {
-            if (e.reason() == FailureReason.PARTY_MISBEHAVES) {
+            if (e.reason() == FailureReason.PARTY_MISBEHAVES
+                    && coordinators.configured().contains(coordinator)) {
                 latest = new LatestView(latest.newest(), Optional.of(e));
             }
             if (!closed && e.reason() != FailureReason.DEADLINE_PASSED) {
                 lost(String.valueOf(e.getMessage()));
             }
+            return e.reason() == FailureReason.DEADLINE_PASSED;
         }
+        return false;
     }
 
     private void lost(String why) {
@@ -230,25 +243,37 @@ final class ViewFollower implements AutoCloseable {
      */
     private boolean read(Endpoint coordinator, ManagedChannel channel) {
         try {
-            return new ViewWatch(coordinators, coordinator, channel).read(timeouts, this::accept);
+            return new ViewWatch(coordinators, coordinator, channel).read(timeouts, view -> accept(coordinator, view));
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
                 throw e;
             }
-            return accept(ViewDecoder.decode(
-                    coordinators.party(),
-                    ClusterViewServiceGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(coordinators.route().stretched(Limits.UNARY_DEADLINE))
-                            .get(GetViewRequest.getDefaultInstance())));
+            return accept(
+                    coordinator,
+                    ViewDecoder.decode(
+                            coordinators.party(),
+                            ClusterViewServiceGrpc.newBlockingStub(channel)
+                                    .withDeadlineAfter(coordinators.route().stretched(Limits.UNARY_DEADLINE))
+                                    .get(GetViewRequest.getDefaultInstance())));
         }
     }
 
     /** Accepts the view if it is the newest; returns false if the other coordinators should be asked first. */
-    private boolean accept(PartyView view) {
+    private boolean accept(Endpoint sender, PartyView view) {
         coordinators.reachability().viewArrived();
         PartyView newest = latest.newest();
         boolean lower = Long.compareUnsigned(view.version(), newest.version()) < 0
                 || !view.cluster().equals(newest.cluster());
+        if (view.isZooKeeperAway() && coordinators.endpoints().size() > 1) {
+            withoutZooKeeper.retainAll(coordinators.endpoints());
+            withoutZooKeeper.add(sender);
+            // An older view from there is no sign that the party counts from the start again.
+            if (!lower) {
+                latest = new LatestView(view, Optional.empty());
+            }
+            return false;
+        }
+        withoutZooKeeper.clear();
         if (lower && view.serving().isEmpty()) {
             // The party serves nothing yet after a restart. Its nodes still answer for what it served before, so keep
             // that view.
@@ -267,6 +292,7 @@ final class ViewFollower implements AutoCloseable {
             LOG.warn("Party {} has restarted with new records; following its new views.", view.party());
         }
         LOG.debug("Party {}: view {}.", view.party(), Long.toUnsignedString(view.version()));
+        coordinators.prefer(sender);
         behind = Optional.empty();
         latest = new LatestView(view, Optional.empty());
         return true;
