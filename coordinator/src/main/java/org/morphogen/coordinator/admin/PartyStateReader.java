@@ -18,6 +18,8 @@ import org.morphogen.coordinator.cluster.membership.NodeAdmission;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.following.epoch.Stall;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.records.EpochRecord;
@@ -36,6 +38,7 @@ import org.morphogen.coordinator.health.probe.ProbeResults;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.zookeeper.RecordCodec;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -257,7 +260,7 @@ public record PartyStateReader(
                 leader(),
                 replicas,
                 served,
-                stalled().getOrDefault(served.getServing().getGeneration(), ""),
+                stall(served.getServing()),
                 newestBlock.get(),
                 records(),
                 maintenance,
@@ -268,6 +271,16 @@ public record PartyStateReader(
                 Sets.union(cluster.membership().coordinators().keySet(), Set.of(coordinatorId)),
                 probes.get(),
                 blockAge.get());
+    }
+
+    /** Prefers the record's code, since the view is written after it. */
+    private Stall stall(ServedGeneration served) {
+        return cluster.mirror()
+                .read(cluster.paths().serving(), SERVING)
+                .filter(record -> record.generation() == served.getGeneration()
+                        && !record.stallCode().isEmpty())
+                .map(record -> new Stall(StallReason.withCode(record.stallCode()), record.stalled()))
+                .orElseGet(() -> new Stall(StallReason.of(served), stalled().getOrDefault(served.getGeneration(), "")));
     }
 
     private Optional<PartyRecords> records() {

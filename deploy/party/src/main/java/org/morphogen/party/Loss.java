@@ -1,7 +1,6 @@
 package org.morphogen.party;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
@@ -37,17 +36,13 @@ enum Loss {
         if (!status.getView().hasServing()) {
             return Optional.of(GENERATION);
         }
-        return Stream.of(StallReason.values())
-                .filter(reason ->
-                        reason.sentence().equals(status.getView().getServing().getStalled()))
-                .findFirst()
-                .flatMap(reason -> switch (reason) {
-                    case ROWS_LOST -> Optional.of(ROWS);
-                    case NO_BLOCKS -> Optional.of(BLOCKS);
-                    case OFF_CHAIN, TOO_FULL, TOO_LARGE -> Optional.of(DEAD_END);
-                    case NO_DELTA -> Optional.of(FILES);
-                    case NONE, WRONG_STATE, HEAP_LACKING, REFUSED, NODES_BEHIND -> Optional.empty();
-                });
+        return switch (StallReason.of(status.getView().getServing())) {
+            case ROWS_LOST -> Optional.of(ROWS);
+            case NO_BLOCKS -> Optional.of(BLOCKS);
+            case OFF_CHAIN, TOO_FULL, TOO_LARGE -> Optional.of(DEAD_END);
+            case NO_DELTA -> Optional.of(FILES);
+            case NONE, WRONG_STATE, HEAP_LACKING, REFUSED, NODES_BEHIND -> Optional.empty();
+        };
     }
 
     /** Whether the node may still hold all rows of the head, so that only a later block is a gain. */

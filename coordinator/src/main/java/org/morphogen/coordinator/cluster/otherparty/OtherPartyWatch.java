@@ -173,6 +173,7 @@ public final class OtherPartyWatch {
     private void ask(OtherPartySettings named) {
         Endpoint coordinator =
                 named.coordinators().get(calls++ % named.coordinators().size());
+        boolean isMisnamed = false;
         try {
             ClusterView view = read(coordinator);
             if (last.view().isEmpty() || failures >= named.coordinators().size()) {
@@ -189,12 +190,13 @@ public final class OtherPartyWatch {
             }
             last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
             answering.remove(coordinator);
+            isMisnamed = e instanceof MorphogenException own && own.reason() == FailureReason.SETTINGS_INVALID;
         }
         List<ClusterView> views = answering.values().stream()
                 .sorted(Comparator.comparingLong(ClusterView::getVersion).reversed())
                 .toList();
         reach = new OtherPartyReach(
-                true, views, failures >= named.coordinators().size() ? last.problem() : "");
+                true, views, failures >= named.coordinators().size() ? last.problem() : "", isMisnamed);
     }
 
     /** Asks one coordinator for its view now. Fails with a MorphogenException, or with the status of the call. */

@@ -37,8 +37,8 @@ final class ChainFollower implements AutoCloseable {
      */
     private static final Duration MAX_BLOCK_AGE = Duration.ofMinutes(5);
 
-    private static final String NO_NEW_BLOCK = Stall.OLD_BLOCK_PREFIX + MAX_BLOCK_AGE.toMinutes()
-            + " minutes ago. Check whether it has peers and is synchronised.";
+    private static final String NO_NEW_BLOCK = "The execution client's newest block was produced more than "
+            + MAX_BLOCK_AGE.toMinutes() + " minutes ago. Check whether it has peers and is synchronised.";
     private static final String WORK = "the leader's own work";
 
     /** A wrong block may come from a recording, three archives and a trace before it is repaired. That is no stall yet. */
@@ -228,7 +228,8 @@ final class ChainFollower implements AutoCloseable {
             // The advice of UNAVAILABLE is about a party's processes, and here the execution client has failed.
             stallAndPause(
                     StallReason.NO_BLOCKS,
-                    Stall.NO_BLOCKS_PREFIX + (e.reason() == FailureReason.UNAVAILABLE ? e.getMessage() : e.explain()));
+                    "Cannot get new blocks: "
+                            + (e.reason() == FailureReason.UNAVAILABLE ? e.getMessage() : e.explain()));
             return;
         }
         handle(followed, step);

@@ -125,7 +125,7 @@ final class RowRecovery {
     }
 
     private String lost(ShardRecord shard, FollowedGeneration followed) {
-        StringBuilder text = new StringBuilder(Stall.ROWS_LOST_PREFIX + shard.id() + " at block "
+        StringBuilder text = new StringBuilder("No node has the rows of shard " + shard.id() + " at block "
                 + followed.head().block().number() + ":");
         for (String node : nodes(shard)) {
             text.append(' ')

@@ -13,21 +13,12 @@ public record Stall(StallReason reason, String explanation, Map<String, String> 
     /** The generation is not stuck: new blocks are applied to it. */
     public static final Stall NONE = new Stall(StallReason.NONE, "");
 
-    /** Begins the explanation when the next block cannot be read. */
-    public static final String NO_BLOCKS_PREFIX = "Cannot get new blocks: ";
-
-    /** Begins the explanation when the execution client gets no new blocks itself. */
-    public static final String OLD_BLOCK_PREFIX = "The execution client's newest block was produced more than ";
-
-    /** Begins the explanation of {@link StallReason#ROWS_LOST}. */
-    public static final String ROWS_LOST_PREFIX = "No node has the rows of shard ";
-
     public Stall {
         nodes = Map.copyOf(nodes);
     }
 
     /** Creates a stall that is not due to single nodes. */
-    Stall(StallReason reason, String explanation) {
+    public Stall(StallReason reason, String explanation) {
         this(reason, explanation, Map.of());
     }
 }

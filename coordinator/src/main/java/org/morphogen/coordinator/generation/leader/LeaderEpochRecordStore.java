@@ -81,7 +81,7 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
         var _ = loop.ask(() -> {
             if (isFollowed(generation)) {
                 statuses.put(generation, status);
-                store.stall(generation, status.stalled());
+                store.stall(generation, status.stall());
             }
             return true;
         });

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.morphogen.coordinator.following.blocks.ChainFactsWatch;
 import org.morphogen.coordinator.following.blocks.ChangeLists;
 import org.morphogen.coordinator.following.epoch.ChainFollowerStatus;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
@@ -197,6 +198,7 @@ final class ViewPublisher {
         List<EpochBinding> window = store.window(record.generation()).stream()
                 .map(EpochRecord::binding)
                 .toList();
+        StallReason stall = status.map(known -> known.stall().reason()).orElse(StallReason.NONE);
         ServedGeneration.Builder built = new ViewBuilder(
                         addresses,
                         (nodeId, shard) -> statusKnown
@@ -209,8 +211,8 @@ final class ViewPublisher {
                                 status.map(known -> known.answered(window)).orElse(window),
                                 store.assignment(record.generation()).orElseThrow())
                         .toBuilder()
-                        .setStalled(status.map(known -> known.stall().reason().sentence())
-                                .orElse(""));
+                        .setStalled(stall.sentence())
+                        .setStallCode(stall.code());
         return built.setHeadSince(headSince(built))
                 .addAllChangeLists(changeLists.digests(built.getWindowList(), store.view()))
                 .build();

@@ -14,6 +14,7 @@ import org.morphogen.coordinator.cluster.leadership.LeadershipLostException;
 import org.morphogen.coordinator.cluster.leadership.ZnodeWrite;
 import org.morphogen.coordinator.cluster.membership.ClusterRecord;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.following.epoch.Stall;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
@@ -305,13 +306,15 @@ public final class GenerationStore {
     }
 
     /** Records the full explanation why a generation is stuck at its head; empty while new blocks are applied to it. */
-    public void stall(long generation, String why) {
+    public void stall(long generation, Stall stall) {
+        String why = stall.explanation();
         windowRecord(generation)
                 .map(windowRecord -> new WindowRecord(generation, windowRecord.window(), why))
                 .filter(windowRecord -> !windowRecord.equals(windows.get(generation)))
                 .ifPresent(this::putWindow);
         serving.filter(now -> now.generation() == generation)
-                .map(now -> new ServingRecord(generation, now.window(), why))
+                .map(now -> new ServingRecord(
+                        generation, now.window(), why, stall.reason().code()))
                 .filter(now -> !Optional.of(now).equals(serving))
                 .ifPresent(this::putServing);
     }

@@ -1,5 +1,8 @@
 package org.morphogen.coordinator.generation.records;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -11,14 +14,25 @@ import org.morphogen.protocol.v1.EpochBinding;
  * @param window epochs that clients can query, oldest first; the last is the head: the newest that every shard can
  *     answer
  * @param stalled full explanation why the generation is stuck at its head; empty while new blocks are applied to it
+ * @param stallCode the code of its reason; also empty in records of releases up to 0.7.0
  */
-public record ServingRecord(long generation, List<EpochRecord> window, String stalled) {
+public record ServingRecord(
+        long generation,
+        List<EpochRecord> window,
+        String stalled,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        String stallCode) {
     public ServingRecord {
         window = List.copyOf(window);
         if (window.isEmpty()) {
             throw new IllegalArgumentException("window: no epoch");
         }
         stalled = WindowRecord.kept(stalled);
+    }
+
+    public ServingRecord(long generation, List<EpochRecord> window, String stalled) {
+        this(generation, window, stalled, "");
     }
 
     /**

@@ -11,9 +11,11 @@ import org.morphogen.coordinator.cluster.membership.NodeAdmission;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.otherparty.GenerationPair;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyReach;
+import org.morphogen.coordinator.following.epoch.Stall;
 import org.morphogen.coordinator.generation.records.PartyRecords;
 import org.morphogen.coordinator.health.probe.BlockAge;
 import org.morphogen.coordinator.health.probe.ClientAddress;
+import org.morphogen.coordinator.health.probe.ProbeFailure;
 import org.morphogen.coordinator.health.probe.ProbeResults;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
@@ -30,7 +32,7 @@ import org.morphogen.protocol.v1.Replica;
  * @param leader the current leader; also empty while ZooKeeper is unreachable, because the leader is unknown then
  * @param replicas number of replicas of each chunk that the settings ask for
  * @param view the view that this coordinator serves to clients
- * @param stalled full reason why the served generation does not follow the chain; empty while it does
+ * @param stall why the served generation does not follow the chain
  * @param newestBlock number of the newest block of the party's execution client; empty if the party follows none, or
  *     that client does not answer this coordinator
  * @param records ZooKeeper's records as this coordinator read them last; empty before the party's first leader
@@ -49,7 +51,7 @@ public record ObservedParty(
         Optional<CoordinatorRegistration> leader,
         int replicas,
         ClusterView view,
-        String stalled,
+        Stall stall,
         OptionalLong newestBlock,
         Optional<PartyRecords> records,
         MaintenanceState maintenance,
@@ -65,6 +67,11 @@ public record ObservedParty(
         coordinators = Set.copyOf(coordinators);
     }
 
+    /** Returns the full reason why the served generation does not follow the chain; empty while it does. */
+    String stalled() {
+        return stall.explanation();
+    }
+
     /** Returns the generations that clients query; empty if there are none, or the other party is not known. */
     Optional<GenerationPair> used() {
         return GenerationPair.used(view, otherParty.views());
@@ -72,7 +79,8 @@ public record ObservedParty(
 
     /** Returns how a party's replica has failed this coordinator's lookups; empty unless it has. */
     Optional<String> probeFailure(int ofParty, Replica replica) {
-        return Optional.ofNullable(probes.failed().get(ClientAddress.of(ofParty, replica)));
+        return Optional.ofNullable(probes.failed().get(ClientAddress.of(ofParty, replica)))
+                .map(ProbeFailure::sentence);
     }
 
     /** Returns why ZooKeeper's records cannot be right; empty while nothing contradicts them. */

@@ -91,7 +91,7 @@ record OtherPartyCheck(ObservedParty party) {
 
     private Problem silent(String why) {
         String description = "No coordinator of " + other() + " answers. " + why + (why.endsWith(".") ? "" : ".");
-        return why.contains("otherParty.coordinators")
+        return party.otherParty().isMisnamed()
                 ? ProblemChecks.problem(
                         Kind.OTHER_PARTY_AWAY,
                         other(),

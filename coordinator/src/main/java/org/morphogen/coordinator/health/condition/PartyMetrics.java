@@ -141,7 +141,7 @@ public final class PartyMetrics {
                 "morphogen.party.stalled",
                 "1 for the reason why the head has stopped.",
                 Tags.of("reason", reason.name()),
-                party -> party.view().getServing().getStalled().equals(reason.sentence()) ? 1 : 0);
+                party -> StallReason.of(party.view().getServing()) == reason ? 1 : 0);
     }
 
     private void party(String name, String description, ToDoubleFunction<ObservedParty> value) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.otherparty.GenerationPair;
 import org.morphogen.coordinator.health.probe.ClientAddress;
+import org.morphogen.coordinator.health.probe.ProbeFailure;
 import org.morphogen.coordinator.health.probe.ProbeResults;
 import org.morphogen.protocol.v1.ProbeCoverage;
 import org.morphogen.protocol.v1.Problem;
@@ -45,16 +46,17 @@ final class ProbeChecks {
                 .map(failed -> port(failed.getKey(), failed.getValue()));
     }
 
-    private static Problem port(ClientAddress address, String why) {
+    private static Problem port(ClientAddress address, ProbeFailure why) {
         return ProblemChecks.problem(
                 Kind.CLIENT_PORT_UNREACHABLE,
                 address.id(),
-                "%s get no answer from %s at %s".formatted(address.isWeb() ? "Browsers" : "Clients", address.id(), why),
+                "%s get no answer from %s at %s"
+                        .formatted(address.isWeb() ? "Browsers" : "Clients", address.id(), why.sentence()),
                 portAdvice(address.isWeb() ? "web.advertise" : "clients.advertise", why));
     }
 
-    private static String portAdvice(String setting, String why) {
-        return why.contains("its certificate")
+    private static String portAdvice(String setting, ProbeFailure why) {
+        return why.isOfCertificate()
                 ? "Serve a valid certificate for that name, with its whole chain, or correct '" + setting
                         + "'. If clients name a CA of your own, put it into 'probe.tls.trusted'."
                 : "Check that the process is running, then its '" + setting + "', and the firewall or load balancer in"

@@ -155,6 +155,7 @@ final class ProblemChecks {
                                         + party.stalled(),
                                 "See 'When the head stalls' in docs/operating/troubleshooting.md for each reason.")
                         .toBuilder()
+                        .setCode(party.stall().reason().code())
                         .setSince(party.view().getServing().getHeadSince())
                         .build());
     }

@@ -129,7 +129,7 @@ final class ShardCheck {
     }
 
     private boolean areRowsLost() {
-        return party.view().getServing().getStalled().equals(StallReason.ROWS_LOST.sentence());
+        return StallReason.of(party.view().getServing()) == StallReason.ROWS_LOST;
     }
 
     private String flaws() {

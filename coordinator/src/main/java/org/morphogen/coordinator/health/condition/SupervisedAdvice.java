@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.morphogen.coordinator.following.epoch.Stall;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
@@ -24,18 +24,16 @@ public record SupervisedAdvice(Path adminSettings) {
     private static final Pattern OWN_COMMAND = Pattern.compile("(?<!its )'morphogen admin ");
 
     public PartyCondition applyTo(PartyCondition condition) {
-        boolean rowsLost = isStalledBy(condition, Stall.ROWS_LOST_PREFIX);
-        boolean lacksBlocks =
-                isStalledBy(condition, Stall.NO_BLOCKS_PREFIX) || isStalledBy(condition, Stall.OLD_BLOCK_PREFIX);
+        boolean rowsLost = isStalledBy(condition, StallReason.ROWS_LOST);
+        boolean lacksBlocks = isStalledBy(condition, StallReason.NO_BLOCKS);
         PartyCondition.Builder result = condition.toBuilder();
         for (Problem.Builder problem : result.getProblemsBuilderList()) {
             if (rowsLost && problem.getKind() == Kind.HEAD_STALLED) {
                 problem.setDescription("No blocks are being applied, because the node has lost rows.");
             }
             if (lacksBlocks && problem.getKind() == Kind.HEAD_STALLED) {
-                problem.setDescription(problem.getDescription().replace(", or publish a snapshot of a newer block", ""))
-                        .setAdvice("Check that the execution client is running. If the blocks are gone for good, the"
-                                + " party rejoins the other one automatically.");
+                problem.setAdvice("Check that the execution client is running. If the blocks are gone for good, the"
+                        + " party rejoins the other one automatically.");
             }
             problem.setDescription(withSettings(problem.getDescription()))
                     .setAdvice(withSettings(advice(problem.getKind(), rowsLost).orElse(problem.getAdvice())));
@@ -44,11 +42,9 @@ public record SupervisedAdvice(Path adminSettings) {
         return result.build();
     }
 
-    /** The view names the reason too, but it is a separate record, which can lag behind the explanation. */
-    private static boolean isStalledBy(PartyCondition condition, String explanation) {
+    private static boolean isStalledBy(PartyCondition condition, StallReason reason) {
         return condition.getProblemsList().stream()
-                .filter(problem -> problem.getKind() == Kind.HEAD_STALLED)
-                .anyMatch(problem -> problem.getDescription().contains(explanation));
+                .anyMatch(problem -> problem.getCode().equals(reason.code()));
     }
 
     private static Optional<String> advice(Kind kind, boolean rowsLost) {

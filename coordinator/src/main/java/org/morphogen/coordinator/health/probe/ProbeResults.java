@@ -11,14 +11,14 @@ import org.morphogen.protocol.v1.PartyWarning;
  * What the last round of probes has found.
  *
  * @param answered the addresses that have answered
- * @param failed those that have failed twice in a row, each with a sentence that says how
+ * @param failed those that have failed twice in a row
  * @param notChecked by party: why nothing can be tried there, in a few words
  * @param wrongSeal a table whose rows the parties' answers did not add up to
  * @param warnings about the certificates at these addresses
  */
 public record ProbeResults(
         Set<ClientAddress> answered,
-        Map<ClientAddress, String> failed,
+        Map<ClientAddress, ProbeFailure> failed,
         Map<Integer, String> notChecked,
         Optional<String> wrongSeal,
         List<PartyWarning> warnings) {

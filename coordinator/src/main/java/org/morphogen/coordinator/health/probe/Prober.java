@@ -1,6 +1,5 @@
 package org.morphogen.coordinator.health.probe;
 
-import com.google.common.base.Ascii;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.otherparty.GenerationPair;
 import org.morphogen.epoch.DeltaCodec;
-import org.morphogen.failure.FailureText;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
@@ -38,9 +36,6 @@ public final class Prober {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     /** After a first failure, and while this party's operator has something to mend. */
     private static final Duration SOON = Duration.ofSeconds(1);
-
-    /** The other party controls the text of its addresses. */
-    private static final int MAX_SENTENCE_CHARS = 500;
 
     private static final String SEE_LOG = "the probes failed unexpectedly; see this coordinator's log";
     private static final ProbeResults BROKEN_OFF =
@@ -192,7 +187,7 @@ public final class Prober {
     private ProbeResults judge(ProbeRound round, Map<Integer, String> notChecked) {
         Set<ClientAddress> answered = new HashSet<>(round.tried());
         Set<ClientAddress> failedNow = new HashSet<>();
-        Map<ClientAddress, String> failed = new HashMap<>();
+        Map<ClientAddress, ProbeFailure> failed = new HashMap<>();
         round.failures().forEach((address, failure) -> {
             answered.remove(address);
             Optional<String> excuse = calls.excuse(address, failure);
@@ -201,7 +196,7 @@ public final class Prober {
             } else {
                 failedNow.add(address);
                 if (failedLast.contains(address)) {
-                    failed.put(address, sentence(failure));
+                    failed.put(address, ProbeFailure.of(failure));
                 }
             }
         });
@@ -221,14 +216,12 @@ public final class Prober {
                         address.endpoint()));
         found.failed().forEach((address, why) -> {
             if (address.party() == party && !results.failed().containsKey(address)) {
-                LOG.warn("{} get no answer from {} at {}", address.isWeb() ? "Browsers" : "Clients", address.id(), why);
+                LOG.warn(
+                        "{} get no answer from {} at {}",
+                        address.isWeb() ? "Browsers" : "Clients",
+                        address.id(),
+                        why.sentence());
             }
         });
-    }
-
-    private static String sentence(MorphogenException failure) {
-        String text =
-                FailureText.printable(Ascii.truncate(String.valueOf(failure.getMessage()), MAX_SENTENCE_CHARS, "..."));
-        return text.endsWith(".") ? text : text + ".";
     }
 }

@@ -21,12 +21,15 @@ import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyReach;
+import org.morphogen.coordinator.following.epoch.Stall;
 import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.health.probe.BlockAge;
 import org.morphogen.coordinator.health.probe.ClientAddress;
+import org.morphogen.coordinator.health.probe.ProbeFailure;
 import org.morphogen.coordinator.health.probe.ProbeResults;
 import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.ClusterView;
@@ -47,7 +50,6 @@ import org.morphogen.protocol.v1.WayChunks;
 import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.server.zookeeper.NodeRegistration;
-import org.morphogen.transport.HandshakeProblem;
 
 /** A party with one shard of four chunks on one node, which asks for one replica and serves block 100. */
 class ConditionWatchTest {
@@ -338,9 +340,8 @@ class ConditionWatchTest {
 
     @Test
     void aRefusedCertificateIsNotBlamedOnTheFirewall() {
-        String why = new HandshakeProblem("tls.trusted", Optional.empty(), "", Optional.empty())
-                .in(new CertPathBuilderException())
-                .orElseThrow();
+        ProbeFailure why = ProbeFailure.of(
+                FailureReason.UNAVAILABLE.because("a:1: refused").causedBy(new CertPathBuilderException()));
         probes = new ProbeResults(Set.of(), Map.of(OWN_NODE, why), Map.of(), Optional.empty(), List.of());
 
         PartyCondition condition = beside(otherWithNode());
@@ -517,7 +518,11 @@ class ConditionWatchTest {
 
     private void fail(ClientAddress address) {
         probes = new ProbeResults(
-                Set.of(), Map.of(address, "a:1: nothing listens."), Map.of(), Optional.empty(), List.of());
+                Set.of(),
+                Map.of(address, new ProbeFailure("a:1: nothing listens.", false)),
+                Map.of(),
+                Optional.empty(),
+                List.of());
     }
 
     private ObservedParty party(boolean connected, String stalled, long newestBlock) {
@@ -554,7 +559,7 @@ class ConditionWatchTest {
                         : Optional.empty(),
                 1,
                 ClusterView.newBuilder().setVersion(3).setServing(serving).build(),
-                stalled,
+                new Stall(StallReason.WRONG_STATE, stalled),
                 OptionalLong.of(newestBlock),
                 Optional.empty(),
                 maintenance,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.morphogen.coordinator.following.epoch.Stall;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
 
@@ -13,8 +13,7 @@ class SupervisedAdviceTest {
 
     @Test
     void missedBlocksCallForARejoinAndNoSnapshot() {
-        Problem problem =
-                stalled(Stall.NO_BLOCKS_PREFIX + "follow an archive node, or publish a snapshot of a newer block.");
+        Problem problem = stalled(StallReason.NO_BLOCKS, "To go on, follow an archive node.");
 
         assertThat(problem.getDescription()).endsWith("follow an archive node.");
         assertThat(problem.getAdvice()).contains("rejoins the other one");
@@ -22,13 +21,14 @@ class SupervisedAdviceTest {
 
     @Test
     void anOldBlockPointsToTheExecutionClient() {
-        assertThat(stalled(Stall.OLD_BLOCK_PREFIX + "5 minutes ago.").getAdvice())
+        assertThat(stalled(StallReason.NO_BLOCKS, "The last came 5 minutes ago.")
+                        .getAdvice())
                 .contains("execution client");
     }
 
     @Test
     void lostRowsAreLoadedAgainWithoutTheOperator() {
-        Problem problem = stalled(Stall.ROWS_LOST_PREFIX + "0 at block 7. Start those that do not answer.");
+        Problem problem = stalled(StallReason.ROWS_LOST, "Start those that do not answer.");
 
         assertThat(problem.getDescription()).contains("has lost rows").doesNotContain("Start");
         assertThat(problem.getAdvice()).contains("loads its snapshot again");
@@ -36,14 +36,17 @@ class SupervisedAdviceTest {
 
     @Test
     void otherStallsKeepTheirAdvice() {
-        assertThat(stalled("The heap is too small.").getAdvice()).isEqualTo(CLUSTER_ADVICE);
+        assertThat(stalled(StallReason.HEAP_LACKING, "Cannot get new blocks: the heap is too small.")
+                        .getAdvice())
+                .isEqualTo(CLUSTER_ADVICE);
     }
 
-    private static Problem stalled(String explanation) {
+    private static Problem stalled(StallReason reason, String explanation) {
         PartyCondition condition = PartyCondition.newBuilder()
                 .addProblems(Problem.newBuilder()
                         .setKind(Problem.Kind.HEAD_STALLED)
                         .setDescription("No newer blocks are being applied. " + explanation)
+                        .setCode(reason.code())
                         .setAdvice(CLUSTER_ADVICE))
                 .build();
         return new SupervisedAdvice(Path.of("admin.yaml")).applyTo(condition).getProblems(0);

@@ -69,7 +69,8 @@ class ProberTest {
 
         pollAfter(prober, 1);
         assertThat(prober.results().failed())
-                .containsExactly(Map.entry(ClientAddress.of(1, replica("other").build()), "other:443 fails."));
+                .containsExactly(Map.entry(
+                        ClientAddress.of(1, replica("other").build()), new ProbeFailure("other:443 fails.", false)));
 
         calls.failing.clear();
         pollAfter(prober, 5);

@@ -38,7 +38,7 @@ import org.morphogen.hash.Bytes32;
  */
 final class EthereumStateReader {
     private static final String OLD_STATE =
-            "follow an archive node (geth: --gcmode archive), or publish a snapshot of a newer block.";
+            "follow an archive node (geth: --gcmode archive); otherwise only a newer snapshot helps.";
 
     static final String OLD_STATE_ADVICE =
             "A trace needs the state before its block: if the block is old, " + OLD_STATE;

@@ -257,7 +257,7 @@ class UnknownAccountsTest {
         node.keepsStateFrom(14);
 
         assertUnavailable("error -32000, 'missing trie node'");
-        assertUnavailable("follow an archive node (geth: --gcmode archive), or publish a snapshot of a newer block");
+        assertUnavailable("follow an archive node (geth: --gcmode archive); otherwise only a newer snapshot helps");
     }
 
     @ParameterizedTest

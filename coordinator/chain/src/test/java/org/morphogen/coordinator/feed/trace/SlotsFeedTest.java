@@ -357,7 +357,7 @@ class SlotsFeedTest {
     private void assertLacking(String answered) {
         assertUnavailable("answered a request for storage at block 11 with " + answered);
         assertUnavailable("serves eth_getStorageAt by block hash (EIP-1898)");
-        assertUnavailable("follow an archive node (geth: --gcmode archive), or publish a snapshot of a newer block");
+        assertUnavailable("follow an archive node (geth: --gcmode archive); otherwise only a newer snapshot helps");
     }
 
     private void assertUnavailable(String why) {

@@ -126,9 +126,10 @@ final class AdminReports {
 
     /**
      * A problem of the party, in {@link Status}. {@code since} is the time at which it began, in UTC in ISO 8601
-     * format, or empty.
+     * format, or empty. {@code code} is the reason of HEAD_STALLED.
      */
-    record ProblemLine(Problem.Kind kind, String subject, String since, String description, String advice) {
+    record ProblemLine(
+            Problem.Kind kind, String subject, String since, String description, String advice, String code) {
         static ProblemLine of(Problem problem) {
             return new ProblemLine(
                     problem.getKind(),
@@ -137,7 +138,8 @@ final class AdminReports {
                             ? ""
                             : Instant.ofEpochSecond(problem.getSince()).toString(),
                     problem.getDescription(),
-                    problem.getAdvice());
+                    problem.getAdvice(),
+                    problem.getCode());
         }
 
         /** Returns the problem as lines of text. */
