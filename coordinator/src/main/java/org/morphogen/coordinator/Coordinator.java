@@ -342,6 +342,11 @@ public final class Coordinator implements AutoCloseable {
         registration.start();
         archiving.start(interval.multipliedBy(ARCHIVING_POLLS));
         leader.start(context, roundContext());
+        repeat("zookeeper-watch", interval, cluster.view()::pollZooKeeper);
+        repeat(
+                "link-watch",
+                interval,
+                parts.add(new LinkWatch(settings.coordinatorId(), client, cluster, leader))::poll);
         parts.add(maintenance).start();
         parts.add(joining).start(timings.clock());
     }

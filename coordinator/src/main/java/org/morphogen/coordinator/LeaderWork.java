@@ -74,6 +74,10 @@ final class LeaderWork implements AutoCloseable {
         election.stepDown(term, newestTerm(why), why.getMessage() == null ? "" : why.getMessage());
     }
 
+    void abstain(boolean wanted) {
+        election.abstain(wanted);
+    }
+
     private static long newestTerm(MorphogenException why) {
         try {
             return Math.clamp(Long.parseLong(why.facts().getOrDefault("term", "0")), 0, MAX_TERM);

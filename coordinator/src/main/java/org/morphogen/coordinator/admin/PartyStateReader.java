@@ -269,6 +269,7 @@ public record PartyStateReader(
                 admission(),
                 otherParty.reach(),
                 Sets.union(cluster.membership().coordinators().keySet(), Set.of(coordinatorId)),
+                connected.getAsBoolean() ? cluster.membership().links() : Map.of(),
                 probes.get(),
                 blockAge.get());
     }

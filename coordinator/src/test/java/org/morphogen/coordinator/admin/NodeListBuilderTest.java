@@ -59,6 +59,7 @@ class NodeListBuilderTest {
                 NodeAdmission.OPEN,
                 OtherPartyReach.NOT_NAMED,
                 Set.of("c1"),
+                Map.of(),
                 ProbeResults.NONE,
                 new BlockAge(Instant.EPOCH, Optional.empty(), Duration.ZERO));
         return new NodeListBuilder(party, List.of(), drained).list().getNodes(0).getState();

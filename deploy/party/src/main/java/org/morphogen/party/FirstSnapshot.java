@@ -10,9 +10,11 @@ import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PartyName;
+import org.morphogen.transport.TrustSettings;
 
 /** The way in which a new party gets its snapshot. Every step resumes where an earlier run has stopped. */
 interface FirstSnapshot {
@@ -42,7 +44,11 @@ interface FirstSnapshot {
     }
 
     private static boolean serves(PartyName party) {
-        ManagedChannel channel = GrpcChannels.channel(party.endpoint(), party.trust(), Runnable::run);
+        return party.endpoints().stream().anyMatch(host -> serves(host, party.trust()));
+    }
+
+    private static boolean serves(Endpoint host, TrustSettings trust) {
+        ManagedChannel channel = GrpcChannels.channel(host, trust, Runnable::run);
         try {
             return ClusterViewServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(Limits.UNARY_DEADLINE)

@@ -38,7 +38,7 @@ record JoinedSnapshot(
     private JoinOffer awaitOffer() throws InterruptedException {
         String shown = "";
         for (int failures = 1; ; failures++) {
-            try (JoinClient other = new JoinClient(first.endpoint(), first.trust(), token)) {
+            try (JoinClient other = new JoinClient(first, token)) {
                 return other.describe();
             } catch (MorphogenException e) {
                 if (!e.reason().isRetryableAtAnotherReplica()) {

@@ -35,7 +35,10 @@ public final class PartyOptions {
             description = "For the first party: the output of 'geth db export snapshot', or a genesis file.")
     Optional<Path> state = Optional.empty();
 
-    @Option(names = "--other", paramLabel = "NAME", description = "The other party. Default: the value of --join.")
+    @Option(
+            names = "--other",
+            paramLabel = "NAME",
+            description = "The other party; commas separate its hosts. Default: the value of --join.")
     private Optional<String> other = Optional.empty();
 
     @Option(
@@ -165,8 +168,10 @@ public final class PartyOptions {
                 certificate.isPresent() == privateKey.isPresent(),
                 "--certificate and --private-key must be used together.",
                 "Give both, or neither for ACME.");
+        require(name().endpoints().size() == 1, "--domain: a list is not this machine's name.", "Give one name.");
         require(
-                !other().equals(Optional.of(name())),
+                other().filter(party -> party.endpoints().contains(name().endpoint()))
+                        .isEmpty(),
                 "The other party has the same name as this one.",
                 "Name the other operator's party. For two on one machine, give each its own --listen and --folder.");
         if (isPublic()) {

@@ -131,8 +131,10 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
         }
         options.other().ifPresent(name -> {
             ObjectNode other = settings.putObject("otherParty");
-            other.putArray("coordinators").add(name.endpoint().toString());
-            other.putArray("blockArchives").add(name.endpoint().toString());
+            for (Endpoint host : name.endpoints()) {
+                other.withArrayProperty("coordinators").add(host.toString());
+                other.withArrayProperty("blockArchives").add(host.toString());
+            }
             if (name.tls()) {
                 other.putObject("tls").put("publicTrust", true);
             }

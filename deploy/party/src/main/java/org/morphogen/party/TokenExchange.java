@@ -50,7 +50,7 @@ final class TokenExchange {
     <T> Answer<T> call(Function<JoinClient, T> request) {
         PartyName other = options.other().orElseThrow();
         for (Path token : tokens()) {
-            try (JoinClient client = new JoinClient(other.endpoint(), other.trust(), token)) {
+            try (JoinClient client = new JoinClient(other, token)) {
                 return new Answer<>(request.apply(client), token);
             } catch (MorphogenException e) {
                 if (e.reason() == FailureReason.UNAVAILABLE) {

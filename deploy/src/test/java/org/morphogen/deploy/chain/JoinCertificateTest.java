@@ -18,8 +18,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyName;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.transport.TrustSettings;
 import picocli.CommandLine;
 
 @Tag("slow")
@@ -37,11 +37,11 @@ class JoinCertificateTest {
                 Optional.empty(),
                 false);
         Path token = Files.writeString(folder.resolve("token"), "0123456789abcdef");
-        TrustSettings publicTrust = new TrustSettings(Optional.empty(), true, Optional.empty());
+
         Server server = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0), tls, List.of(), List.of(), Thread::startVirtualThread)
                 .start();
-        try (JoinClient client = new JoinClient(new Endpoint("127.0.0.1", server.getPort()), publicTrust, token)) {
+        try (JoinClient client = new JoinClient(PartyName.parse("https://127.0.0.1:" + server.getPort()), token)) {
             assertThatThrownBy(client::describe)
                     .hasMessageContaining("the CA of its certificate is not known")
                     .isInstanceOfSatisfying(

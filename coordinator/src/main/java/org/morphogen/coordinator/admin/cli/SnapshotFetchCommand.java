@@ -91,7 +91,7 @@ final class SnapshotFetchCommand implements Callable<Integer> {
 
     private SnapshotDirectory fromParty(Path token, BuildProgress progress) throws InterruptedException {
         PartyName party = OptionCheck.of(() -> PartyName.parse(address));
-        try (JoinClient client = new JoinClient(party.endpoint(), party.trust(), token)) {
+        try (JoinClient client = new JoinClient(party, token)) {
             return new JoinFetch(client, out, progress, progress::notice).run(connections);
         }
     }

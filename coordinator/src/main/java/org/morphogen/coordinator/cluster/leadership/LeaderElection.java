@@ -37,6 +37,7 @@ public final class LeaderElection implements AutoCloseable {
     private @Nullable LeaderLatch latch;
     private Optional<LeadershipListener> listener = Optional.empty();
     private long newestTermSeen;
+    private boolean abstains;
 
     /** Creates a candidate that does not take part in the election until {@link #start}. */
     public LeaderElection(CuratorFramework client, ClusterPaths paths, String coordinatorId) {
@@ -74,6 +75,19 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
+    /** Leaves the election and the leadership to the others, or takes part again. Call it after {@link #start}. */
+    public void abstain(boolean wanted) {
+        thread.execute(() -> {
+            abstains = wanted;
+            if (wanted) {
+                endTerm();
+                closeLatch();
+            } else {
+                joinElection();
+            }
+        });
+    }
+
     @Override
     public void close() {
         thread.execute(() -> {
@@ -102,7 +116,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void joinElection() {
-        if (thread.isShutdown()) {
+        if (thread.isShutdown() || abstains || latch != null) {
             return;
         }
         LeaderLatch candidate = new LeaderLatch(client, paths.leader(), coordinatorId);

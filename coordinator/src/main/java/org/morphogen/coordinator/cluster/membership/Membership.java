@@ -63,4 +63,9 @@ public final class Membership {
                 .map(one -> Endpoint.parse(one.endpoint()))
                 .toList();
     }
+
+    /** Returns what each coordinator reaches, by its id. Releases up to 0.7.0 do not tell. */
+    public SortedMap<String, CoordinatorLinks> links() {
+        return mirror.children(paths.links(), CoordinatorLinks.CODEC);
+    }
 }

@@ -114,6 +114,8 @@ public final class NodeLink implements AutoCloseable {
 
     /** Requests the status of the node; fails with UNAVAILABLE if another node answers at its address. */
     public CompletableFuture<NodeStatus> status(Duration deadline) {
+        // After a long cut, gRPC's own pause between connections is two minutes.
+        channel.resetConnectBackoff();
         return explained(FutureReply.<NodeStatus>to(
                         reply -> within(deadline).status(NodeStatusRequest.getDefaultInstance(), reply)))
                 .thenApply(this::requireSameNode);

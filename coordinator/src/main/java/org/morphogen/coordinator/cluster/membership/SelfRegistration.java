@@ -24,8 +24,23 @@ public final class SelfRegistration implements AutoCloseable {
 
     /** Prepares the registration of this coordinator; {@link #start} writes it to ZooKeeper. */
     public SelfRegistration(CuratorFramework client, ClusterPaths paths, CoordinatorRegistration self) {
-        node = new PersistentNode(
-                client, CreateMode.EPHEMERAL, false, paths.coordinator(self.coordinatorId()), CODEC.encode(self));
+        this(client, paths.coordinator(self.coordinatorId()), CODEC.encode(self));
+    }
+
+    /** Prepares another record that lasts as long as this coordinator's session. */
+    public SelfRegistration(CuratorFramework client, String path, byte[] record) {
+        node = new PersistentNode(client, CreateMode.EPHEMERAL, false, path, record);
+    }
+
+    /** Replaces the record in the background. That can fail silently, so repeat it until ZooKeeper shows it. */
+    public void update(byte[] record) {
+        try {
+            node.setData(record);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (Exception e) {
+            LOG.debug("Cannot update the record yet", e);
+        }
     }
 
     /** Registers this coordinator in the background, as soon as ZooKeeper can be reached. */

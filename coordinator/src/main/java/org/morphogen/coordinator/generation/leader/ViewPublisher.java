@@ -2,13 +2,17 @@ package org.morphogen.coordinator.generation.leader;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
+import org.morphogen.coordinator.cluster.membership.Membership;
 import org.morphogen.coordinator.following.blocks.ChainFactsWatch;
 import org.morphogen.coordinator.following.blocks.ChangeLists;
 import org.morphogen.coordinator.following.epoch.ChainFollowerStatus;
@@ -28,6 +32,7 @@ import org.morphogen.coordinator.generation.view.ViewVersion;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.transport.PartyName;
 
 /**
  * Keeps the cluster view in ZooKeeper up to date, which shows clients what the party serves: writes a newer version
@@ -54,6 +59,7 @@ final class ViewPublisher {
 
     private final GenerationStore store;
     private final ServedView served;
+    private final Membership membership;
     private final CodeLimit codeLimit;
     private final ChangeLists changeLists;
     private final ChainFactsWatch chainFacts;
@@ -69,6 +75,7 @@ final class ViewPublisher {
     ViewPublisher(GenerationStore store, LeaderContext context) {
         this.store = store;
         this.served = context.view();
+        this.membership = context.membership();
         this.codeLimit = context.codeLimit();
         this.changeLists = context.changeLists();
         this.chainFacts = context.chainFacts();
@@ -143,6 +150,7 @@ final class ViewPublisher {
                 .setClusterId(store.cluster().hex())
                 .setMaxCodeBytes(codeLimit.after(store.view()));
         chainFacts.state(view, lastView());
+        nameCoordinators(view);
         if (store.served().isEmpty() && hasServed()) {
             return Optional.of(view.setPaused(store.staging().isPresent() ? REPLACING : LOST)
                     .build());
@@ -153,6 +161,36 @@ final class ViewPublisher {
             ClusterView whole = view.build();
             return whole.getSerializedSize() > MAX_BYTES ? view.clearEarlier().build() : whole;
         });
+    }
+
+    /** A party's only coordinator needs no name. The last of several does, since clients may know it from the view alone. */
+    private void nameCoordinators(ClusterView.Builder view) {
+        Collection<CoordinatorRegistration> running = membership.coordinators().values();
+        if (running.size() > 1 || lastView().getCoordinatorsCount() > 0) {
+            view.addAllCoordinators(names(
+                            running,
+                            CoordinatorRegistration::clientEndpoint,
+                            lastView().getCoordinatorsList()))
+                    .addAllWebCoordinators(names(
+                            running,
+                            CoordinatorRegistration::webEndpoint,
+                            lastView().getWebCoordinatorsList()));
+        }
+    }
+
+    /** After an outage of ZooKeeper, the leader's own registration may still be missing. */
+    private static List<String> names(
+            Collection<CoordinatorRegistration> running,
+            Function<CoordinatorRegistration, String> address,
+            List<String> last) {
+        return running.isEmpty()
+                ? last
+                : running.stream()
+                        .map(address)
+                        .filter(name -> !name.isEmpty())
+                        .distinct()
+                        .limit(PartyName.MAX_HOSTS)
+                        .toList();
     }
 
     /**

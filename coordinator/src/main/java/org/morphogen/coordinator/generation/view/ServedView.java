@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster view that this coordinator serves to clients: the newest one that a leader wrote to ZooKeeper, unchanged.
+ * The cluster view that this coordinator serves to clients: the newest one that a leader wrote to ZooKeeper.
  * So all coordinators serve the same versions, and continue while ZooKeeper or the leader is unavailable. The last view
  * is also stored on disk, so that a restarted coordinator can serve it without ZooKeeper. Thread-safe.
  */
@@ -27,6 +27,9 @@ public final class ServedView implements ViewSource {
     private static final Logger LOG = LoggerFactory.getLogger(ServedView.class);
     private static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
+
+    /** A change of ZooKeeper's server takes less, and must not make all clients reconnect. */
+    private static final int POLLS_UNTIL_AWAY = 4;
 
     private final int party;
     private final ZooKeeperMirror mirror;
@@ -42,6 +45,7 @@ public final class ServedView implements ViewSource {
     private final ScheduledThreadPoolExecutor storing = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("view-storage").factory());
     private Optional<ClusterView> last;
+    private int pollsWithoutZooKeeper;
     /** Version of the cluster view on disk. Only the thread that writes to disk uses this field. */
     private long storedVersion;
 
@@ -104,6 +108,22 @@ public final class ServedView implements ViewSource {
         return last;
     }
 
+    /** Marks the view while ZooKeeper is away, so that clients prefer another coordinator. */
+    public synchronized void pollZooKeeper() {
+        pollsWithoutZooKeeper = mirror.connected() ? 0 : Math.min(pollsWithoutZooKeeper + 1, POLLS_UNTIL_AWAY);
+        views.newest()
+                .filter(sent -> sent.getZookeeperAway() != isZooKeeperAway())
+                .ifPresent(this::publish);
+    }
+
+    private boolean isZooKeeperAway() {
+        return pollsWithoutZooKeeper == POLLS_UNTIL_AWAY && !mirror.connected();
+    }
+
+    private void publish(ClusterView view) {
+        views.publish(view.toBuilder().setZookeeperAway(isZooKeeperAway()).build());
+    }
+
     /** Sends a client the current cluster view, then newer ones. */
     public void watch(StreamObserver<ClusterView> watcher, boolean asDifferences) {
         views.subscribe(watcher, asDifferences ? ViewDifference::between : (_, view) -> view);
@@ -131,7 +151,7 @@ public final class ServedView implements ViewSource {
             ClusterView view = ClusterView.parseFrom(bytes);
             if (last.isEmpty() || isNewer(view, last.get())) {
                 last = Optional.of(view);
-                views.publish(view);
+                publish(view);
                 notifyAll();
                 if (!storing.isShutdown()) {
                     storing.execute(this::store);
@@ -160,7 +180,7 @@ public final class ServedView implements ViewSource {
 
     private void serveLast() {
         if (views.newest().isEmpty()) {
-            views.publish(last.orElseGet(
+            publish(last.orElseGet(
                     () -> ClusterView.newBuilder().setParty(party).build()));
         }
     }

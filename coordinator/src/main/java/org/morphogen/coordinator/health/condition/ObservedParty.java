@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.morphogen.coordinator.cluster.membership.CoordinatorLinks;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.MissingChunks;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
@@ -42,6 +43,7 @@ import org.morphogen.protocol.v1.Replica;
  * @param admission which nodes may get something
  * @param otherParty what clients find at the other party
  * @param coordinators ids of those that run, this one included
+ * @param links what each of them reaches, by id; empty without ZooKeeper
  * @param probes what this coordinator's own lookups have found
  * @param blockAge how old the block is that wallets get
  */
@@ -60,11 +62,26 @@ public record ObservedParty(
         NodeAdmission admission,
         OtherPartyReach otherParty,
         Set<String> coordinators,
+        Map<String, CoordinatorLinks> links,
         ProbeResults probes,
         BlockAge blockAge) {
     public ObservedParty {
         nodes = Map.copyOf(nodes);
         coordinators = Set.copyOf(coordinators);
+        links = Map.copyOf(links);
+    }
+
+    /** Whether another coordinator than this one reaches a node. */
+    boolean isReachedWithout(String coordinator, String nodeId) {
+        return links.entrySet().stream()
+                .anyMatch(other -> !other.getKey().equals(coordinator)
+                        && other.getValue().reached().contains(nodeId));
+    }
+
+    /** Whether a node is silent only because of its link to the coordinator that observes. */
+    boolean isBehindCut(NodeObservation node) {
+        return node.isUnreachable()
+                && isReachedWithout(coordinatorId, node.registration().nodeId());
     }
 
     /** Returns the full reason why the served generation does not follow the chain; empty while it does. */

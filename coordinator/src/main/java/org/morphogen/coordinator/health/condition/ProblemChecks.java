@@ -28,6 +28,7 @@ final class ProblemChecks {
             party -> new OtherPartyCheck(party).oldBlock().stream(),
             ProbeChecks::ports,
             ProblemChecks::zooKeeper,
+            LinkCheck::problems,
             RecordChecks::lost,
             ProblemChecks::differences,
             ProbeChecks::seals,
@@ -226,13 +227,14 @@ final class ProblemChecks {
         return party.view().getServing().getShardsList().stream()
                 .flatMap(shard -> shard.getReplicasList().stream())
                 .filter(replica -> !party.nodes().containsKey(replica.getNodeId()))
-                .map(replica -> problem(
-                        Kind.NODE_MISSING,
-                        replica.getNodeId(),
-                        "Node " + replica.getNodeId()
-                                + " should hold rows but is not registered in ZooKeeper; it was at "
-                                + replica.getEndpoint() + ".",
-                        "Start it again, or start another node with its nodeId."))
+                .map(
+                        replica -> problem(
+                                Kind.NODE_MISSING,
+                                replica.getNodeId(),
+                                "Node " + replica.getNodeId()
+                                        + " should hold rows but is not registered in ZooKeeper; it was at "
+                                        + replica.getEndpoint() + ".",
+                                "Start it again, or start another node with its nodeId. If it is running, repair its link to ZooKeeper."))
                 // A node can be a replica of several shards.
                 .distinct();
     }
@@ -240,7 +242,7 @@ final class ProblemChecks {
     private static Stream<Problem> failingNodes(ObservedParty party) {
         return party.nodes().values().stream()
                 .sorted(NodeObservation.BY_ID)
-                .filter(node -> !isMisnamed(party, node))
+                .filter(node -> !isMisnamed(party, node) && !party.isBehindCut(node))
                 .flatMap(ProblemChecks::failing);
     }
 

@@ -102,8 +102,12 @@ final class ShardCheck {
         return Optional.empty();
     }
 
-    /** Returns advice if a replica's only problem is that clients cannot reach it. */
+    /** Returns advice if a replica's only problem is that clients or a coordinator cannot reach it. */
     private Optional<String> ports() {
+        if (shard.getReplicasList().stream()
+                .anyMatch(replica -> !replica.getReady() && LinkCheck.isCut(party, replica.getNodeId()))) {
+            return Optional.of("Fix the problem under LINK_CUT.");
+        }
         return Optional.of("Fix the problem under CLIENT_PORT_UNREACHABLE.")
                 .filter(_ -> shard.getReplicasList().stream()
                         .anyMatch(replica ->
@@ -118,6 +122,10 @@ final class ShardCheck {
                         .map(NodeObservation::isUnreachable)
                         .orElse(true))
                 .toList();
+        if (!away.isEmpty() && !party.zooKeeperConnected()) {
+            return "Coordinator " + party.coordinatorId()
+                    + " reaches neither them nor ZooKeeper, so check its network first.";
+        }
         if (!away.isEmpty()) {
             return "Start or repair " + String.join(" or ", away)
                     + ". If the rows are gone for good, start empty nodes and " + command;
@@ -148,6 +156,9 @@ final class ShardCheck {
         @Nullable NodeObservation node = party.nodes().get(replica.getNodeId());
         if (node == null) {
             return Optional.of("is not registered");
+        }
+        if (party.isBehindCut(node)) {
+            return replica.getReady() ? Optional.empty() : Optional.of("is behind a link that is cut");
         }
         if (node.isUnreachable()) {
             return Optional.of("does not respond");

@@ -8,6 +8,8 @@ import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -27,25 +29,29 @@ import org.morphogen.protocol.v1.PrepareJoinRequest;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyName;
 
 /**
  * Calls the party that is being joined. Only a failure with the reason UNAVAILABLE is temporary: the party is away,
  * busy, or serves nothing yet. Thread-safe.
  */
 public final class JoinClient implements AutoCloseable {
-    private final Endpoint party;
-    private final ManagedChannel channel;
-    private final JoinServiceGrpc.JoinServiceBlockingStub stub;
+    private final List<Host> hosts = new ArrayList<>();
+    private final ClientInterceptor token;
     private final Path tokenFile;
+    /** A saved snapshot lies on one coordinator's disk, so calls stay with a host until it fails. */
+    private volatile Host current;
+
+    private record Host(Endpoint endpoint, ManagedChannel channel) {}
 
     /** Reads the token, and connects when first used; fails with SETTINGS_INVALID. */
-    public JoinClient(Endpoint party, TrustSettings trust, Path tokenFile) {
-        ClientInterceptor token = JoinToken.sending(tokenFile);
-        this.party = party;
+    public JoinClient(PartyName party, Path tokenFile) {
+        this.token = JoinToken.sending(tokenFile);
         this.tokenFile = tokenFile;
-        this.channel = GrpcChannels.channel(party, trust, Thread::startVirtualThread);
-        this.stub = JoinServiceGrpc.newBlockingStub(channel).withInterceptors(token);
+        party.endpoints()
+                .forEach(host -> hosts.add(
+                        new Host(host, GrpcChannels.channel(host, party.trust(), Thread::startVirtualThread))));
+        this.current = hosts.getFirst();
     }
 
     /**
@@ -84,21 +90,44 @@ public final class JoinClient implements AutoCloseable {
     }
 
     SnapshotSource source(Bytes32 snapshot) {
+        Host host = current;
         return new CoordinatorSource(
-                party, snapshot, (request, deadline) -> within(deadline).fetch(request));
+                host.endpoint(),
+                snapshot,
+                (request, deadline) -> within(host, deadline).fetch(request));
     }
 
-    private JoinServiceGrpc.JoinServiceBlockingStub within(Duration deadline) {
+    private JoinServiceGrpc.JoinServiceBlockingStub within(Host host, Duration deadline) {
         // Callers pause between attempts themselves, and gRPC's own pause grows to two minutes.
-        channel.resetConnectBackoff();
-        return stub.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+        host.channel().resetConnectBackoff();
+        return JoinServiceGrpc.newBlockingStub(host.channel())
+                .withInterceptors(token)
+                .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private <T> T call(Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {
+        for (int tried = 1; ; tried++) {
+            Host host = current;
+            try {
+                return call(host, call);
+            } catch (MorphogenException e) {
+                if (e.reason() != FailureReason.UNAVAILABLE) {
+                    throw e;
+                }
+                current = hosts.get((hosts.indexOf(host) + 1) % hosts.size());
+                if (tried == hosts.size()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private <T> T call(Host host, Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {
+        Endpoint party = host.endpoint();
         try {
-            return call.apply(within(Limits.UNARY_DEADLINE));
+            return call.apply(within(host, Limits.UNARY_DEADLINE));
         } catch (StatusRuntimeException e) {
-            throw explained(FailureCodec.fromStatus(party.toString(), e));
+            throw explained(party, FailureCodec.fromStatus(party.toString(), e));
         } catch (IllegalArgumentException e) {
             throw FailureReason.PARTY_MISBEHAVES
                     .because(party + " sent an invalid answer: " + e.getMessage() + ".")
@@ -106,7 +135,7 @@ public final class JoinClient implements AutoCloseable {
         }
     }
 
-    private MorphogenException explained(MorphogenException failure) {
+    private MorphogenException explained(Endpoint party, MorphogenException failure) {
         FailureReason reason = failure.reason();
         String message = String.valueOf(failure.getMessage());
         if (Throwables.getCausalChain(failure).stream().anyMatch(CertificateException.class::isInstance)) {
@@ -138,6 +167,6 @@ public final class JoinClient implements AutoCloseable {
 
     @Override
     public void close() {
-        channel.shutdownNow();
+        hosts.forEach(host -> host.channel().shutdownNow());
     }
 }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.morphogen.coordinator.cluster.membership.CoordinatorLinks;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
@@ -68,6 +69,8 @@ class ConditionWatchTest {
     private ProbeResults probes = ProbeResults.NONE;
     private Optional<Instant> blockTime = Optional.empty();
     private List<String> nodeIds = List.of("n1");
+    private Map<String, CoordinatorLinks> links = Map.of();
+    private int missedPolls;
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
     private final ConditionWatch watch = new ConditionWatch(() -> party, _ -> space, () -> now);
@@ -339,6 +342,27 @@ class ConditionWatchTest {
     }
 
     @Test
+    void aNodeThatAnotherCoordinatorReachesIsNotBlamed() {
+        missedPolls = 3;
+        party = party(true, "", 100);
+        assertThat(watch.check().getProblemsList())
+                .extracting(Problem::getKind)
+                .containsExactly(Kind.SHARD_DOWN, Kind.NODE_UNREACHABLE);
+
+        party = party(false, "", 100);
+        assertThat(watch.check().getProblems(0).getAdvice())
+                .contains("its network")
+                .doesNotContain("publish");
+
+        links = Map.of("c2", new CoordinatorLinks(Set.of("n1"), Set.of(), true));
+        party = party(true, "", 100);
+        assertThat(watch.check().getProblemsList())
+                .extracting(Problem::getKind, Problem::getSubject)
+                .containsExactly(tuple(Kind.LINK_CUT, "c1"));
+        assertThat(watch.check().getProblems(0).getDescription()).contains("n1 at 127.0.0.1:1");
+    }
+
+    @Test
     void aRefusedCertificateIsNotBlamedOnTheFirewall() {
         ProbeFailure why = ProbeFailure.of(
                 FailureReason.UNAVAILABLE.because("a:1: refused").causedBy(new CertPathBuilderException()));
@@ -569,13 +593,14 @@ class ConditionWatchTest {
                                 id -> id,
                                 id -> new NodeObservation(
                                         new NodeRegistration(id, "127.0.0.1:1", 1 << 20),
-                                        Optional.of(status),
-                                        0,
+                                        Optional.of(status).filter(_ -> missedPolls == 0),
+                                        missedPolls,
                                         "",
                                         ""))),
                 NodeAdmission.OPEN,
                 otherParty,
                 Set.of("c1"),
+                links,
                 probes,
                 new BlockAge(now, blockTime, Duration.ofMinutes(2)));
     }

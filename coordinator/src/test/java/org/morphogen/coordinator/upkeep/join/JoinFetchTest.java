@@ -39,8 +39,8 @@ import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyName;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.transport.TrustSettings;
 
 /** Both sides of a join, over a socket. */
 @Tag("slow")
@@ -83,7 +83,7 @@ class JoinFetchTest {
                 .start();
         parts.add(server, Server::shutdownNow);
         endpoint = new Endpoint("127.0.0.1", server.getPort());
-        client = parts.add(new JoinClient(endpoint, TrustSettings.NONE, token));
+        client = parts.add(new JoinClient(new PartyName(endpoint, false), token));
     }
 
     @AfterEach
@@ -124,7 +124,7 @@ class JoinFetchTest {
     void onlyWhoHasTheTokenCanHandOverItsOwn() throws IOException {
         Path own = Files.writeString(folder.resolve("own"), "fedcba9876543210");
         Path received = JoinToken.receivedIn(folder);
-        try (JoinClient stranger = new JoinClient(endpoint, TrustSettings.NONE, own)) {
+        try (JoinClient stranger = new JoinClient(new PartyName(endpoint, false), own)) {
             assertFails(() -> stranger.pair(own), FailureReason.NOT_ALLOWED, "token");
         }
         assertThat(received).doesNotExist();
@@ -192,7 +192,7 @@ class JoinFetchTest {
     @Test
     void everyCallNeedsTheToken() throws IOException {
         Path wrong = Files.writeString(folder.resolve("wrong"), "0123456789abcdeF");
-        client = parts.add(new JoinClient(endpoint, TrustSettings.NONE, wrong));
+        client = parts.add(new JoinClient(new PartyName(endpoint, false), wrong));
 
         assertFails(client::describe, FailureReason.NOT_ALLOWED, "not the party's join token", "save it in " + wrong);
         assertFails(this::fetch, FailureReason.NOT_ALLOWED, "join token");
@@ -245,5 +245,12 @@ class JoinFetchTest {
         };
 
         assertFails(this::fetch, FailureReason.SNAPSHOT_UNKNOWN, "keeps offering what it does not send");
+    }
+
+    @Test
+    void aHostThatIsOffIsPassedOver() throws InterruptedException {
+        client = parts.add(new JoinClient(PartyName.parse("127.0.0.1:1," + endpoint), token));
+
+        assertThat(fetch().digest()).isEqualTo(party.published.digest());
     }
 }

@@ -39,6 +39,11 @@ public record ClusterPaths(int party) {
         return coordinators() + "/" + coordinatorId;
     }
 
+    /** Returns the parent path of the coordinators' ephemeral records of the nodes that they reach. */
+    public String links() {
+        return root() + "/links";
+    }
+
     /** Returns the path of the latch by which the coordinators elect their leader. */
     public String leader() {
         return root() + "/leader";

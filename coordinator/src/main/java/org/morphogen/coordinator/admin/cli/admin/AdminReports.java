@@ -38,6 +38,7 @@ final class AdminReports {
      * one entry while a generation is being published, and {@code renewal} while the next one is due or planned; {@code earlier} has the earlier generations that are still
      * answered. {@code bytesComing} is what nodes still have to load or to copy, and {@code minutesLeft} how long that
      * takes; 0 while that is not known. {@code lookups} is {@code canLookUp} as a sentence, with its reason.
+     * {@code names} and {@code webNames} are where clients and browsers reach a party with several coordinators.
      */
     record Status(
             int party,
@@ -65,7 +66,9 @@ final class AdminReports {
             boolean canLookUp,
             String lookups,
             List<CoordinatorLine> coordinators,
-            List<CatchUpLine> catchingUp) {
+            List<CatchUpLine> catchingUp,
+            List<String> names,
+            List<String> webNames) {
 
         static Status of(PartyStatus status) {
             ServedGeneration serving = status.getView().getServing();
@@ -112,7 +115,9 @@ final class AdminReports {
                             .toList(),
                     status.getCondition().getCatchUpsList().stream()
                             .map(CatchUpLine::of)
-                            .toList());
+                            .toList(),
+                    status.getView().getCoordinatorsList(),
+                    status.getView().getWebCoordinatorsList());
         }
 
         /**

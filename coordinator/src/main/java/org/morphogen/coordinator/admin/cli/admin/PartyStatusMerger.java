@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.admin.cli.admin;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class PartyStatusMerger {
                 answers.stream().flatMap(answer -> answer.value().stream()).toList();
         PartyStatus main = statuses.stream()
                 .filter(status -> problems(status, Kind.ZOOKEEPER_AWAY).isEmpty())
-                .findFirst()
+                .min(Comparator.comparing(PartyStatusMerger::isCutOff))
                 .or(() -> statuses.stream().findFirst())
                 .orElseThrow(() -> answers.getLast().failure().orElseThrow());
         List<Problem> others = new ArrayList<>();
@@ -57,6 +58,11 @@ final class PartyStatusMerger {
                 : main.toBuilder()
                         .setCondition(condition.toBuilder().addAllWarnings(warnings))
                         .build();
+    }
+
+    private static boolean isCutOff(PartyStatus status) {
+        return problems(status, Kind.LINK_CUT).stream()
+                .anyMatch(problem -> problem.getSubject().equals(status.getCoordinatorId()));
     }
 
     private static PartyCondition with(List<Problem> others, PartyStatus main) {

@@ -31,6 +31,8 @@ final class StatusText {
         status.warnings().forEach(warning -> lines.add(warning.text()));
         String leader = status.leader().isEmpty() ? "none known" : status.leader() + " at " + status.leaderEndpoint();
         line("leader", verbose ? leader + " (term " + status.term() + ")" : leader);
+        list("name", String.join(",", status.names()));
+        list("web name", String.join(",", status.webNames()));
         if (verbose) {
             details();
         } else if (status.generation() != 0) {
@@ -116,6 +118,12 @@ final class StatusText {
             table.row(shard.id(), shard.chunks(), shard.ready() + "/" + replicas.size(), String.join(", ", replicas));
         }
         return table;
+    }
+
+    private void list(String name, String values) {
+        if (!values.isEmpty()) {
+            line(name, values);
+        }
     }
 
     private void line(String name, String value) {
