@@ -31,7 +31,17 @@ final class HangDetector {
         /** {@code read_bytes} includes page faults, as of a machine that swaps. */
         private static final Pattern COUNTERS = Pattern.compile("(?m)^(?:rchar|wchar|read_bytes): (\\d+)");
 
+        /** Includes its descendants, since the launcher's shell waits for others before it becomes the server. */
         static Work of(ProcessHandle process) {
+            return process.descendants()
+                    .map(Work::ofOne)
+                    .reduce(
+                            ofOne(process),
+                            (sum, one) ->
+                                    new Work(sum.processorTime.plus(one.processorTime), sum.ioBytes + one.ioBytes));
+        }
+
+        private static Work ofOne(ProcessHandle process) {
             Duration time = process.info().totalCpuDuration().orElse(Duration.ZERO);
             try {
                 return new Work(
@@ -48,8 +58,10 @@ final class HangDetector {
 
     void observe(boolean answered, Work now) {
         boolean progresses = answered || now.ioBytes() - last.ioBytes() >= MIN_IO_BYTES;
-        boolean works =
-                progresses || now.processorTime().minus(last.processorTime()).compareTo(MIN_PROCESSOR_TIME) >= 0;
+        // The sum falls when a descendant ends.
+        boolean works = progresses
+                || now.processorTime().compareTo(last.processorTime()) < 0
+                || now.processorTime().minus(last.processorTime()).compareTo(MIN_PROCESSOR_TIME) >= 0;
         busyProbes = progresses ? 0 : busyProbes + 1;
         idleProbes = works ? 0 : idleProbes + 1;
         last = works ? now : last;

@@ -3,6 +3,7 @@ package org.morphogen.party;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,5 +41,16 @@ class HangDetectorTest {
         long before = HangDetector.Work.of(ProcessHandle.current()).ioBytes();
         int bytes = Files.readAllBytes(file).length;
         assertThat(HangDetector.Work.of(ProcessHandle.current()).ioBytes()).isGreaterThanOrEqualTo(before + bytes);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void soDoesWhatAChildOfTheLauncherReads() throws IOException {
+        Process launcher = new ProcessBuilder("sh", "-c", "cat >/dev/null; true").start();
+        try (OutputStream input = launcher.getOutputStream()) {
+            input.write(new byte[4 << 20]);
+
+            assertThat(HangDetector.Work.of(launcher.toHandle()).ioBytes()).isGreaterThan(2 << 20);
+        }
     }
 }
