@@ -29,8 +29,8 @@ import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
-import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Backoff;
 import org.slf4j.Logger;
@@ -272,12 +272,12 @@ public final class Renewal implements AutoCloseable {
             return;
         }
         report(block, Phase.BUILDING, "", 0, 0);
+        SnapshotDirectory source = SnapshotDirectory.open(saved);
+        RenewalBudget budget = budget(source.manifest());
+        budget.requireDiskForBuild(folders.unfinishedBytes(block));
+        int threads = budget.threads(BuildWorkers.allProcessors());
         LOG.info("Building snapshot {} from what the party served at block {}", next.getFileName(), block);
-        SnapshotBuilder.build(
-                NextSnapshot.plan(SnapshotDirectory.open(saved)),
-                next,
-                Math.max(1, BuildWorkers.allProcessors() / 2),
-                new Building(block));
+        SnapshotBuilder.build(NextSnapshot.plan(source), next, threads, new Building(block));
         WorkFolder.remove(saved);
     }
 
@@ -319,7 +319,7 @@ public final class Renewal implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> missed(block));
         report(block, Phase.SAVING, "copying chunks", 0, 0);
-        requireDisk(next(serving).now().matrixBytes());
+        budget(next(serving).now()).requireDiskForAll();
         LOG.info("Copying what the party serves at block {}, to build the next generation from it", block);
         CopiedBlock now = watched(DeltaCodec.read(at).block());
         copyingSinceNanos = Optional.of(clock.nanos());
@@ -341,14 +341,11 @@ public final class Renewal implements AutoCloseable {
         }
     }
 
-    /** A copy that cannot fit would fill a disk that a node and ZooKeeper may share. */
-    private void requireDisk(long matrixBytes) {
-        if (freeBytes.getAsLong() < matrixBytes) {
-            throw FailureReason.STORAGE_FAILED.because(
-                    "Coordinator %s must copy %s of rows into %s, and its disk lacks the room. Enlarge it, or run 'morphogen admin prune'."
-                            .formatted(
-                                    context.coordinatorId(), new ByteSize(matrixBytes).display(), folders.directory()));
-        }
+    private RenewalBudget budget(Manifest served) {
+        return new RenewalBudget(
+                served.matrixBytes(),
+                freeBytes.getAsLong(),
+                Runtime.getRuntime().maxMemory());
     }
 
     private boolean isReplaced(CopiedBlock block) {

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.upkeep.renewal;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -57,6 +59,12 @@ record RenewalFolders(Path directory) {
                     .max(Comparator.naturalOrder())
                     .map(block -> SnapshotDirectory.open(next(block)));
         }
+    }
+
+    /** Returns what an interrupted build has written. */
+    long unfinishedBytes(long block) {
+        File unfinished = Path.of(next(block) + ".unfinished").toFile();
+        return unfinished.isDirectory() ? FileUtils.sizeOfDirectory(unfinished) : 0;
     }
 
     /** Whether something of a block's renewal is here. */

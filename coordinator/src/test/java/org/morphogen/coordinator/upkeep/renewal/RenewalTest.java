@@ -160,10 +160,10 @@ class RenewalTest {
     }
 
     @Test
-    void noCopyBeginsThatCannotFitOnTheDisk() throws IOException {
+    void noCopyBeginsUnlessTheBuildFitsOnTheDiskToo() throws IOException {
         WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
         serve(chain.from(DUE - 40, DUE));
-        freeBytes = served.manifest().matrixBytes() - 1;
+        freeBytes = 3 * served.manifest().matrixBytes() - 1;
 
         renewal.tryStep();
 
@@ -172,6 +172,18 @@ class RenewalTest {
 
         freeBytes++;
         stepUntil("the copy to be tried", () -> !renewal.status().getProblem().contains("disk lacks"));
+    }
+
+    @Test
+    void noBuildBeginsOnADiskThatHasFilledSinceTheCopy() {
+        serve(chain.from(DUE - 40, DUE + SETTLED_AFTER));
+        freeBytes = served.manifest().matrixBytes();
+        renewal.tryStep();
+        renewal.tryStep();
+        assertThat(renewal.status().getProblem()).contains("disk lacks");
+
+        freeBytes *= 2;
+        stepUntil("the next snapshot", () -> Files.exists(snapshots().resolve("renewed-" + DUE)));
     }
 
     @Test

@@ -1,0 +1,48 @@
+package org.morphogen.coordinator.upkeep.renewal;
+
+import org.morphogen.failure.FailureReason;
+import org.morphogen.settings.ByteSize;
+
+/**
+ * What a renewal may take without harm to serving. It runs in the coordinator's heap, whose exhaustion ends that process, and on a
+ * disk that a node and ZooKeeper may share. docs/operating/sizing.md has the figures behind the rules.
+ */
+record RenewalBudget(long matrixBytes, long freeDiskBytes, long heapBytes) {
+    /** The copy, the build's files, and a margin. */
+    private static final int COPIES = 3;
+
+    private static final double BUILD_COPIES = 1.8;
+    private static final int ROW_BYTES_PER_HEAP_BYTE = 18;
+    private static final long HEAP_PER_THREAD = 200 << 20;
+
+    /** Fails with STORAGE_FAILED unless the whole renewal fits. */
+    void requireDiskForAll() {
+        requireDisk(COPIES * matrixBytes);
+    }
+
+    /** Fails with STORAGE_FAILED unless the rest of a build fits, which has written this much. */
+    void requireDiskForBuild(long writtenBytes) {
+        requireDisk((long) (BUILD_COPIES * matrixBytes) - writtenBytes);
+    }
+
+    private void requireDisk(long bytes) {
+        if (freeDiskBytes < bytes) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("The renewal needs " + new ByteSize(bytes).display()
+                            + " under 'snapshots', and that disk lacks the room.")
+                    .advising("Enlarge it, or run 'morphogen admin prune'.");
+        }
+    }
+
+    /** Leaves half of the processors, and half of the spare heap, to serving. Fails with CAPACITY_LACKING if no heap is spare. */
+    int threads(int processors) {
+        long needed = matrixBytes / ROW_BYTES_PER_HEAP_BYTE;
+        if (heapBytes < needed) {
+            throw FailureReason.CAPACITY_LACKING
+                    .because("The renewal needs " + new ByteSize(needed).display()
+                            + " of heap, and the coordinator has " + new ByteSize(heapBytes).display() + ".")
+                    .advising("Restart it with 3 GiB more than that, as -Xmx in MORPHOGEN_JAVA_OPTS.");
+        }
+        return Math.clamp((heapBytes - needed) / 2 / HEAP_PER_THREAD, 1, Math.max(1, processors / 2));
+    }
+}
