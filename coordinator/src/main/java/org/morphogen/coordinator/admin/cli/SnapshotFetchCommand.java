@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.admin.cli;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -60,6 +61,12 @@ final class SnapshotFetchCommand implements Callable<Integer> {
     private int connections = 4;
 
     @Option(
+            names = "--max-wait",
+            paramLabel = "MINUTES",
+            description = "Give up when a party has made no progress for this long. Default: wait.")
+    private Optional<Integer> maxWait = Optional.empty();
+
+    @Option(
             names = "--output",
             defaultValue = "text",
             paramLabel = "FORMAT",
@@ -74,6 +81,9 @@ final class SnapshotFetchCommand implements Callable<Integer> {
         if (digest.isPresent() == tokenFile.isPresent()) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "Give either --digest, to fetch from a URL or a path, or --token-file, to fetch from a party.");
+        }
+        if (maxWait.orElse(1) < 1) {
+            throw FailureReason.SETTINGS_INVALID.because("--max-wait: must be at least 1 minute.");
         }
         SnapshotDirectory fetched;
         try (BuildProgress progress = BuildProgress.onConsole(spec.commandLine().getErr())) {
@@ -92,7 +102,11 @@ final class SnapshotFetchCommand implements Callable<Integer> {
     private SnapshotDirectory fromParty(Path token, BuildProgress progress) throws InterruptedException {
         PartyName party = OptionCheck.of(() -> PartyName.parse(address));
         try (JoinClient client = new JoinClient(party, token)) {
-            return new JoinFetch(client, out, progress, progress::notice).run(connections);
+            JoinFetch fetch = new JoinFetch(client, out, progress, progress::notice);
+            return maxWait.map(Duration::ofMinutes)
+                    .map(fetch::waitingAtMost)
+                    .orElse(fetch)
+                    .run(connections);
         }
     }
 }

@@ -1,8 +1,10 @@
 package org.morphogen.coordinator.upkeep.join;
 
+import com.google.common.collect.EvictingQueue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ public final class JoinFetch {
     private static final int MAX_ATTEMPTS = 20;
 
     private static final int MAX_NOTICE_CHARS = 300;
+    private static final int REMEMBERED_ANSWERS = 1_000;
 
     /** Prepare tells what has become of the offer, or what to do about the token. */
     private static final Set<FailureReason> ASK_AGAIN =
@@ -46,6 +49,7 @@ public final class JoinFetch {
     private final Duration pause;
     private int maxFailures = MAX_FAILURES_AT_FIRST;
     private String lastNotice = "";
+    private long maxIdlePauses = Long.MAX_VALUE;
 
     /**
      * Prepares a fetch into the new folder {@code out}.
@@ -62,6 +66,12 @@ public final class JoinFetch {
         this.progress = progress;
         this.notices = notices;
         this.pause = pause;
+    }
+
+    /** Makes the fetch fail with UNAVAILABLE once the party has kept it waiting for this long without progress. */
+    public JoinFetch waitingAtMost(Duration time) {
+        maxIdlePauses = time.dividedBy(pause);
+        return this;
     }
 
     /** Fetches what is missing, with at most this many files at a time. */
@@ -90,8 +100,18 @@ public final class JoinFetch {
     private Bytes32 awaitOffer() throws InterruptedException {
         Optional<Bytes32> begun = folder.begun();
         JoinPreparation answer = ask(() -> client.prepare(begun));
-        while (answer.getSnapshotDigest().isEmpty()) {
+        // A save that fails and begins again is no progress.
+        Queue<Integer> seen = EvictingQueue.create(REMEMBERED_ANSWERS);
+        for (long idle = 0; answer.getSnapshotDigest().isEmpty(); idle++) {
             notice(answer.getWaiting());
+            if (!seen.contains(answer.hashCode())) {
+                seen.add(answer.hashCode());
+                idle = 0;
+            } else if (idle > maxIdlePauses) {
+                throw FailureReason.UNAVAILABLE
+                        .because("The party makes no progress. " + lastNotice)
+                        .advising("Ask its operator why.");
+            }
             if (answer.getChunks() > 0) {
                 long done = Math.clamp(answer.getChunksDone(), 0, answer.getChunks());
                 progress.progress("the party's copy", BuildListener.Stage.WRITING, done, answer.getChunks());
@@ -114,7 +134,7 @@ public final class JoinFetch {
                 maxFailures = MAX_FAILURES_LATER;
                 return answer;
             } catch (MorphogenException e) {
-                if (e.reason() != FailureReason.UNAVAILABLE || failures == maxFailures) {
+                if (e.reason() != FailureReason.UNAVAILABLE || failures >= Math.min(maxFailures, maxIdlePauses)) {
                     throw e;
                 }
                 notice("Waiting for " + e.getMessage());

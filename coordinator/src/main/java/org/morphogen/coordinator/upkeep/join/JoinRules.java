@@ -1,9 +1,11 @@
 package org.morphogen.coordinator.upkeep.join;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
@@ -93,7 +95,13 @@ public record JoinRules(
         long block = published.manifest().block().number();
         boolean copyIsSafer = !isArchived(block)
                 && epochToSave().filter(at -> isArchived(at.getBlockNumber())).isPresent();
-        return isUseful(published) && !catchingUp && head() - block <= MAX_RECENT_BLOCKS && !copyIsSafer;
+        return isUseful(published)
+                && !catchingUp
+                && head() - block <= MAX_RECENT_BLOCKS
+                && !copyIsSafer
+                && published.manifest().files().stream()
+                        .map(published.folder()::resolve)
+                        .allMatch(Files::exists);
     }
 
     /**
@@ -105,6 +113,16 @@ public record JoinRules(
                 checkBlocks().flatMap(_ -> load).map(last -> last.block() - 1).orElse(Long.MAX_VALUE);
         return epochAt(Math.min(settled().getBlockNumber(), beforeCheck))
                 .filter(at -> !catchingUp && leadsToHead(at.getBlockNumber()));
+    }
+
+    /** Returns the block of the next check of the load, if the last one has left the window. */
+    Optional<Long> awaitedCheck() {
+        return load.filter(last -> epochAt(last.block() - 1).isEmpty())
+                .flatMap(last -> checkBlocks().map(blocks -> last.block() + blocks));
+    }
+
+    boolean hasLostRows() {
+        return StallReason.of(serving) == StallReason.ROWS_LOST;
     }
 
     /** Returns the newest epoch that reorgs do not reach, as far as the window has one. */
@@ -133,7 +151,7 @@ public record JoinRules(
                 .findFirst();
     }
 
-    private long head() {
+    long head() {
         return serving.getHead().getBlockNumber();
     }
 }

@@ -68,7 +68,15 @@ public final class JoinSnapshots implements AutoCloseable {
     }
 
     JoinRules currentRules() {
-        return rules.get().orElseThrow(() -> FailureReason.NOT_SERVING.because("This party serves nothing yet."));
+        JoinRules now =
+                rules.get().orElseThrow(() -> FailureReason.NOT_SERVING.because("This party serves nothing yet."));
+        // Two damaged parties would otherwise wait for each other.
+        if (now.hasLostRows()
+                && !now.offersPublished()
+                && copy.snapshot().filter(now::isUseful).isEmpty()) {
+            throw FailureReason.NOT_SERVING.because("This party has lost rows itself, and has no snapshot to offer.");
+        }
+        return now;
     }
 
     /** Returns a snapshot that is still offered; fails with SNAPSHOT_UNKNOWN for any other. */
@@ -116,7 +124,12 @@ public final class JoinSnapshots implements AutoCloseable {
         return Optional.of(
                 now.catchingUp()
                         ? "The other party is catching up with the chain."
-                        : "The other party needs some more blocks of the chain before it can save its rows.");
+                        : "The other party needs some more blocks of the chain before it can save its rows."
+                                + now.awaitedCheck()
+                                        .map(block ->
+                                                " Its windowEpochs do not reach back to its last load check, and the next is at block %d, %d blocks from now."
+                                                        .formatted(block, block - now.head()))
+                                        .orElse(""));
     }
 
     private JoinPreparation.Builder request(JoinRules now) {

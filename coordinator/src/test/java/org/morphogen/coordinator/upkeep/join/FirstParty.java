@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.morphogen.coordinator.TestSnapshots;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.upkeep.saving.SnapshotTarget;
 import org.morphogen.epoch.DeltaCodec;
@@ -47,6 +48,8 @@ final class FirstParty {
     volatile long renewAt;
     volatile boolean serves = true;
     volatile boolean catchingUp;
+    volatile StallReason stall = StallReason.NONE;
+    volatile int windowEpochs = 128;
     volatile boolean savesFail;
     volatile Bytes32 blockHash = Bytes32.parse("ab".repeat(32));
     volatile long freeBytes = Long.MAX_VALUE;
@@ -87,7 +90,7 @@ final class FirstParty {
 
     private Optional<JoinRules> rules() {
         BlockInfo base = published.manifest().block();
-        List<EpochBinding> window = LongStream.rangeClosed(Math.max(base.number(), head - 127), head)
+        List<EpochBinding> window = LongStream.rangeClosed(Math.max(base.number(), head + 1 - windowEpochs), head)
                 .mapToObj(number -> new BlockInfo(number, blockHash, base.stateRoot()))
                 .map(block -> DeltaCodec.write(Epoch.base(block.number() - base.number(), Bytes32.ZERO, block)))
                 .toList();
@@ -95,6 +98,7 @@ final class FirstParty {
                 .setSnapshotDigest(DeltaCodec.bytes(published.digest()))
                 .addAllWindow(window)
                 .setHead(window.getLast())
+                .setStallCode(stall.code())
                 .build();
         RenewalStatus renewal = RenewalStatus.newBuilder().setBlock(renewAt).build();
         return Optional.of(new JoinRules(serving, published, archivedFrom, load, renewal, SETTLED_AFTER, catchingUp))

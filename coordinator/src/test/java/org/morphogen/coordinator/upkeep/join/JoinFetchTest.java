@@ -253,4 +253,14 @@ class JoinFetchTest {
 
         assertThat(fetch().digest()).isEqualTo(party.published.digest());
     }
+
+    @Test
+    void aWaitWithoutProgressEnds() {
+        party.catchingUp = true;
+        JoinFetch fetch = new JoinFetch(
+                        client, folder.resolve("out"), BuildListener.SILENT, notices::add, Duration.ofMillis(1))
+                .waitingAtMost(Duration.ofMillis(5));
+
+        assertFails(() -> fetch.run(1), FailureReason.UNAVAILABLE, "no progress", "catching up");
+    }
 }

@@ -3,14 +3,19 @@ package org.morphogen.coordinator.upkeep.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.JoinPreparation;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -163,5 +168,38 @@ class JoinSnapshotsTest {
 
         party.now = party.now.plusSeconds(5);
         assertThat(offeredBlock()).isEqualTo(LATER - FirstParty.SETTLED_AFTER);
+    }
+
+    @Test
+    void aShortWindowSaysWhichBlockItWaitsFor() {
+        party.head = LATER;
+        party.windowEpochs = 16;
+        party.load = Optional.of(new TableLoad(500_000, "t", 1, 0, true));
+        assertThat(ask().getWaiting()).contains("block 500100", "50 blocks from now", "windowEpochs");
+
+        party.head = 500_100;
+        party.load = Optional.of(new TableLoad(500_100, "t", 1, 0, true));
+        assertThat(offeredBlock()).isBetween(500_085L, 500_099L);
+    }
+
+    @Test
+    void aPartyThatHasLostRowsMakesNobodyWaitForACopy() {
+        party.stall = StallReason.ROWS_LOST;
+        assertThat(offeredBlock()).isEqualTo(FirstParty.BASE);
+
+        party.head = LATER;
+        assertThatThrownBy(this::ask)
+                .isInstanceOfSatisfying(
+                        MorphogenException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(FailureReason.NOT_SERVING));
+    }
+
+    @Test
+    void aSnapshotThatLacksAFileIsNotOffered() throws IOException {
+        party.advance(100);
+        Files.delete(party.published.path(
+                party.published.manifest().files().iterator().next()));
+
+        assertThat(offered().digest()).isNotEqualTo(party.published.digest());
     }
 }
