@@ -211,6 +211,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
         identity.webEndpoint().map(Endpoint::toString).ifPresent(status::setWebEndpoint);
         identity.zone().ifPresent(status::setZone);
         generations.fault().ifPresent(status::setFault);
+        status.setDamagedChunks(generations.damagedChunks()).setParityRepairs(generations.parityRepairs());
         generations.diskFreeBytes().ifPresent(status::setDiskFreeBytes);
         generations.progress().forEach(held -> status.addGenerations(held(held)));
         return status.build();

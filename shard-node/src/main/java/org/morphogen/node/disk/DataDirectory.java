@@ -8,6 +8,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,10 +39,13 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path root;
     private final FileChannel lock;
+    private final Optional<Object> lockKey;
+    private volatile boolean isReplaced;
 
     private DataDirectory(Path root, FileChannel lock) {
         this.root = root;
         this.lock = lock;
+        this.lockKey = currentLockKey();
     }
 
     /**
@@ -61,6 +65,39 @@ public final class DataDirectory implements AutoCloseable {
             return new DataDirectory(absolute, channel);
         } catch (IOException e) {
             throw StorageFailures.failed("use", absolute, e);
+        }
+    }
+
+    /** Fails with STORAGE_FAILED once another node folder has taken this one's place: its rows may be the party's only ones. */
+    public void requireSame() {
+        if (!isSame()) {
+            throw FailureReason.STORAGE_FAILED.because(fault().orElseThrow());
+        }
+    }
+
+    /** Returns why the node must be restarted, if that has been noticed. Never waits for the disk. */
+    public Optional<String> fault() {
+        return isReplaced
+                ? Optional.of(
+                        root
+                                + " has been replaced since the node started, as when a disk is mounted late. The node must be restarted.")
+                : Optional.empty();
+    }
+
+    private boolean isSame() {
+        Optional<Object> now = currentLockKey();
+        if (now.isPresent() && !now.equals(lockKey)) {
+            isReplaced = true;
+        }
+        return !isReplaced;
+    }
+
+    private Optional<Object> currentLockKey() {
+        try {
+            return Optional.ofNullable(Files.readAttributes(root.resolve("lock"), BasicFileAttributes.class)
+                    .fileKey());
+        } catch (IOException _) {
+            return Optional.empty();
         }
     }
 
@@ -109,6 +146,9 @@ public final class DataDirectory implements AutoCloseable {
      * generation takes its place; empty if the system does not report it.
      */
     public OptionalLong freeBytes() {
+        if (!isSame()) {
+            return OptionalLong.empty();
+        }
         try {
             return OptionalLong.of(Files.getFileStore(root).getUsableSpace() + failed().chunkBytes());
         } catch (IOException e) {
@@ -119,12 +159,13 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the folder of one generation, which may not exist yet. */
     public GenerationFolder generation(long generation) {
         return new GenerationFolder(
-                root.resolve("generations").resolve(String.format(Locale.ROOT, "%010d", generation)));
+                root.resolve("generations").resolve(String.format(Locale.ROOT, "%010d", generation)),
+                this::requireSame);
     }
 
     /** Returns the folder that a failed publication has left, for the next one to begin with; it may not exist. */
     public GenerationFolder failed() {
-        return new GenerationFolder(root.resolve("failed"));
+        return new GenerationFolder(root.resolve("failed"), this::requireSame);
     }
 
     /** Returns the numbers of the generations that have a folder on this node's disk, ascending. */

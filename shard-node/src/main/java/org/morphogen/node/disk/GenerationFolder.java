@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.SpareCopy;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.Manifest;
@@ -22,30 +23,42 @@ import org.morphogen.snapshot.Manifest;
  * The folder of one generation. It has {@code held.json}, which lists the chunks assigned to this node;
  * {@code manifest.json}; and the chunk files, under their names in the manifest, with {@code .part} appended while they
  * are being downloaded.
+ *
+ * @param guard fails if the path no longer leads to the disk that this process has locked
  */
-public record GenerationFolder(Path path) {
+public record GenerationFolder(Path path, Runnable guard) {
     private static final String CHECKPOINT = ".checkpoint";
     private static final String UNFINISHED = ".tmp";
     private static final String PART = ".part";
+
+    public GenerationFolder(Path path) {
+        this(path, () -> {});
+    }
+
+    @Override
+    public Path path() {
+        guard.run();
+        return path;
+    }
 
     /**
      * Returns the file that says which chunks of this generation are assigned to the node. Without this file the rest
      * of the folder is ignored.
      */
     public Path assignmentFile() {
-        return path.resolve("held.json");
+        return path().resolve("held.json");
     }
 
     /** Returns the file with the manifest of the generation's snapshot. */
     public Path manifestFile() {
-        return path.resolve(Manifest.FILE);
+        return path().resolve(Manifest.FILE);
     }
 
     /**
      * Returns the file of a chunk as it is in the snapshot. Its checksum was verified before the file got this name.
      */
     public Path chunkFile(ChunkId chunk) {
-        return path.resolve(chunk.fileName());
+        return path().resolve(chunk.fileName());
     }
 
     /**
@@ -53,7 +66,7 @@ public record GenerationFolder(Path path) {
      * {@link #chunkFile}.
      */
     public Path checkpointFile(ChunkId chunk) {
-        return path.resolve(chunk.fileName() + CHECKPOINT);
+        return path().resolve(chunk.fileName() + CHECKPOINT);
     }
 
     /** Returns the temporary name that a chunk's {@link #checkpointFile} has until it is completely written. */
@@ -70,13 +83,13 @@ public record GenerationFolder(Path path) {
 
     /** Returns the file that receives a chunk's bytes while the chunk is being downloaded. */
     public Path partFile(ChunkId chunk) {
-        return path.resolve(chunk.fileName() + PART);
+        return path().resolve(chunk.fileName() + PART);
     }
 
     /** Creates the generation's folder if it does not exist. */
     public void create() {
         try {
-            DurableFile.createFolders(path);
+            DurableFile.createFolders(path());
         } catch (IOException e) {
             throw StorageFailures.failed("create", path, e);
         }
@@ -106,7 +119,7 @@ public record GenerationFolder(Path path) {
      * Moves the whole folder to {@code target}, and deletes what is there. Does nothing if this folder does not exist.
      */
     public void moveTo(GenerationFolder target) {
-        if (!Files.isDirectory(path)) {
+        if (!Files.isDirectory(path())) {
             return;
         }
         target.remove();
@@ -141,9 +154,10 @@ public record GenerationFolder(Path path) {
      * remaining files are ignored.
      */
     public void remove() {
-        if (!Files.isDirectory(path)) {
+        if (!Files.isDirectory(path())) {
             return;
         }
+        delete(SpareCopy.copyOf(assignmentFile()));
         delete(assignmentFile());
         try {
             WorkFolder.remove(path);
@@ -163,7 +177,7 @@ public record GenerationFolder(Path path) {
     }
 
     private List<Path> chunkFiles() {
-        if (!Files.isDirectory(path)) {
+        if (!Files.isDirectory(path())) {
             return List.of();
         }
         List<Path> files = new ArrayList<>();

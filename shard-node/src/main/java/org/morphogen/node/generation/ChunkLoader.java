@@ -219,6 +219,7 @@ final class ChunkLoader {
                 throw e;
             }
             T repaired = read.get();
+            settings.parityRepairs().increment();
             settings.damagedChunks().increment();
             LOG.warn(
                     "{} was damaged, and has been rebuilt from its parity. Check the disk if this happens again.",

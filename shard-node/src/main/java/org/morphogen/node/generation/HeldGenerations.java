@@ -64,7 +64,7 @@ public final class HeldGenerations implements AutoCloseable {
         this.party = party;
         this.directory = directory;
         this.settings = settings;
-        this.fault = fault;
+        this.fault = () -> fault.get().or(directory::fault);
         this.term = TermFence.open(directory.termFile());
         this.cluster = new OwnCluster(directory, term);
     }
@@ -265,11 +265,12 @@ public final class HeldGenerations implements AutoCloseable {
      * REQUEST_INVALID if the sender leads another party. Stores the term if it is newer.
      */
     public void requireLeader(long callersTerm, int ofParty) {
+        directory.requireSame();
         requireParty(ofParty);
         term.accept(callersTerm);
     }
 
-    /** Returns why the scan engine cannot scan until the node is restarted; empty while the engine works. */
+    /** Returns why the node cannot work until it is restarted: its engine has failed, or its folder was replaced. */
     public Optional<String> fault() {
         return fault.get();
     }
@@ -325,6 +326,11 @@ public final class HeldGenerations implements AutoCloseable {
         return settings.damagedChunks().sum();
     }
 
+    /** Returns how many of those were rebuilt from their parity. */
+    public long parityRepairs() {
+        return settings.parityRepairs().sum();
+    }
+
     /** Returns the counters of what this node writes to follow the chain. */
     public WrittenBytes written() {
         return settings.epochs().written();
@@ -373,6 +379,7 @@ public final class HeldGenerations implements AutoCloseable {
     }
 
     private void requireOpen() {
+        directory.requireSame();
         if (closed) {
             throw FailureReason.UNAVAILABLE.because("This node is stopping.");
         }

@@ -13,7 +13,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.runtime.disk.SpareCopy;
 
-/** Reads and writes a small file that has one Java record as JSON. Its content survives crashes and a flipped bit. Thread-safe. */
+/** Reads and writes a small file that has one Java record as JSON. Its content survives crashes and damage. Thread-safe. */
 final class JsonRecordFile<T extends Record> {
     private static final JsonMapper JSON = JsonMapper.builder()
             .addModule(new Jdk8Module())
@@ -53,6 +53,12 @@ final class JsonRecordFile<T extends Record> {
         } catch (IOException e) {
             throw StorageFailures.failed("read", file, e);
         }
+    }
+
+    /** Like {@link #read}, but restores a missing file from its copy. */
+    Optional<T> readOrRestore(Path file) {
+        SpareCopy.repair(file);
+        return read(file);
     }
 
     /** Replaces the file's content by a Java record, which survives a crash once this method returns. */

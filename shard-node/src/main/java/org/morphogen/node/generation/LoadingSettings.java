@@ -21,6 +21,7 @@ import org.morphogen.transport.TlsSettings;
  * @param epochs limits for a generation's epochs
  * @param copyPermits permits to copy chunks from other replicas, shared by all generations of the node
  * @param damagedChunks counts the chunks that were found damaged, in memory or on disk
+ * @param parityRepairs counts those that were rebuilt from their parity
  */
 public record LoadingSettings(
         RowMemory memory,
@@ -30,7 +31,8 @@ public record LoadingSettings(
         Backoff backoff,
         EpochSettings epochs,
         Semaphore copyPermits,
-        LongAdder damagedChunks) {
+        LongAdder damagedChunks,
+        LongAdder parityRepairs) {
     /** Creates settings that let the node copy as many chunks from other replicas at once as it may send to them. */
     public LoadingSettings(
             RowMemory memory,
@@ -47,6 +49,7 @@ public record LoadingSettings(
                 backoff,
                 epochs,
                 new Semaphore(ChunkSender.MAX_AT_ONCE, true),
+                new LongAdder(),
                 new LongAdder());
     }
 }

@@ -40,7 +40,7 @@ record NodeAssignmentFile(
      * STORAGE_FAILED if the file is damaged.
      */
     static Optional<AssignedChunks> read(Path file) {
-        return FILE.read(file).map(held -> held.toAssignment(file));
+        return FILE.readOrRestore(file).map(held -> held.toAssignment(file));
     }
 
     /**

@@ -32,7 +32,7 @@ public final class OwnCluster {
     private static Optional<ClusterId> read(DataDirectory directory) {
 
         try {
-            return FILE.read(directory.clusterFile()).map(kept -> new ClusterId(kept.clusterId()));
+            return FILE.readOrRestore(directory.clusterFile()).map(kept -> new ClusterId(kept.clusterId()));
         } catch (IllegalArgumentException e) {
             throw FailureReason.STORAGE_FAILED.because(directory.clusterFile() + " is damaged: " + e.getMessage()
                     + ". Copy the id from the same file on another node of this party; if there is no other"
@@ -73,6 +73,7 @@ public final class OwnCluster {
      * OTHER_CLUSTER if the caller is of another cluster than the node.
      */
     public synchronized void join(ClusterId caller) {
+        directory.requireSame();
         boolean holdsNothing = directory.generations().isEmpty();
         if (id.isPresent() && !holdsNothing) {
             require(caller);

@@ -14,8 +14,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Damage;
 import org.morphogen.node.epoch.EpochSpan;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.fixture.Fault;
@@ -24,6 +27,7 @@ import org.morphogen.node.fixture.SnapshotServer;
 import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.memory.ChunkLease;
+import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
 
@@ -149,6 +153,61 @@ class HeldGenerationsTest {
         restart();
         node.awaitComplete(1);
 
+        assertHoldsAllRows();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noDamageToASmallFileCostsRows(Damage damage) throws IOException {
+        ClusterId cluster = new ClusterId("23".repeat(16));
+        node.generations().cluster().join(cluster);
+        node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
+        node.awaitComplete(1);
+        int pulledBefore = server.requestsFor(".rows").size();
+        damage.to(node.directory().generation(1).assignmentFile());
+        damage.to(node.directory().generation(1).manifestFile());
+        damage.to(node.directory().clusterFile());
+        damage.to(node.directory().termFile());
+
+        restart();
+        assertThat(node.generations().numbers()).containsExactly(1L);
+        node.awaitComplete(1);
+
+        assertHoldsAllRows();
+        assertThat(node.generations().cluster().id()).contains(cluster);
+        assertThat(node.generations().newestTerm()).isEqualTo(damage == Damage.MISSING ? 0 : TERM);
+        assertThat(server.requestsFor(".rows")).hasSize(pulledBefore);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aChunkOfTheSnapshotIsPulledAgainAfterAnyDamage(Damage damage) throws IOException {
+        node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
+        node.awaitComplete(1);
+        damage.to(node.directory().generation(1).chunkFile(new ChunkId("a", 2, 1)));
+
+        restart();
+        node.awaitComplete(1);
+
+        assertHoldsAllRows();
+    }
+
+    @Test
+    void leavesADiskAloneThatIsMountedWhileItRuns() throws IOException {
+        node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
+        node.awaitComplete(1);
+        node.close();
+        Files.move(folder.resolve("node"), folder.resolve("disk"));
+        node = start();
+        Files.move(folder.resolve("node"), folder.resolve("hidden"));
+        Files.move(folder.resolve("disk"), folder.resolve("node"));
+
+        assertThatThrownBy(() -> node.generations().drop(TERM, 0, 1)).hasMessageContaining("has been replaced");
+        assertThat(node.generations().fault()).isPresent();
+
+        server.close();
+        restart();
+        node.awaitComplete(1);
         assertHoldsAllRows();
     }
 

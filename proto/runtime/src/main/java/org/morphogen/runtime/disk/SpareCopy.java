@@ -1,5 +1,6 @@
 package org.morphogen.runtime.disk;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class SpareCopy {
     private static final Logger LOG = LoggerFactory.getLogger(SpareCopy.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    /** More random bytes hardly leave valid JSON, and another cluster's id differs in far more. */
+    private static final int MAX_WRONG_BYTES = 16;
 
     private SpareCopy() {}
 
@@ -26,12 +29,12 @@ public final class SpareCopy {
         DurableFile.write(file, json);
     }
 
-    /** Restores a file that is missing, is no JSON object or differs from its copy in one byte. Otherwise brings the copy up to date. */
+    /** Restores a file that is missing, is no JSON object or differs from its copy in a few bytes. Otherwise brings the copy up to date. */
     public static void repair(Path file) {
         Optional<byte[]> copy = ChecksummedFile.read(copyOf(file));
         Optional<byte[]> own = readJson(file);
         try {
-            if (copy.isPresent() && (own.isEmpty() || differInOneByte(own.get(), copy.get()))) {
+            if (copy.isPresent() && (own.isEmpty() || differSlightly(own.get(), copy.get()))) {
                 DurableFile.write(file, copy.get());
                 LOG.warn("{} was damaged and has been restored from its copy. Check this machine's disk.", file);
             } else if (own.isPresent() && (copy.isEmpty() || !Arrays.equals(own.get(), copy.get()))) {
@@ -52,15 +55,17 @@ public final class SpareCopy {
     }
 
     /** Whether a difference looks like damage, and not like another version. */
-    public static boolean differInOneByte(byte[] one, byte[] other) {
+    private static boolean differSlightly(byte[] one, byte[] other) {
         return one.length == other.length
+                && !Arrays.equals(one, other)
                 && IntStream.range(0, one.length)
                                 .filter(i -> one[i] != other[i])
                                 .count()
-                        == 1;
+                        <= MAX_WRONG_BYTES;
     }
 
-    private static Path copyOf(Path file) {
+    /** Returns the copy, which must go first if the file is to stay deleted. */
+    public static Path copyOf(Path file) {
         return file.resolveSibling(file.getFileName() + ".copy");
     }
 }

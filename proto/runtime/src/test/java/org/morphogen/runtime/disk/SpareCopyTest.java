@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Damage;
 
 class SpareCopyTest {
     private static final String RECORD = "{\"party\":0}";
@@ -42,6 +44,18 @@ class SpareCopyTest {
         Files.delete(file);
         SpareCopy.repair(file);
 
+        assertThat(file).hasContent(RECORD);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyKindOfDamageIsRepaired(Damage damage) throws IOException {
+        Path file = folder.resolve("record.json");
+        SpareCopy.write(file, RECORD.getBytes(StandardCharsets.UTF_8));
+        damage.to(folder.resolve("record.json.copy"));
+        SpareCopy.repair(file);
+        damage.to(file);
+        SpareCopy.repair(file);
         assertThat(file).hasContent(RECORD);
     }
 }
