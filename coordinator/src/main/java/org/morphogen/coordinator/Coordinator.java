@@ -17,6 +17,7 @@ import org.morphogen.coordinator.admin.AdminEndpoint;
 import org.morphogen.coordinator.admin.AdmissionReader;
 import org.morphogen.coordinator.admin.ChangeHistory;
 import org.morphogen.coordinator.admin.ChangeRecorder;
+import org.morphogen.coordinator.admin.FallbackSearch;
 import org.morphogen.coordinator.admin.PartyReport;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.admin.StatusPage;
@@ -302,7 +303,11 @@ public final class Coordinator implements AutoCloseable {
                 report,
                 maintenance.saver(),
                 maintenance.renewal(),
-                maintenance.backupFetch(),
+                new FallbackSearch(
+                        state,
+                        library,
+                        maintenance.backupFetch(),
+                        new NextBlock(settings.chain(), archiving.sources())),
                 history);
         return List.of(
                 ChangeRecorder.recording(settings.coordinatorId(), history, admin),

@@ -34,11 +34,13 @@ import org.morphogen.protocol.v1.DigestsRequest;
 import org.morphogen.protocol.v1.DrainRequest;
 import org.morphogen.protocol.v1.DrainResponse;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.FallbackList;
 import org.morphogen.protocol.v1.FetchBackupProgress;
 import org.morphogen.protocol.v1.FetchBackupRequest;
 import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.GenerationList;
 import org.morphogen.protocol.v1.GenerationsRequest;
+import org.morphogen.protocol.v1.ListFallbacksRequest;
 import org.morphogen.protocol.v1.NodeList;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -72,7 +74,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
     private final PartyReport report;
     private final SnapshotSaver saver;
     private final Renewal renewal;
-    private final Optional<BackupFetch> backups;
+    private final FallbackSearch fallbacks;
     private final SnapshotPruning pruning;
     private final ChangeHistory history;
     private final Semaphore digestPermit = new Semaphore(1);
@@ -81,7 +83,6 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
      * Creates the endpoint.
      *
      * @param control returns what carries out changes while this coordinator leads; empty while it does not
-     * @param backups brings backups back; empty if the settings name no place for them
      * @param history what administrators have changed
      */
     public AdminEndpoint(
@@ -90,7 +91,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
             PartyReport report,
             SnapshotSaver saver,
             Renewal renewal,
-            Optional<BackupFetch> backups,
+            FallbackSearch fallbacks,
             ChangeHistory history) {
         this.party = report.party();
         this.library = library;
@@ -98,7 +99,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
         this.report = report;
         this.saver = saver;
         this.renewal = renewal;
-        this.backups = backups;
+        this.fallbacks = fallbacks;
         this.history = history;
         this.pruning = new SnapshotPruning(report, library, saver.work());
     }
@@ -213,9 +214,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void fetchBackup(FetchBackupRequest request, StreamObserver<FetchBackupProgress> reply) {
         leading();
-        BackupFetch fetch = backups.orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
-                "backups.to is not set at this coordinator. Download the backup with 'morphogen snapshot"
-                        + " fetch', then publish it."));
+        BackupFetch fetch = fallbacks
+                .backups()
+                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
+                        "backups.to is not set at this coordinator. Download the backup with 'morphogen snapshot"
+                                + " fetch', then publish it."));
         ((ServerCallStreamObserver<FetchBackupProgress>) reply)
                 .setOnCancelHandler(
                         () -> LOG.info("The caller stopped waiting for the backup; the download continues"));
@@ -224,6 +227,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
                 .setSnapshot(fetch.fetch(request.getBackup(), new FetchedPercent(reply)))
                 .build());
         reply.onCompleted();
+    }
+
+    @Override
+    public void listFallbacks(ListFallbacksRequest request, StreamObserver<FallbackList> reply) {
+        answer(reply, fallbacks::list);
     }
 
     @Override

@@ -20,6 +20,7 @@ import org.morphogen.protocol.v1.CoordinatorInfo;
 import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.GenerationList;
 import org.morphogen.protocol.v1.NodeList;
+import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
@@ -54,7 +55,18 @@ public record PartyReport(
                 .ifPresent(status::setRenewal);
         maintenance.get().fallbacks().snapshot().map(Fallbacks.Copy::name).ifPresent(status::setReloadableSnapshot);
         party.staged().map(PublicationReport::message).ifPresent(status::setStaged);
+        party.observations().values().forEach(node -> node.status().ifPresent(known -> describe(known, status)));
         return status.build();
+    }
+
+    private static void describe(NodeStatus node, PartyStatus.Builder status) {
+        if (!node.getEngine().isEmpty() && !status.getEnginesList().contains(node.getEngine())) {
+            status.addEngines(node.getEngine());
+        }
+        if (node.getDamagedChunks() > 0) {
+            status.putDamagedChunks(node.getNodeId(), node.getDamagedChunks())
+                    .putParityRepairs(node.getNodeId(), node.getParityRepairs());
+        }
     }
 
     /** Returns all nodes that are known. */

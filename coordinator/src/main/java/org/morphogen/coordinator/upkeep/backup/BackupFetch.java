@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
@@ -62,6 +64,27 @@ public record BackupFetch(String place, SnapshotStore store, String own, Snapsho
                 throw e;
             }
             LockSupport.parkNanos(PAUSE.toNanos());
+        }
+    }
+
+    /** A whole backup, with the address that {@code snapshot fetch} takes. */
+    public record Described(String name, String address, Bytes32 digest, Manifest manifest) {}
+
+    /** Returns the party's whole backups, but for those whose manifest cannot be read. */
+    public List<Described> describeAll() throws IOException {
+        return store.list(own).stream()
+                .filter(Stored::whole)
+                .flatMap(backup -> describe(backup.name()).stream())
+                .toList();
+    }
+
+    private Optional<Described> describe(String name) {
+        try (InputStream in = store.open(name, Manifest.FILE, 0)) {
+            byte[] bytes = in.readNBytes(ManifestCodec.MAX_BYTES);
+            return Optional.of(
+                    new Described(name, place + "/" + name, ManifestCodec.digest(bytes), ManifestCodec.decode(bytes)));
+        } catch (IOException | MorphogenException _) {
+            return Optional.empty();
         }
     }
 

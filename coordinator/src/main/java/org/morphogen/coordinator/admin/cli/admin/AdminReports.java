@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.morphogen.protocol.v1.AdoptResponse;
 import org.morphogen.protocol.v1.CatchUp;
 import org.morphogen.protocol.v1.ChunkRange;
@@ -68,7 +70,10 @@ final class AdminReports {
             List<CoordinatorLine> coordinators,
             List<CatchUpLine> catchingUp,
             List<String> names,
-            List<String> webNames) {
+            List<String> webNames,
+            List<String> engines,
+            Map<String, Long> damagedChunks,
+            Map<String, Long> parityRepairs) {
 
         static Status of(PartyStatus status) {
             ServedGeneration serving = status.getView().getServing();
@@ -117,7 +122,10 @@ final class AdminReports {
                             .map(CatchUpLine::of)
                             .toList(),
                     status.getView().getCoordinatorsList(),
-                    status.getView().getWebCoordinatorsList());
+                    status.getView().getWebCoordinatorsList(),
+                    status.getEnginesList(),
+                    new TreeMap<>(status.getDamagedChunksMap()),
+                    new TreeMap<>(status.getParityRepairsMap()));
         }
 
         /**

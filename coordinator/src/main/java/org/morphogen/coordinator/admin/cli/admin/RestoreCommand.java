@@ -16,6 +16,7 @@ import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.server.cluster.LookupVerdict;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code morphogen admin restore}: serves a backup, after the nodes have lost their rows. picocli sets the fields. */
@@ -49,6 +50,11 @@ final class RestoreCommand implements Callable<Integer> {
             description = "Name of the backup, such as party-0-block-23000000. Default: the party's newest.")
     private String backup = "";
 
+    @Option(
+            names = "--pause",
+            description = "If the nodes lack room for two generations, drop the served one although it still answers.")
+    private boolean pause;
+
     /** The JSON document. */
     record Restored(String snapshot, long generation) {}
 
@@ -67,7 +73,7 @@ final class RestoreCommand implements Callable<Integer> {
                         .setSnapshot(snapshot)
                         .setAgain(true)
                         .setOlder(true)
-                        .setPause(isNothingAnswered())
+                        .setPause(pause || isNothingAnswered())
                         .build());
         PartyStatus status = new CatchUpWait(admin.client(TIMEOUT), last.getGeneration())
                 .await(admin.spec().commandLine().getErr());

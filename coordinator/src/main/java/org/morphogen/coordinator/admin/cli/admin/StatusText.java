@@ -38,6 +38,12 @@ final class StatusText {
         } else if (status.generation() != 0) {
             line("block", Long.toString(status.blockNumber()));
         }
+        list("engine", String.join(", ", status.engines()));
+        status.damagedChunks()
+                .forEach((node, chunks) -> line(
+                        "damage",
+                        "%s since its start: damaged chunks %d, rebuilt from parity %d"
+                                .formatted(node, chunks, status.parityRepairs().getOrDefault(node, 0L))));
         status.staged().forEach(this::staged);
         status.catchingUp().forEach(progress -> line("catching up", progress.description()));
         status.renewal().forEach(this::renewal);
