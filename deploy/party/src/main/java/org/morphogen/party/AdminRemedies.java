@@ -1,20 +1,29 @@
 package org.morphogen.party;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AdoptRequest;
+import org.morphogen.protocol.v1.Fallback;
+import org.morphogen.protocol.v1.GenerationInfo;
+import org.morphogen.protocol.v1.GenerationsRequest;
+import org.morphogen.protocol.v1.ListFallbacksRequest;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PublishRequest;
 
 /** Gives the commands that an administrator would. */
-record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implements Healing.LocalRemedies {
+record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyProgress progress)
+        implements Healing.LocalRemedies {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(10);
     private static final Set<NodeInfo.State> LOADED =
             Set.of(NodeInfo.State.EMPTY, NodeInfo.State.READY, NodeInfo.State.DEGRADED);
 
@@ -27,7 +36,30 @@ record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implemen
         return isNodeIn(Set.of(NodeInfo.State.READY));
     }
 
-    Optional<String> engineFault() {
+    List<Fallback> fallbacks() {
+        return new AdminClient(coordinator.coordinators(), coordinator.tls(), SEARCH_TIMEOUT)
+                .ask(party -> party.listFallbacks(ListFallbacksRequest.getDefaultInstance()))
+                .getFallbacksList();
+    }
+
+    /** Returns false if the coordinator could not say which snapshots it serves. */
+    boolean repairManifests() throws IOException {
+        try {
+            for (GenerationInfo generation : admin().ask(
+                            party -> party.generations(GenerationsRequest.getDefaultInstance()))
+                    .getGenerationsList()) {
+                if (generation.getState() == GenerationInfo.State.SERVING) {
+                    manifests.repair(
+                            generation.getSnapshot(), DeltaCodec.snapshotDigest(generation.getSnapshotDigest()));
+                }
+            }
+            return true;
+        } catch (MorphogenException _) {
+            return false;
+        }
+    }
+
+    Optional<String> nodeFault() {
         return nodes().filter(node ->
                         node.getNodeId().equals(PartySettings.NODE_ID) && node.getState() == NodeInfo.State.DEGRADED)
                 .map(NodeInfo::getFault)
@@ -50,6 +82,11 @@ record AdminRemedies(AdminSettings coordinator, PartyProgress progress) implemen
 
     @Override
     public void adopt() {
+        try {
+            manifests.repairWithoutRecords();
+        } catch (IOException e) {
+            progress.warnOnce("A manifest cannot be restored: " + e + ".");
+        }
         var _ = admin().askLeader(leader -> leader.adopt(AdoptRequest.getDefaultInstance()));
         progress.say("ZooKeeper's records have been rebuilt from the node.");
     }

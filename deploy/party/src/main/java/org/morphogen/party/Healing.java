@@ -1,16 +1,22 @@
 package org.morphogen.party;
 
+import com.google.common.collect.Comparators;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Backoff;
 
-/** Chooses the remedy for a {@link Loss}, the cheapest first, and paces the attempts. One thread takes steps; any may ask. */
+/** Chooses the remedy for a {@link Loss}, the shortest first, and paces the attempts. One thread takes steps; any may ask. */
 final class Healing {
     /** After a restart, status may still show what was true before it. */
     static final Duration CONFIRMATION = Duration.ofSeconds(20);
@@ -23,16 +29,26 @@ final class Healing {
     /** A remedy that has helped for less than this counts as failed. */
     private static final Duration HEALTHY = Duration.ofMinutes(10);
 
+    /** The longest wait for a short way's obstacle to pass, before a longer way is taken. */
+    private static final Duration MAX_DETOUR_WAIT = Duration.ofMinutes(10);
+    /** Nor is that wait more than this part of what the short way saves. */
+    private static final int DETOUR_PART = 10;
+    /** A loss that has lasted so long without any change needs the operator. */
+    private static final Duration STUCK = Duration.ofMinutes(30);
+
     private final LocalRemedies local;
-    private final LastResort rejoin;
+    private final BiFunction<Loss, PartyStatus, List<WayBack>> waysBack;
     private final Consumer<String> warnings;
     private final MonotonicClock clock;
-    private final Attempts reloads = new Attempts();
-    private final Attempts rejoins = new Attempts();
+    private final Attempts publications = new Attempts();
+    private final Map<String, Attempts> attemptsByWay = new HashMap<>();
 
     private Optional<Loss> seen = Optional.empty();
     private long seenHead;
     private long seenNanos;
+    private long lostNanos;
+    private long bytesComing;
+    private long progressNanos;
     private long unhealthyNanos;
     private volatile boolean blocked;
 
@@ -45,15 +61,6 @@ final class Healing {
 
         /** Starts to publish a snapshot in the place of what is served. */
         void reload(String snapshot);
-    }
-
-    interface LastResort {
-        /** Makes the cheap checks, and returns the long work; empty if nothing is lost after all. Fails with the obstacle. */
-        Optional<Work> plan(Loss loss, long head) throws IOException, InterruptedException;
-    }
-
-    interface Work {
-        void run() throws IOException, InterruptedException;
     }
 
     private final class Attempts {
@@ -70,9 +77,13 @@ final class Healing {
         }
     }
 
-    Healing(LocalRemedies local, LastResort rejoin, Consumer<String> warnings, MonotonicClock clock) {
+    Healing(
+            LocalRemedies local,
+            BiFunction<Loss, PartyStatus, List<WayBack>> waysBack,
+            Consumer<String> warnings,
+            MonotonicClock clock) {
         this.local = local;
-        this.rejoin = rejoin;
+        this.waysBack = waysBack;
         this.warnings = warnings;
         this.clock = clock;
         this.unhealthyNanos = clock.nanos();
@@ -91,6 +102,8 @@ final class Healing {
         if (!loss.equals(seen) || head != seenHead) {
             seen = loss;
             seenHead = head;
+            lostNanos = clock.nanos();
+            progressNanos = lostNanos;
             seenNanos = clock.nanos();
             blocked = false;
         }
@@ -99,14 +112,11 @@ final class Healing {
                         .isEmpty()) {
             unhealthyNanos = clock.nanos();
         } else if (hasPassed(HEALTHY, unhealthyNanos)) {
-            reloads.count = 0;
-            rejoins.count = 0;
+            publications.count = 0;
+            attemptsByWay.clear();
         }
-        if (loss.isPresent()
-                && !tryLocally(loss.get(), status.orElseThrow())
-                && isConfirmed(loss.get())
-                && rejoins.isDue()) {
-            tryToRejoin(loss.get());
+        if (loss.isPresent() && !tryLocally(loss.get(), status.orElseThrow()) && isConfirmed(loss.get())) {
+            tryWaysBack(loss.get(), status.orElseThrow());
         }
     }
 
@@ -114,6 +124,7 @@ final class Healing {
     private boolean tryLocally(Loss loss, PartyStatus status) {
         try {
             if (!local.hasNodeLoaded()) {
+                awaitNode(loss, status.getCondition().getBytesComing());
                 seenNanos = clock.nanos();
                 return true;
             }
@@ -121,17 +132,15 @@ final class Healing {
                 local.adopt();
                 return true;
             }
-            String snapshot = switch (loss) {
-                case ROWS -> isConfirmed(loss) ? status.getReloadableSnapshot() : "";
-                // A view that has never been paused is that of a party that has just rejoined.
-                case GENERATION -> status.getView().getPaused().isEmpty() ? PartyFolder.FIRST_SNAPSHOT : "";
-                case RECORDS, BLOCKS, DEAD_END, FILES -> "";
-            };
-            if (snapshot.isEmpty() || status.hasStaged() || !reloads.isDue()) {
+            // A view that has never been paused is that of a party whose data has just been replaced.
+            if (loss != Loss.GENERATION
+                    || !status.getView().getPaused().isEmpty()
+                    || status.hasStaged()
+                    || !publications.isDue()) {
                 return false;
             }
-            reloads.note();
-            local.reload(snapshot);
+            publications.note();
+            local.reload(PartyFolder.FIRST_SNAPSHOT);
             seenNanos = clock.nanos();
             return true;
         } catch (MorphogenException e) {
@@ -142,24 +151,66 @@ final class Healing {
         }
     }
 
-    private void tryToRejoin(Loss loss) throws InterruptedException {
+    private void awaitNode(Loss loss, long coming) {
+        if (coming != bytesComing) {
+            bytesComing = coming;
+            progressNanos = clock.nanos();
+        }
+        blocked = hasPassed(STUCK, progressNanos);
+        if (blocked) {
+            warnings.accept(loss.clause()
+                    + ", and the node has made no progress for half an hour. Read logs/node.log, and check its disk.");
+        }
+    }
+
+    /** A way that has failed comes after those that have not been tried, since each attempt can take hours. */
+    private void tryWaysBack(Loss loss, PartyStatus status) throws InterruptedException {
         try {
-            Optional<Work> work = rejoin.plan(loss, seenHead);
+            List<WayBack> ways = waysBack.apply(loss, status).stream()
+                    .filter(way -> attempts(way).isDue())
+                    .sorted(Comparator.comparingInt((WayBack way) -> attempts(way).count)
+                            .thenComparing(WayBack::time))
+                    .toList();
+            for (WayBack way : ways) {
+                Duration wait = way.time().minus(ways.getFirst().time()).dividedBy(DETOUR_PART);
+                if (hasPassed(Comparators.min(wait, MAX_DETOUR_WAIT), lostNanos) && take(way, loss)) {
+                    break;
+                }
+            }
+        } catch (MorphogenException e) {
+            blocked = true;
+            warnings.accept(loss.clause() + ", and the party cannot list its snapshot and backups. " + e.explain());
+        }
+        seenNanos = clock.nanos();
+        progressNanos = seenNanos;
+    }
+
+    /** Returns false if the way has an obstacle. After any work, the status is too old to act on. */
+    private boolean take(WayBack way, Loss loss) throws InterruptedException {
+        Optional<WayBack.Work> work = Optional.empty();
+        try {
+            // The checks take time, in which the node's disk may have turned up.
+            work = way.plan().check().filter(_ -> local.hasNodeLoaded());
             blocked = false;
             if (work.isPresent()) {
                 try {
                     work.get().run();
-                    reloads.count = 0;
+                    publications.count = 0;
                 } finally {
-                    rejoins.note();
+                    attempts(way).note();
                 }
             }
+            return true;
         } catch (IOException | UncheckedIOException | MorphogenException e) {
             blocked = true;
-            warnings.accept(loss.clause() + ", and the party cannot rejoin the other one. "
+            warnings.accept(loss.clause() + ", and the party cannot recover from " + way.name() + ". "
                     + (e instanceof MorphogenException known ? known.explain() : e + "."));
+            return work.isPresent();
         }
-        seenNanos = clock.nanos();
+    }
+
+    private Attempts attempts(WayBack way) {
+        return attemptsByWay.computeIfAbsent(way.name(), _ -> new Attempts());
     }
 
     private boolean isConfirmed(Loss loss) {

@@ -1,5 +1,6 @@
 package org.morphogen.party;
 
+import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -87,18 +88,13 @@ record JoinedSnapshot(
         return commands.folder().unverified().resolve(PartyFolder.FIRST_SNAPSHOT);
     }
 
-    void fetch() throws IOException, InterruptedException {
+    void fetch(String... options) throws IOException, InterruptedException {
         Files.createDirectories(commands.folder().unverified());
         if (!Files.exists(fetched())) {
             progress.phase("Fetching the snapshot.");
+            String[] command = {"fetch", first.toString(), "--token-file=" + token, "--out=" + fetched()};
             SnapshotCommands.requireDone(
-                    "The fetch",
-                    commands.run(
-                            Optional.empty(),
-                            "fetch",
-                            first.toString(),
-                            "--token-file=" + token,
-                            "--out=" + fetched()));
+                    "The fetch", commands.run(Optional.empty(), ObjectArrays.concat(command, options, String.class)));
         }
     }
 

@@ -1,48 +1,116 @@
 package org.morphogen.party;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Sha256;
 import org.morphogen.runtime.disk.DurableFile;
-import org.morphogen.runtime.disk.SpareCopy;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
+import org.morphogen.snapshot.SnapshotDirectory;
 
-/** Mends a flipped bit in a snapshot's manifest from the node's copy. Without the manifest, the party would have to rejoin. */
-final class ManifestRepair {
-    private ManifestRepair() {}
+/**
+ * Restores a snapshot's manifest and its other small files by their digests, from the node's copies and from spare ones. Without
+ * them, the party would have to rejoin.
+ */
+record ManifestRepair(PartyFolder folder, Consumer<String> out) {
+    /** A snapshot has up to three small files, and rows that turn up late may be of one that is gone. */
+    private static final int MAX_SPARES = 24;
 
-    /** Returns the files that it has rewritten. Call it while no server runs. */
-    static List<Path> run(PartyFolder folder) throws IOException {
-        List<Path> manifests = PartyFolder.list(folder.snapshots()).stream()
-                .map(snapshot -> snapshot.resolve(Manifest.FILE))
-                .toList();
-        List<Path> repaired = new ArrayList<>();
-        for (Path generation : PartyFolder.list(folder.node().resolve("generations"))) {
-            byte[] copy = read(generation.resolve(Manifest.FILE));
-            String assignment = new String(read(generation.resolve("held.json")), StandardCharsets.ISO_8859_1);
-            boolean isSound = assignment.contains(
-                    HexFormat.of().formatHex(ManifestCodec.digest(copy).bytes()));
-            if (isSound && manifests.stream().noneMatch(file -> Arrays.equals(read(file), copy))) {
-                for (Path file : manifests) {
-                    if (SpareCopy.differInOneByte(read(file), copy)) {
-                        DurableFile.write(file, copy);
-                        repaired.add(file);
-                    }
-                }
+    /** Restores the files of the snapshot with this name and digest, and keeps spare copies of them. */
+    void repair(String name, Bytes32 digest) throws IOException {
+        Path snapshot =
+                find(folder.snapshots(), digest).orElse(folder.snapshots().resolve(name));
+        Bytes32 found = digestOf(snapshot.resolve(Manifest.FILE));
+        // Outdated records may name a folder that has another sound snapshot by now.
+        if ((found.equals(digest) || Files.notExists(spare(found)))
+                && restore(snapshot.resolve(Manifest.FILE), digest)) {
+            for (Map.Entry<String, Bytes32> small :
+                    SnapshotDirectory.open(snapshot).manifest().smallFiles().entrySet()) {
+                var _ = restore(snapshot.resolve(small.getKey()), small.getValue());
             }
         }
-        return repaired;
+    }
+
+    /** Gives each of the node's generations a manifest among the snapshots, so that it can be adopted. */
+    void repairWithoutRecords() throws IOException {
+        for (Path generation : PartyFolder.list(folder.generations())) {
+            Bytes32 digest = digestOf(generation.resolve(Manifest.FILE));
+            Optional<Manifest> manifest = PartyFolder.manifest(generation);
+            if (manifest.isPresent() && find(folder.snapshots(), digest).isEmpty()) {
+                // Under such a name, the coordinator deletes it after the next renewal.
+                String name = "renewed-" + manifest.get().block().number() + "-"
+                        + digest.hex().substring(0, 8);
+                Optional<Path> aside = find(new ServerData(folder).snapshotsAside(), digest);
+                if (aside.isPresent()) {
+                    DurableFile.move(aside.get(), folder.snapshots().resolve(name));
+                }
+                repair(name, digest);
+            }
+        }
+    }
+
+    /** Returns whether the file is sound afterwards. */
+    private boolean restore(Path file, Bytes32 digest) throws IOException {
+        Optional<byte[]> sound = Stream.concat(
+                        Stream.of(file, spare(digest)),
+                        PartyFolder.list(folder.generations()).stream().map(held -> held.resolve(Manifest.FILE)))
+                .map(ManifestRepair::read)
+                .filter(bytes -> Sha256.of(bytes).equals(digest))
+                .findFirst();
+        if (sound.isEmpty()) {
+            return false;
+        }
+        if (!digestOf(file).equals(digest)) {
+            write(file, sound.get());
+            out.accept("warning: " + file + " was damaged or missing, and has been restored from a copy.");
+        }
+        if (!digestOf(spare(digest)).equals(digest)) {
+            write(spare(digest), sound.get());
+            List<Path> newest = PartyFolder.list(spares()).stream()
+                    .sorted(Comparator.comparingLong(spare -> -spare.toFile().lastModified()))
+                    .limit(MAX_SPARES)
+                    .toList();
+            PartyFolder.removeFrom(spares(), spare -> !newest.contains(spare));
+        }
+        return true;
+    }
+
+    private static Optional<Path> find(Path snapshots, Bytes32 digest) throws IOException {
+        return PartyFolder.list(snapshots).stream()
+                .filter(snapshot -> !String.valueOf(snapshot.getFileName()).startsWith("."))
+                .filter(snapshot -> digestOf(snapshot.resolve(Manifest.FILE)).equals(digest))
+                .findFirst();
+    }
+
+    private Path spares() {
+        return folder.root().resolve("manifests");
+    }
+
+    private Path spare(Bytes32 digest) {
+        return spares().resolve(digest.hex());
+    }
+
+    private static void write(Path file, byte[] bytes) throws IOException {
+        DurableFile.createFolders(file.resolveSibling(""));
+        DurableFile.write(file, bytes);
+    }
+
+    private static Bytes32 digestOf(Path file) {
+        return Sha256.of(read(file));
     }
 
     private static byte[] read(Path file) {
-        try {
-            return Files.readAllBytes(file);
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(ManifestCodec.MAX_BYTES);
         } catch (IOException _) {
             return new byte[0];
         }

@@ -145,7 +145,9 @@ public final class Party implements AutoCloseable {
         }
         progress.say((source.isPresent() ? "Setting up a party in " : "Starting the party in ") + folder.root() + ".");
         WorkFolder.remove(folder.scratch());
-        folder.finishRejoin();
+        if (Files.exists(folder.rejoined())) {
+            new ServerData(folder).settle(progress::say);
+        }
         if (source.isEmpty()) {
             awaitRoom();
         }

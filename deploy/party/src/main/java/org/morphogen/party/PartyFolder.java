@@ -6,19 +6,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
-import org.morphogen.coordinator.upkeep.renewal.Renewal;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.DurableFile;
@@ -35,9 +31,6 @@ record PartyFolder(Path root) {
 
     /** Less than the files of a few blocks. */
     private static final long MIN_FREE_BYTES = 8 << 20;
-
-    /** What the coordinator keeps of generations beside their snapshots. The block archive does not depend on them. */
-    private static final Pattern OF_GENERATIONS = Pattern.compile("first|\\.(last-view|load|join|change-lists)-.*");
 
     private static final int TOKEN_BYTES = 32;
     private static final ObjectMapper JSON = new ObjectMapper()
@@ -135,7 +128,7 @@ record PartyFolder(Path root) {
 
     /** Returns the bytes of rows in the smallest generation that the node has; 0 if there is none. */
     long heldBytes() throws IOException {
-        return list(node().resolve("generations")).stream()
+        return list(generations()).stream()
                 .flatMap(folder -> manifest(folder).stream())
                 .mapToLong(Manifest::matrixBytes)
                 .min()
@@ -164,39 +157,13 @@ record PartyFolder(Path root) {
                 .anyMatch(disk -> disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES);
     }
 
-    /**
-     * Replaces the servers' data with {@link #rejoined}, if that exists. The snapshot moves last, so the next call finishes
-     * what a crash has interrupted. Snapshots that the operator has saved stay. Call it while no server runs.
-     */
-    void finishRejoin() throws IOException {
-        if (!Files.exists(rejoined())) {
-            return;
-        }
-        // These two may be mount points or links.
-        removeFrom(node(), file -> !file.endsWith("lost+found"));
-        removeFrom(zooKeeper(), file -> !file.endsWith("lost+found"));
-        removeFrom(
-                snapshots(),
-                file -> Renewal.makes(file)
-                        || OF_GENERATIONS
-                                .matcher(String.valueOf(file.getFileName()))
-                                .matches());
-        DurableFile.move(rejoined(), firstSnapshot());
+    /** Returns the disk that a download can have: what is free, and what it has taken already. */
+    long roomAt(Path download) throws IOException {
+        return Files.getFileStore(root).getUsableSpace()
+                + (Files.exists(download) ? FileUtils.sizeOfDirectory(download.toFile()) : 0);
     }
 
-    /** Whether {@link #finishRejoin} can rename the snapshot, which fails across mounts. */
-    boolean canFinishRejoin() throws IOException {
-        Path trial = Files.write(root.resolve(".rename"), new byte[0]);
-        try {
-            Files.delete(Files.move(trial, snapshots().resolve(".rename"), StandardCopyOption.ATOMIC_MOVE));
-            return true;
-        } catch (AtomicMoveNotSupportedException _) {
-            Files.delete(trial);
-            return false;
-        }
-    }
-
-    private static void removeFrom(Path folder, Predicate<Path> unwanted) throws IOException {
+    static void removeFrom(Path folder, Predicate<Path> unwanted) throws IOException {
         for (Path file : list(folder).stream().filter(unwanted).toList()) {
             WorkFolder.remove(file);
             DurableFile.syncFolderOf(file);
@@ -205,12 +172,12 @@ record PartyFolder(Path root) {
 
     /** Returns all manifests that the coordinator and the node have, but for damaged ones. */
     List<Manifest> manifests() throws IOException {
-        return Stream.concat(list(snapshots()).stream(), list(node().resolve("generations")).stream())
+        return Stream.concat(list(snapshots()).stream(), list(generations()).stream())
                 .flatMap(folder -> manifest(folder).stream())
                 .toList();
     }
 
-    private static Optional<Manifest> manifest(Path folder) {
+    static Optional<Manifest> manifest(Path folder) {
         try {
             return Optional.of(ManifestCodec.decode(Files.readAllBytes(folder.resolve(Manifest.FILE))));
         } catch (IOException | MorphogenException _) {
@@ -223,7 +190,7 @@ record PartyFolder(Path root) {
         return Files.isDirectory(folder) ? MoreFiles.listFiles(folder) : List.of();
     }
 
-    /** Returns where the other party's snapshot lies once it is verified, until it has replaced the servers' data. */
+    /** Returns where a backup or the other party's snapshot lies once it is verified, until it has replaced the servers' data. */
     Path rejoined() {
         return root.resolve("rejoined");
     }
@@ -245,6 +212,10 @@ record PartyFolder(Path root) {
         return root.resolve("unverified");
     }
 
+    Path unverifiedBackup() {
+        return unverified().resolve("backup");
+    }
+
     /** Returns a folder that every start deletes. */
     Path scratch() {
         return root.resolve("scratch");
@@ -252,6 +223,10 @@ record PartyFolder(Path root) {
 
     Path node() {
         return root.resolve("node");
+    }
+
+    Path generations() {
+        return node().resolve("generations");
     }
 
     Path zooKeeper() {

@@ -18,7 +18,7 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 
-/** A party's ZooKeeper, coordinator and node, which stop in the reverse of that order. Thread-safe. */
+/** A party's ZooKeeper, node and coordinator. They stop in the reverse of that order, so that no leader tells wallets of a stall. Thread-safe. */
 final class PartyServers {
     private static final String ZOOKEEPER = "zookeeper";
 
@@ -28,6 +28,7 @@ final class PartyServers {
     private final PartyProgress progress;
     private final MeterRegistry metrics;
     private final Deque<SupervisedServer> running = new ConcurrentLinkedDeque<>();
+    private final RestartLoops loops = new RestartLoops(MonotonicClock.SYSTEM);
     private volatile boolean shutDown;
 
     PartyServers(
@@ -45,10 +46,7 @@ final class PartyServers {
 
     /** Starts all servers or none, on the rejoined snapshot if there is one. */
     synchronized void start() throws IOException, InterruptedException {
-        folder.finishRejoin();
-        ManifestRepair.run(folder)
-                .forEach(file ->
-                        progress.say("warning: " + file + " was damaged and has been restored from the node's copy."));
+        new ServerData(folder).settle(progress::say);
         Path coordinator = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
         Path node = PartySettings.file(folder.run(), PartySettings.NODE);
         Endpoint zooKeeper = ports.of(PrivatePorts.Port.ZOOKEEPER);
@@ -58,15 +56,16 @@ final class PartyServers {
                     ZOOKEEPER,
                     "--data=" + folder.zooKeeper(),
                     "--listen=" + zooKeeper);
+
+            keepRunning(
+                    probe(SettingsFile.load(node, NodeSettings.class).httpListen()),
+                    PartySettings.NODE,
+                    "--config=" + node);
             keepRunning(
                     probe(SettingsFile.load(coordinator, CoordinatorSettings.class)
                             .httpListen()),
                     PartySettings.COORDINATOR,
                     "--config=" + coordinator);
-            keepRunning(
-                    probe(SettingsFile.load(node, NodeSettings.class).httpListen()),
-                    PartySettings.NODE,
-                    "--config=" + node);
         } catch (IOException | RuntimeException e) {
             stop();
             throw e;
@@ -92,6 +91,7 @@ final class PartyServers {
             restarts.increment();
             // A full disk is reported by itself, and makes sound files look damaged.
             if (!folder.isFull()) {
+                loops.noteRestart(name);
                 progress.say("warning: Restarting the " + name + ". "
                         + (name.equals(ZOOKEEPER) && exit.reportsDamage() ? setZooKeeperAside() : exit.error())
                         + " See " + log + ".");
@@ -116,6 +116,10 @@ final class PartyServers {
 
     void restartNode() {
         supervisor.stop(PartySettings.NODE);
+    }
+
+    RestartLoops loops() {
+        return loops;
     }
 
     /** Whether the servers wait to be started again. */

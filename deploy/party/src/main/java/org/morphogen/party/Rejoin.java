@@ -4,10 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.commons.io.FileUtils;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinOffer;
 import org.morphogen.failure.FailureReason;
@@ -23,8 +20,9 @@ import org.morphogen.transport.PartyName;
  * during the fetch, so that the party may still heal otherwise. They stop for the verification, which needs their
  * memory.
  */
-final class Rejoin implements Healing.LastResort {
+final class Rejoin {
     private static final String GOES_ON = "The party then resumes automatically.";
+    private static final int MAX_WAIT_MINUTES = 10;
 
     private final PartyOptions options;
     private final SnapshotCommands commands;
@@ -32,26 +30,27 @@ final class Rejoin implements Healing.LastResort {
     private final PartyServers servers;
     private final PartyProgress progress;
     private final Counter rejoins;
-    private final AtomicBoolean fetching = new AtomicBoolean();
+    private final Download download;
 
     Rejoin(
             PartyOptions options,
             SnapshotCommands commands,
             PartyServers servers,
+            Download download,
             PartyProgress progress,
             MeterRegistry metrics) {
         this.options = options;
         this.commands = commands;
         this.folder = commands.folder();
         this.servers = servers;
+        this.download = download;
         this.progress = progress;
         this.rejoins = Counter.builder("morphogen.supervisor.rejoins")
                 .description("Attempts to rejoin the other party.")
                 .register(metrics);
     }
 
-    @Override
-    public Optional<Healing.Work> plan(Loss loss, long head) throws IOException, InterruptedException {
+    Optional<WayBack.Work> plan(Loss loss, long head) throws IOException, InterruptedException {
         ChainCheck chain = new ChainCheck(options, progress::say);
         if (loss == Loss.BLOCKS && !chain.isBeyondHistory(head)) {
             return Optional.empty();
@@ -62,11 +61,7 @@ final class Rejoin implements Healing.LastResort {
         if (options.executionClients().isEmpty()) {
             throw obstacle("A trial has no chain to verify a snapshot against.", "Start it again in a new --folder.");
         }
-        if (!folder.canFinishRejoin()) {
-            throw obstacle(
-                    folder.snapshots() + " is on a different mount from the" + " party's folder.",
-                    "Move both onto one disk.");
-        }
+        new ServerData(folder).requireReplaceable();
         RejoinRules rules = new RejoinRules(folder.manifests());
         rules.requireReplaceable();
         PartyName other = options.other()
@@ -91,6 +86,7 @@ final class Rejoin implements Healing.LastResort {
         return Optional.of(() -> {
             progress.say(loss.clause() + ", so the party is rejoining " + other + ".");
             rejoins.increment();
+            WorkFolder.remove(folder.unverifiedBackup());
             run(snapshot, rules, loss, head);
         });
     }
@@ -102,16 +98,12 @@ final class Rejoin implements Healing.LastResort {
                     "Start it with more "
                             + (own.capacity().isOnGpu() && matrixBytes > own.gpuBytes() ? "GPU memory." : "--memory."));
         }
-        long fetched = Files.exists(folder.unverified())
-                ? FileUtils.sizeOfDirectory(folder.unverified().toFile())
-                : 0;
-        RejoinRules.requireDisk(matrixBytes, Files.getFileStore(folder.root()).getUsableSpace() + fetched);
+        RejoinRules.requireDisk(matrixBytes, folder.roomAt(folder.unverified()));
     }
 
     private void run(JoinedSnapshot snapshot, RejoinRules rules, Loss loss, long head)
             throws IOException, InterruptedException {
-        if (!fetch(snapshot)) {
-            progress.say("The party has recovered by itself, and needs no snapshot.");
+        if (!download.run(() -> snapshot.fetch("--max-wait=" + MAX_WAIT_MINUTES))) {
             return;
         }
         try {
@@ -132,30 +124,6 @@ final class Rejoin implements Healing.LastResort {
             throw e;
         }
         DurableFile.move(snapshot.fetched(), folder.rejoined());
-    }
-
-    /** Returns false if the fetch was cancelled. */
-    private boolean fetch(JoinedSnapshot snapshot) throws IOException, InterruptedException {
-        fetching.set(true);
-        try {
-            snapshot.fetch();
-        } catch (IOException | MorphogenException e) {
-            if (fetching.getAndSet(false)) {
-                throw e;
-            }
-        }
-        return fetching.getAndSet(false);
-    }
-
-    boolean isFetching() {
-        return fetching.get();
-    }
-
-    /** Ends a fetch that runs. Any thread may call this. */
-    void cancel() {
-        if (fetching.getAndSet(false)) {
-            commands.stop();
-        }
     }
 
     private static MorphogenException obstacle(String cause, String remedy) {

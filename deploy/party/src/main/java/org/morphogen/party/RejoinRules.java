@@ -39,7 +39,12 @@ record RejoinRules(List<Manifest> own) {
     }
 
     static void requireDisk(long matrixBytes, long freeBytes) {
-        long needed = (long) (matrixBytes * COPIES) + RESERVE_BYTES;
+        requireDiskForBackup((long) (matrixBytes * COPIES), freeBytes);
+    }
+
+    /** A backup is verified as it arrives, without further files. */
+    static void requireDiskForBackup(long bytes, long freeBytes) {
+        long needed = bytes + RESERVE_BYTES;
         if (freeBytes < needed) {
             throw FailureReason.CAPACITY_LACKING
                     .because("It keeps its data until the new snapshot is verified, which needs "

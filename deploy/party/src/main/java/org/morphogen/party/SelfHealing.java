@@ -10,7 +10,6 @@ import java.util.concurrent.SynchronousQueue;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
-import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
@@ -25,12 +24,17 @@ final class SelfHealing implements AutoCloseable {
     private final PartyServers servers;
     private final PartyProgress progress;
     private final AdminRemedies remedies;
-    private final Rejoin rejoin;
+    private final Download download;
+    private final ServerData data;
     private final Healing healing;
     private final ClosingStack tasks = new ClosingStack(_ -> {});
 
     /** Holds nothing, so that no step acts on a status from before its own remedy. */
     private final BlockingQueue<Optional<PartyStatus>> statuses = new SynchronousQueue<>();
+
+    private volatile boolean hasRestartLoop;
+    /** The cluster and the generation whose manifests were last checked. */
+    private String repaired = "";
 
     SelfHealing(
             PartyOptions options,
@@ -43,9 +47,15 @@ final class SelfHealing implements AutoCloseable {
         this.folder = commands.folder();
         this.servers = servers;
         this.progress = progress;
-        this.rejoin = new Rejoin(options, commands, servers, progress, metrics);
-        this.remedies = new AdminRemedies(admin, progress);
-        this.healing = new Healing(remedies, rejoin, progress::warnOnce, MonotonicClock.SYSTEM);
+        this.data = new ServerData(folder);
+        this.download = new Download(commands, progress);
+        this.remedies = new AdminRemedies(admin, new ManifestRepair(folder, progress::say), progress);
+        Rejoin rejoin = new Rejoin(options, commands, servers, download, progress, metrics);
+        this.healing = new Healing(
+                remedies,
+                new WaysBack(remedies, rejoin, download, commands, servers, progress)::list,
+                progress::warnOnce,
+                MonotonicClock.SYSTEM);
     }
 
     void start() {
@@ -64,15 +74,20 @@ final class SelfHealing implements AutoCloseable {
 
     /** Takes the status of a party that has served, and never waits for a rejoin. */
     void observe(Optional<PartyStatus> status) {
-        if (status.filter(SelfHealing::isWell).isPresent()) {
-            rejoin.cancel();
-        } else if (rejoin.isFetching()
+        Optional<String> failing =
+                servers.loops().observe(status.filter(SelfHealing::answers).isPresent());
+        hasRestartLoop = failing.isPresent();
+        failing.ifPresent(server -> progress.warnOnce("The " + server + " keeps failing, and restarts do not help. See "
+                + folder.logs().resolve(server + ".log") + "."));
+        if (status.filter(SelfHealing::isWell).isPresent() || data.haveRowsTurnedUp()) {
+            download.cancel();
+        } else if (download.isRunning()
                 && status.flatMap(Loss::of).equals(Optional.of(Loss.RECORDS))
                 && remedies.isNodeReady()) {
             // The node had a problem while it loaded, and has overcome it.
             try {
                 remedies.adopt();
-                rejoin.cancel();
+                download.cancel();
             } catch (MorphogenException e) {
                 progress.warnOnce(String.valueOf(e.getMessage()));
             }
@@ -84,7 +99,7 @@ final class SelfHealing implements AutoCloseable {
     PartyHealth complete(PartyHealth health) {
         return servers.areStopped()
                 ? PartyHealth.down(PartyHealth.Code.REJOINING)
-                : health.with(PartyHealth.Code.CANNOT_HEAL, healing.isBlocked());
+                : health.with(PartyHealth.Code.CANNOT_HEAL, healing.isBlocked() || hasRestartLoop);
     }
 
     boolean hasStoppedServers() {
@@ -92,18 +107,30 @@ final class SelfHealing implements AutoCloseable {
     }
 
     private static boolean isWell(PartyStatus status) {
-        ServedGeneration serving = status.getView().getServing();
+        return answers(status)
+                && Loss.of(status).isEmpty()
+                && status.getView().getServing().getStalled().isEmpty();
+    }
+
+    private static boolean answers(PartyStatus status) {
         return !status.getLeaderId().isEmpty()
                 && status.getView().hasServing()
-                && Loss.of(status).isEmpty()
-                && serving.getStalled().isEmpty()
                 && status.getCondition().getSilentCount() == 0;
     }
 
     private void step() throws InterruptedException {
         Optional<PartyStatus> status = statuses.take();
         try {
-            if (status.filter(now -> !isWell(now)).isPresent() && restartFailedEngine()) {
+            if (data.haveRowsTurnedUp()) {
+                servers.stop();
+                status = Optional.empty();
+            } else if (folder.isFull()) {
+                data.dropWhatIsAside();
+            }
+            if (status.isPresent()) {
+                repairManifests(status.get());
+            }
+            if (status.filter(now -> !isWell(now)).isPresent() && restartFailedNode()) {
                 // It is of the old process.
                 status = Optional.empty();
             }
@@ -111,19 +138,36 @@ final class SelfHealing implements AutoCloseable {
             if (servers.areStopped()) {
                 progress.phase("Starting the servers again.");
                 servers.start();
-            } else if (status.filter(now -> isWell(now) && now.getCondition().hasCommonBlock())
-                    .isPresent()) {
-                WorkFolder.remove(folder.unverified());
+            } else if (status.filter(SelfHealing::isWell).isPresent()) {
+                tidy(status.orElseThrow());
             }
         } catch (IOException e) {
             progress.warnOnce("The party cannot access its files: " + e + ".");
         }
     }
 
-    /** Only a new process can use a GPU again, and it loads the rows from disk. */
-    private boolean restartFailedEngine() throws InterruptedException {
-        Optional<String> fault = remedies.engineFault();
-        if (fault.isPresent()) {
+    private void repairManifests(PartyStatus status) throws IOException {
+        String served = status.getView().getClusterId() + " "
+                + status.getView().getServing().getGeneration();
+        if ((!isWell(status) || !served.equals(repaired)) && remedies.repairManifests()) {
+            repaired = served;
+        }
+    }
+
+    private void tidy(PartyStatus status) throws IOException {
+        if (status.getCondition().hasCommonBlock()) {
+            WorkFolder.remove(folder.unverified());
+        }
+        if (!status.hasStaged() && status.getCondition().getCatchUpsCount() == 0) {
+            data.dropWhatIsAside();
+        }
+    }
+
+    /** Only a new process can use a GPU again, or a disk that was mounted late. It loads the rows from disk. */
+    private boolean restartFailedNode() throws InterruptedException {
+        Optional<String> fault = remedies.nodeFault();
+        // Rows that a remedy has passed over need new records first, which the next step sees to.
+        if (fault.isPresent() && !data.haveRowsTurnedUp()) {
             progress.say("warning: The party is restarting its node, which reports: " + fault.get());
             servers.restartNode();
             // The coordinator may still have the old process's report.

@@ -7,12 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 
 class HealingTest implements Healing.LocalRemedies {
+    private static final long MAINNET = 140_000_000_000L;
+    private static final long BLOCKS_A_DAY = 7_200;
+
     private final List<String> done = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final PartyStatus.Builder status = PartyStatus.newBuilder().setLeaderId("a");
@@ -21,8 +26,9 @@ class HealingTest implements Healing.LocalRemedies {
     private boolean nodeHasRows = true;
     private boolean clientDown;
     private boolean falsified;
+    private final List<WayBack> ownWays = new ArrayList<>();
     private final Healing healing =
-            new Healing(this, this::plan, warnings::add, () -> TimeUnit.SECONDS.toNanos(seconds));
+            new Healing(this, this::waysBack, warnings::add, () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
     void nothingThatTheOtherPartyCausesIsALoss() throws InterruptedException {
@@ -42,9 +48,9 @@ class HealingTest implements Healing.LocalRemedies {
     }
 
     @Test
-    void theOwnSnapshotComesFirstAndTheOtherPartyOnlyIfThatStalls() throws InterruptedException {
+    void aYoungSnapshotComesFirstAndTheOtherPartyOnlyIfThatStalls() throws InterruptedException {
         stall(StallReason.ROWS_LOST);
-        status.setReloadableSnapshot("renewed-9");
+        offer("renewed-9", WayBack.Source.SNAPSHOT, 1);
         pass(3600);
         assertThat(done).containsExactly("reload renewed-9");
         status.getStagedBuilder().setStalled("The archive has a gap.");
@@ -98,7 +104,82 @@ class HealingTest implements Healing.LocalRemedies {
         assertThat(done).hasSize(12);
     }
 
-    private Optional<Healing.Work> plan(Loss loss, long head) {
+    @ParameterizedTest
+    @CsvSource({"30, 1, reload backup", "30, 7, rejoin after ROWS", "1, 1, reload snapshot", "2, 0, reload backup"})
+    void onMainnetTheShortestWayIsTaken(int snapshotDays, int backupDays, String first) throws InterruptedException {
+        stall(StallReason.ROWS_LOST);
+        offer("snapshot", WayBack.Source.SNAPSHOT, snapshotDays);
+        offer("backup", WayBack.Source.BACKUP, backupDays);
+        pass(21);
+        assertThat(done).containsExactly(first);
+    }
+
+    @Test
+    void aRestartOfTheOtherSideCausesNoReplayOfADay() throws InterruptedException {
+        stall(StallReason.ROWS_LOST);
+        offer("snapshot", WayBack.Source.SNAPSHOT, 30);
+        clientDown = true;
+        pass(590);
+        assertThat(done).isEmpty();
+        assertThat(healing.isBlocked()).isTrue();
+
+        pass(40);
+        assertThat(done).containsExactly("reload snapshot");
+    }
+
+    @Test
+    void aWayThatFailsAfterHoursGivesTheOthersTheirTurn() throws InterruptedException {
+        stall(StallReason.ROWS_LOST);
+        offer("snapshot", WayBack.Source.SNAPSHOT, 0);
+        offer("backup", WayBack.Source.BACKUP, 1);
+        pass(7200);
+        status.clearStaged();
+        pass(60);
+        assertThat(done).containsExactly("reload snapshot", "reload backup");
+    }
+
+    @Test
+    void aNodeThatStopsLoadingCallsTheOperator() throws InterruptedException {
+        stall(StallReason.ROWS_LOST);
+        nodeLoaded = false;
+        for (int left = 9; left > 0; left--) {
+            status.getConditionBuilder().setBytesComing(left);
+            pass(1700);
+            assertThat(healing.isBlocked()).isFalse();
+        }
+        pass(200);
+        assertThat(healing.isBlocked()).isTrue();
+    }
+
+    @Test
+    void soDoesAServerThatFailsAfterEveryLoad() {
+        RestartLoops loops = new RestartLoops(() -> TimeUnit.SECONDS.toNanos(seconds));
+        for (int run = 0; run < RestartLoops.MAX_RESTARTS; run++) {
+            seconds += 1200;
+            assertThat(loops.observe(false)).isEmpty();
+            assertThat(loops.observe(true)).isEmpty();
+            loops.noteRestart("node");
+        }
+        assertThat(loops.observe(false)).contains("node");
+
+        seconds += 600;
+        assertThat(loops.observe(true)).isEmpty();
+        assertThat(loops.observe(false)).isEmpty();
+    }
+
+    private void offer(String name, WayBack.Source source, int days) {
+        ownWays.add(
+                new WayBack(name, source.time(MAINNET, days * BLOCKS_A_DAY), () -> Optional.of(() -> reload(name))));
+    }
+
+    private List<WayBack> waysBack(Loss loss, PartyStatus now) {
+        long head = now.getView().getServing().getHead().getBlockNumber();
+        List<WayBack> ways = new ArrayList<>(ownWays);
+        ways.add(new WayBack("the other party", WayBack.Source.OTHER_PARTY.time(MAINNET, 0), () -> plan(loss, head)));
+        return ways;
+    }
+
+    private Optional<WayBack.Work> plan(Loss loss, long head) {
         if (clientDown) {
             throw FailureReason.UNAVAILABLE.because("geth is down at block " + head + ".");
         }
@@ -132,7 +213,7 @@ class HealingTest implements Healing.LocalRemedies {
     }
 
     private void stall(StallReason reason) {
-        status.getViewBuilder().getServingBuilder().setStalled(reason.sentence());
+        status.getViewBuilder().getServingBuilder().setStallCode(reason.code());
     }
 
     private void problem(Problem.Kind kind) {

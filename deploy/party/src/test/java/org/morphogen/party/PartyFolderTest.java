@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.morphogen.fixture.Damage;
 import org.morphogen.fixture.FolderArchive;
 
 class PartyFolderTest {
@@ -121,12 +123,12 @@ class PartyFolderTest {
             for (String name : Iterables.concat(left, kept, List.of("unverified/first/new"))) {
                 Files.createDirectories(party.root().resolve(name));
             }
-            party.finishRejoin();
+            new ServerData(party).settle(_ -> {});
             assertThat(left).allMatch(name -> Files.exists(party.root().resolve(name)));
 
             Files.move(party.unverified().resolve("first"), party.rejoined());
-            party.finishRejoin();
-            party.finishRejoin();
+            new ServerData(party).settle(_ -> {});
+            new ServerData(party).settle(_ -> {});
             assertThat(replaced).noneMatch(name -> Files.exists(party.root().resolve(name)));
             assertThat(kept).allMatch(name -> Files.exists(party.root().resolve(name)));
             assertThat(party.firstSnapshot().resolve("new")).exists();
@@ -150,22 +152,13 @@ class PartyFolderTest {
         assertThat(root.resolve("join-token.damaged")).hasContent("!");
     }
 
-    @Test
-    void onlyASoundManifestOfTheNodeMendsTheSnapshots() throws IOException {
-        try (InputStream archive = Files.newInputStream(Path.of("../src/test/resources/releases/0.6.0-parties.zip"))) {
-            FolderArchive.read(archive, root);
-        }
-        PartyFolder folder = new PartyFolder(root.resolve("a"));
-        Path manifest = folder.firstSnapshot().resolve("manifest.json");
-        byte[] sound = Files.readAllBytes(manifest);
-        byte[] damaged = sound.clone();
-        damaged[100] ^= 1;
-
-        Files.write(manifest, damaged);
-        assertThat(ManifestRepair.run(folder)).containsExactly(manifest);
-        Files.write(folder.node().resolve("generations/0000000001/manifest.json"), damaged);
-        assertThat(ManifestRepair.run(folder)).isEmpty();
-
-        assertThat(manifest).hasBinaryContent(sound);
+    @ParameterizedTest
+    @EnumSource
+    void aDamagedTokenIsReplacedOrStillUsable(Damage damage) throws IOException {
+        PartyFolder folder = new PartyFolder(root);
+        folder.open().close();
+        damage.to(folder.joinToken());
+        folder.open().close();
+        assertThat(TokenExchange.hasToken(folder.joinToken())).isTrue();
     }
 }

@@ -9,6 +9,9 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +67,7 @@ final class AgedParties implements AutoCloseable {
     private final Path genesis;
     private final Geth geth;
     private final HttpServer webhook;
-    private final Endpoint metrics;
+    final Endpoint metrics;
     private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
     private final Map<Long, Long> balances = new ConcurrentHashMap<>();
     private final AtomicLong longestGapNanos = new AtomicLong();
@@ -95,6 +98,12 @@ final class AgedParties implements AutoCloseable {
 
     /** Pairs the parties, and lets blocks pass. */
     void age() throws IOException {
+        pair();
+        outliveSnapshots();
+    }
+
+    /** Pairs the parties, whose snapshots can still catch up. */
+    void pair() throws IOException {
         start(a);
         await().atMost(TIMEOUT).until(() -> Files.exists(a.file("join-token")));
         start(b);
@@ -102,7 +111,6 @@ final class AgedParties implements AutoCloseable {
         MorphogenClient client = running.add(MorphogenClient.connect(
                 ClientSettings.named(a.listen().toString(), b.listen().toString())));
         running.add(PeriodicTask.start("lookups", MonotonicClock.SYSTEM, Duration.ofMillis(500), () -> lookUp(client)));
-        outliveSnapshots();
     }
 
     void outliveSnapshots() throws IOException {
@@ -222,6 +230,17 @@ final class AgedParties implements AutoCloseable {
 
     String metrics() {
         return get(metrics, "/metrics");
+    }
+
+    /** Returns what a supervisor says of its readiness, also while it is not ready. */
+    static String reasons(Endpoint supervisor) throws IOException, InterruptedException {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(
+                            HttpRequest.newBuilder(URI.create("http://" + supervisor + "/readyz"))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .body();
+        }
     }
 
     /** Returns a page, or why there is none. */

@@ -52,8 +52,8 @@ public record SupervisedAdvice(Path adminSettings) {
                 && Set.of(Kind.SHARD_DOWN, Kind.HEAD_STALLED, Kind.NODE_DEGRADED)
                         .contains(kind)) {
             return Optional.of(
-                    "The party loads its snapshot again, or else joins the other party. If you need to act, its output"
-                            + " says so.");
+                    "The party loads its snapshot again, restores a backup or joins the other party, whichever is quickest."
+                            + " If you need to act, its output says so.");
         }
         return Optional.ofNullable(Map.of(
                         Kind.ZOOKEEPER_AWAY,

@@ -1,0 +1,92 @@
+package org.morphogen.party;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.coordinator.admin.cli.ExitCode;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.Fallback;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.runtime.disk.DurableFile;
+
+/** Lists what can replace lost rows, and carries out the two ways that need no other party. */
+record WaysBack(
+        AdminRemedies admin,
+        Rejoin rejoin,
+        Download download,
+        SnapshotCommands commands,
+        PartyServers servers,
+        PartyProgress progress) {
+    /** Fails if the coordinator cannot tell its fallbacks, since the rest may be a long detour. */
+    List<WayBack> list(Loss loss, PartyStatus status) {
+        List<Fallback> copies = loss.leavesRows() ? List.of() : admin.fallbacks();
+        List<WayBack> ways = new ArrayList<>();
+        for (Fallback copy : copies) {
+            if (!copy.getAddress().isEmpty()) {
+                ways.add(new WayBack(
+                        "the backup " + copy.getName(),
+                        time(WayBack.Source.BACKUP, copy),
+                        () -> planRestore(copy, loss)));
+            } else if (loss == Loss.ROWS && !status.hasStaged()) {
+                ways.add(new WayBack(
+                        "its snapshot", time(WayBack.Source.SNAPSHOT, copy), () -> Optional.of(() -> reload(copy))));
+            }
+        }
+        // What the other party says of its size must not decide.
+        long bytes = copies.stream().mapToLong(Fallback::getMatrixBytes).max().orElse(0);
+        long head = status.getView().getServing().getHead().getBlockNumber();
+        ways.add(new WayBack(
+                "the other party", WayBack.Source.OTHER_PARTY.time(bytes, 0), () -> rejoin.plan(loss, head)));
+        return ways;
+    }
+
+    private static Duration time(WayBack.Source source, Fallback copy) {
+        return source.time(copy.getMatrixBytes(), copy.getBlocksBehind());
+    }
+
+    /** The leader verifies the snapshot before it lets the node drop anything. */
+    private void reload(Fallback snapshot) throws IOException {
+        ServerData data = new ServerData(commands.folder());
+        data.beginRemedy();
+        data.setRowsAside(snapshot.getMatrixBytes());
+        admin.reload(snapshot.getName());
+    }
+
+    private Optional<WayBack.Work> planRestore(Fallback backup, Loss loss) throws IOException {
+        PartyFolder folder = commands.folder();
+        new ServerData(folder).requireReplaceable();
+        Path work = folder.unverifiedBackup();
+        RejoinRules.requireDiskForBackup(backup.getMatrixBytes(), folder.roomAt(work));
+        return Optional.of(() -> {
+            progress.say(loss.clause() + ", so the party is restoring its backup " + backup.getName() + ".");
+            restore(backup, work);
+        });
+    }
+
+    /** The fetch checks every file against the manifest, and resumes after a restart. */
+    private void restore(Fallback backup, Path work) throws IOException, InterruptedException {
+        String digest = DeltaCodec.snapshotDigest(backup.getSnapshotDigest()).hex();
+        Path fetched = Files.createDirectories(work).resolve(digest);
+        PartyFolder.removeFrom(work, file -> !String.valueOf(file.getFileName()).startsWith(digest));
+        WayBack.Work fetch = () -> {
+            if (Files.notExists(fetched)) {
+                Supervisor.Exit exit = commands.run(
+                        Optional.empty(), "fetch", backup.getAddress(), "--digest=" + digest, "--out=" + fetched);
+                if (exit.code() != ExitCode.OK) {
+                    throw FailureReason.UNAVAILABLE
+                            .because(exit.error())
+                            .advising("The party keeps its data, and tries its other ways back.");
+                }
+            }
+        };
+        if (download.run(fetch)) {
+            servers.stop();
+            DurableFile.move(fetched, commands.folder().rejoined());
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package org.morphogen.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.party.process.FreePorts;
+import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.transport.Endpoint;
+
+/** What one-machine parties with memory for one generation do about rows that are lost, or only seem to be. */
+@Tag("long")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class LostRowsIT {
+    private static final String RELOADS = "Loading the party's snapshot";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    private final ClosingStack running = new ClosingStack(e -> {
+        throw new AssertionError(e);
+    });
+    private AgedParties parties;
+    private PartyService a;
+    private PartyService b;
+
+    @BeforeEach
+    void pair() throws Exception {
+        parties = running.add(new AgedParties(folder, folder.resolve("b")));
+        a = parties.a;
+        b = parties.b;
+        parties.pair();
+        parties.follow(AgedParties.BEYOND_HISTORY, a, b);
+    }
+
+    @AfterEach
+    void stop() {
+        running.close();
+    }
+
+    /** The disk comes once the remedy has retired the generation on it, which is the worst that five minutes can bring. */
+    @Test
+    void aDiskThatIsMountedLateKeepsItsRows() throws Exception {
+        for (boolean restarts : List.of(true, false)) {
+            long block = AgedParties.head(b);
+            b.stop();
+            List<Path> chunks = chunks(b);
+            Files.move(b.file("node"), folder.resolve("disk"));
+            parties.start(b);
+            b.awaitLine(RELOADS);
+            await().until(() -> generation(b) == 2);
+
+            if (restarts) {
+                b.stop();
+            }
+            // Unlike a mount, two renames are not one step.
+            Optional<ProcessHandle> node = restarts ? Optional.empty() : Optional.of(b.server("node"));
+            if (node.isPresent()) {
+                AgedParties.signal("STOP", node.get());
+            }
+            Files.move(b.file("node"), folder.resolve("hidden-" + restarts));
+            Files.move(folder.resolve("disk"), b.file("node"));
+            if (node.isPresent()) {
+                AgedParties.signal("CONT", node.get());
+            } else {
+                parties.start(b);
+            }
+
+            await().untilAsserted(() -> assertThat(generation(b)).as(b.output()).isEqualTo(1));
+            assertThat(AgedParties.head(b)).isEqualTo(block);
+            assertThat(chunks(b)).isEqualTo(chunks);
+            parties.awaitAgreement();
+        }
+    }
+
+    @Test
+    void bothComeBackFromTheirBackupsAndWithoutAnyWayBackDeleteNothing() throws Exception {
+        String backups = "--set=coordinator.backups.to=" + Files.createDirectory(folder.resolve("backups"));
+        long block = AgedParties.head(a);
+        for (PartyService party : List.of(a, b)) {
+            party.stop();
+            parties.start(party, backups);
+        }
+        for (int party = 0; party < 2; party++) {
+            Path manifest = folder.resolve("backups/party-" + party + "-block-" + block + "/manifest.json");
+            await().until(() -> Files.exists(manifest));
+        }
+        parties.follow(10, a, b);
+        loseAChunkEach();
+        parties.start(a, backups);
+        parties.start(b, backups);
+        a.awaitLine("restoring its backup party-0-block-" + block);
+        b.awaitLine("restoring its backup party-1-block-" + block);
+        parties.awaitAgreement();
+        assertThat(a.output() + b.output()).doesNotContain("is rejoining");
+        await().until(() -> Files.notExists(a.file("node/set-aside")) && Files.notExists(b.file("node/set-aside")));
+
+        parties.outliveSnapshots();
+        loseAChunkEach();
+        List<List<Path>> chunks = List.of(chunks(a), chunks(b));
+        try (FreePorts ports = new FreePorts()) {
+            Endpoint health = ports.next();
+
+            parties.start(a, "--http-listen=" + health);
+            parties.start(b);
+            a.awaitLine("has lost rows itself");
+            b.awaitLine("has lost rows itself");
+            await().until(() -> AgedParties.reasons(health).contains("CANNOT_HEAL"));
+            await().until(() -> AgedParties.reasons(parties.metrics).contains("CANNOT_HEAL"));
+        }
+        assertThat(List.of(chunks(a), chunks(b))).isEqualTo(chunks);
+    }
+
+    private void loseAChunkEach() throws IOException {
+        a.stop();
+        b.stop();
+        Files.delete(files(a, ".checkpoint").getFirst());
+        Files.delete(files(b, ".checkpoint").getLast());
+    }
+
+    private static long generation(PartyService party) {
+        return party.status().getView().getServing().getGeneration();
+    }
+
+    /** A checkpoint may take the place of the snapshot's file at any time. */
+    private static List<Path> chunks(PartyService party) throws IOException {
+        return files(party, ".rows", ".checkpoint").stream()
+                .map(file -> Path.of(file.toString().replace(".checkpoint", "")))
+                .distinct()
+                .toList();
+    }
+
+    private static List<Path> files(PartyService party, String... endings) throws IOException {
+        try (Stream<Path> all = Files.walk(party.file("node/generations/0000000001"))) {
+            return all.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
+                    .sorted()
+                    .toList();
+        }
+    }
+}
