@@ -13,6 +13,7 @@ import org.morphogen.coordinator.upkeep.join.JoinEndpoint;
 import org.morphogen.coordinator.upkeep.join.JoinRules;
 import org.morphogen.coordinator.upkeep.join.JoinSnapshots;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
+import org.morphogen.coordinator.upkeep.renewal.Renewal;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.runtime.lifecycle.ClosingStack;
@@ -57,7 +58,10 @@ final class Joining implements AutoCloseable {
                         snapshots,
                         file,
                         JoinToken.receivedIn(settings.snapshots()),
-                        maintenance.switchover()::noteJoin));
+                        maintenance.switchover()::noteJoin,
+                        () -> library.all().stream()
+                                .filter(snapshot -> Renewal.makes(snapshot.folder()))
+                                .toList()));
     }
 
     private Optional<JoinRules> rules() {

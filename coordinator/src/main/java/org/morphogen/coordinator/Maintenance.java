@@ -1,7 +1,9 @@
 package org.morphogen.coordinator;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -9,8 +11,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.morphogen.coordinator.admin.PartyStateReader;
+import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.cluster.transfer.MissingSnapshots;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
+import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.coordinator.following.blocks.ChainFactsWatch;
 import org.morphogen.coordinator.following.epoch.NextBlock;
 import org.morphogen.coordinator.following.epoch.TableLoad;
@@ -26,7 +30,10 @@ import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.upkeep.backup.BackupFetch;
 import org.morphogen.coordinator.upkeep.backup.BackupStart;
 import org.morphogen.coordinator.upkeep.backup.Backups;
+import org.morphogen.coordinator.upkeep.join.JoinClient;
+import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.coordinator.upkeep.renewal.LoadHistory;
+import org.morphogen.coordinator.upkeep.renewal.MissedRenewal;
 import org.morphogen.coordinator.upkeep.renewal.Renewal;
 import org.morphogen.coordinator.upkeep.renewal.RenewalContext;
 import org.morphogen.coordinator.upkeep.renewal.Switchover;
@@ -144,8 +151,32 @@ final class Maintenance implements AutoCloseable {
                 library,
                 saver,
                 switchover,
+                missedRenewal(),
                 state::notLeader,
                 control);
+    }
+
+    private MissedRenewal missedRenewal() {
+        if (settings.otherParty().isEmpty() || settings.ethereumNode().isEmpty()) {
+            return MissedRenewal.NO_SOURCE;
+        }
+        OtherPartySettings other = settings.otherParty().get();
+        Path token = JoinToken.receivedIn(settings.snapshots());
+        return new MissedRenewal(
+                (block, maxBytes, out, progress) -> {
+                    if (Files.notExists(token)) {
+                        return Optional.empty();
+                    }
+                    try (JoinClient client = new JoinClient(other.coordinators(), other.newDialer(), token)) {
+                        return client.fetchRenewal(block, maxBytes, out, progress);
+                    }
+                },
+                block -> {
+                    try (StateLookup chain =
+                            new StateLookup(URI.create(settings.ethereumNode().orElseThrow()))) {
+                        return chain.block(block);
+                    }
+                });
     }
 
     private MissingSnapshots missingSnapshots() {

@@ -170,6 +170,7 @@ class AccidentsIT {
         all.put("absence", () -> whileStopped(this::longAbsence));
         all.put("loss-at-renewal", this::lossAtARenewal);
         all.put("missed-renewal", this::missedRenewal);
+        all.put("renewal-without-disk", this::renewalWithoutDisk);
         all.put("disturbed-rejoin", this::disturbedRejoin);
         all.put("small-files", () -> whileStopped(this::damageSmallFiles));
         return all;
@@ -319,6 +320,24 @@ class AccidentsIT {
             parties.start(a);
         });
         b.awaitLine(REJOINS);
+    }
+
+    /** The second party serves on, misses the renewal's block, and takes the first one's snapshot once it has room. */
+    private void renewalWithoutDisk() throws IOException {
+        // Above what a party calls a full disk, and below three snapshots.
+        long free = 10 << 20;
+        Path filler = disk.folder().resolve("filler");
+        Files.write(
+                filler,
+                new byte[Math.toIntExact(Files.getFileStore(disk.folder()).getUsableSpace() - free)]);
+        long block = announceRenewal();
+        parties.follow(1, a, b);
+        await().atMost(PartyService.TIMEOUT)
+                .until(() -> b.status().getRenewal().getProblem().contains("disk lacks"));
+        parties.follow(18, a, b);
+        parties.awaitAgreement();
+        Files.delete(filler);
+        awaitGeneration(block);
     }
 
     /** The rejoin is forbidden, then gets a falsified snapshot, and then is killed. */

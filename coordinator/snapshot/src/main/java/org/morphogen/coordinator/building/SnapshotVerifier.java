@@ -46,12 +46,16 @@ public final class SnapshotVerifier {
      * a file cannot be read.
      */
     public static Result verify(SnapshotDirectory snapshot) {
+        return verify(snapshot, BuildWorkers.allProcessors());
+    }
+
+    public static Result verify(SnapshotDirectory snapshot, int threads) {
         long[] bytes = new long[1];
         snapshot.verify((file, length) -> bytes[0] += length);
         ManifestChecks.requireSameGeneration(snapshot);
         long rows = 0;
         long keys = 0;
-        try (BuildWorkers workers = new BuildWorkers(BuildWorkers.allProcessors())) {
+        try (BuildWorkers workers = new BuildWorkers(threads)) {
             for (TableManifest table : snapshot.manifest().tables()) {
                 rows += table.ways() * table.rowsPerWay();
                 keys += verifyTable(snapshot, table, workers);
@@ -74,10 +78,15 @@ public final class SnapshotVerifier {
      */
     public static Optional<StateProof.Proved> proveState(
             SnapshotDirectory snapshot, Path work, BuildListener listener) {
+        return proveState(snapshot, work, BuildWorkers.allProcessors(), listener);
+    }
+
+    public static Optional<StateProof.Proved> proveState(
+            SnapshotDirectory snapshot, Path work, int threads, BuildListener listener) {
         if (snapshot.manifest().tries().isEmpty()) {
             return Optional.empty();
         }
-        try (BuildWorkers workers = new BuildWorkers(BuildWorkers.allProcessors());
+        try (BuildWorkers workers = new BuildWorkers(threads);
                 WorkFolder folder = WorkFolder.in(work, snapshot.folder().getFileName() + ".verifying-")) {
             return Optional.of(StateProof.of(snapshot, folder.path(), workers, listener));
         } catch (IOException e) {

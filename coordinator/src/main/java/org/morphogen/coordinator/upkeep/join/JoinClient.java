@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.cluster.transfer.CoordinatorSource;
+import org.morphogen.coordinator.fetch.SnapshotFetch;
 import org.morphogen.coordinator.fetch.SnapshotSource;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureCodec;
@@ -21,15 +23,19 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.DescribeJoinRequest;
+import org.morphogen.protocol.v1.FindRenewalRequest;
 import org.morphogen.protocol.v1.JoinDescription;
 import org.morphogen.protocol.v1.JoinPreparation;
 import org.morphogen.protocol.v1.JoinServiceGrpc;
 import org.morphogen.protocol.v1.PairRequest;
 import org.morphogen.protocol.v1.PrepareJoinRequest;
+import org.morphogen.protocol.v1.RenewedSnapshot;
+import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
+import org.morphogen.transport.PartyDialer;
 import org.morphogen.transport.PartyName;
+import org.morphogen.transport.Route;
 
 /**
  * Calls the party that is being joined. Only a failure with the reason UNAVAILABLE is temporary: the party is away,
@@ -46,11 +52,13 @@ public final class JoinClient implements AutoCloseable {
 
     /** Reads the token, and connects when first used; fails with SETTINGS_INVALID. */
     public JoinClient(PartyName party, Path tokenFile) {
+        this(party.endpoints(), new PartyDialer(party.trust(), Route.DIRECT), tokenFile);
+    }
+
+    public JoinClient(List<Endpoint> coordinators, PartyDialer dialer, Path tokenFile) {
         this.token = JoinToken.sending(tokenFile);
         this.tokenFile = tokenFile;
-        party.endpoints()
-                .forEach(host -> hosts.add(
-                        new Host(host, GrpcChannels.channel(host, party.trust(), Thread::startVirtualThread))));
+        coordinators.forEach(host -> hosts.add(new Host(host, dialer.channel(host, Thread::startVirtualThread))));
         this.current = hosts.getFirst();
     }
 
@@ -75,6 +83,23 @@ public final class JoinClient implements AutoCloseable {
         String token = JoinToken.read("joinToken", ownToken);
         var _ = call(service ->
                 service.pair(PairRequest.newBuilder().setJoinToken(token).build()));
+    }
+
+    /** Fetches what the party has built at a renewal's block, unproved; empty while it names nothing, for whatever reason. */
+    public Optional<SnapshotDirectory> fetchRenewal(long block, long maxBytes, Path out, BuildListener progress) {
+        RenewedSnapshot offer;
+        try {
+            offer = call(service -> service.findRenewal(
+                    FindRenewalRequest.newBuilder().setBlockNumber(block).build()));
+        } catch (MorphogenException _) {
+            return Optional.empty();
+        }
+        if (Long.compareUnsigned(offer.getMatrixBytes(), maxBytes) > 0) {
+            throw FailureReason.PARTY_MISBEHAVES.because("The other party's renewed snapshot is too large.");
+        }
+        Bytes32 digest = DeltaCodec.snapshotDigest(offer.getSnapshotDigest());
+        return Optional.of(new SnapshotFetch(source(digest), out, JoinFetch.PAUSE)
+                .runOffered(digest, offer.getMatrixBytes(), JoinEndpoint.MAX_TRANSFERS / 2, progress));
     }
 
     JoinPreparation prepare(Optional<Bytes32> begun) {

@@ -3,19 +3,25 @@ package org.morphogen.coordinator.upkeep.join;
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.morphogen.coordinator.cluster.transfer.FilePieces;
 import org.morphogen.coordinator.cluster.transfer.SnapshotEndpoint;
 import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.DescribeJoinRequest;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
+import org.morphogen.protocol.v1.FindRenewalRequest;
 import org.morphogen.protocol.v1.JoinDescription;
 import org.morphogen.protocol.v1.JoinPreparation;
 import org.morphogen.protocol.v1.JoinServiceGrpc;
 import org.morphogen.protocol.v1.PairRequest;
 import org.morphogen.protocol.v1.PairResponse;
 import org.morphogen.protocol.v1.PrepareJoinRequest;
+import org.morphogen.protocol.v1.RenewedSnapshot;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
@@ -40,20 +46,34 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
     private final JoinSnapshots snapshots;
     private final Path receivedToken;
     private final Runnable onPrepare;
+    private final Supplier<List<SnapshotDirectory>> renewed;
     private final FairShares transfers = new FairShares(MAX_TRANSFERS, FairShares.Victim.IDLEST);
     private final Uplink line = new Uplink(Optional.of(MAX_RATE), Optional.empty(), MonotonicClock.SYSTEM);
 
-    private JoinEndpoint(int party, JoinSnapshots snapshots, Path receivedToken, Runnable onPrepare) {
+    private volatile Optional<SnapshotDirectory> askedRenewal = Optional.empty();
+
+    private JoinEndpoint(
+            int party,
+            JoinSnapshots snapshots,
+            Path receivedToken,
+            Runnable onPrepare,
+            Supplier<List<SnapshotDirectory>> renewed) {
         this.receivedToken = receivedToken;
         this.onPrepare = onPrepare;
+        this.renewed = renewed;
         this.party = party;
         this.snapshots = snapshots;
     }
 
     /** Returns the service for callers with the file's token; fails with SETTINGS_INVALID if it has none. */
     public static BindableService guarded(
-            int party, JoinSnapshots snapshots, Path tokenFile, Path receivedToken, Runnable onPrepare) {
-        return JoinToken.guarding(new JoinEndpoint(party, snapshots, receivedToken, onPrepare), tokenFile);
+            int party,
+            JoinSnapshots snapshots,
+            Path tokenFile,
+            Path receivedToken,
+            Runnable onPrepare,
+            Supplier<List<SnapshotDirectory>> renewed) {
+        return JoinToken.guarding(new JoinEndpoint(party, snapshots, receivedToken, onPrepare, renewed), tokenFile);
     }
 
     @Override
@@ -69,10 +89,25 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
 
     @Override
     public void prepare(PrepareJoinRequest request, StreamObserver<JoinPreparation> reply) {
+        askedRenewal = Optional.empty();
         onPrepare.run();
         reply.onNext(snapshots.prepare(Optional.of(request.getBegunDigest())
                 .filter(digest -> !digest.isEmpty())
                 .map(DeltaCodec::snapshotDigest)));
+        reply.onCompleted();
+    }
+
+    @Override
+    public void findRenewal(FindRenewalRequest request, StreamObserver<RenewedSnapshot> reply) {
+        SnapshotDirectory found = renewed.get().stream()
+                .filter(snapshot -> snapshot.manifest().block().number() == request.getBlockNumber())
+                .findFirst()
+                .orElseThrow(() -> FailureReason.SNAPSHOT_UNKNOWN.because("This party has no renewal of that block."));
+        askedRenewal = Optional.of(found);
+        reply.onNext(RenewedSnapshot.newBuilder()
+                .setSnapshotDigest(DeltaCodec.bytes(found.digest()))
+                .setMatrixBytes(found.manifest().matrixBytes())
+                .build());
         reply.onCompleted();
     }
 
@@ -85,7 +120,9 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
 
     @Override
     public void fetch(FetchRequest request, StreamObserver<FilePiece> reply) {
-        SnapshotDirectory snapshot = snapshots.find(DeltaCodec.snapshotDigest(request.getSnapshotDigest()));
+        Bytes32 digest = DeltaCodec.snapshotDigest(request.getSnapshotDigest());
+        SnapshotDirectory snapshot =
+                askedRenewal.filter(asked -> asked.digest().equals(digest)).orElseGet(() -> snapshots.find(digest));
         FairShares.Share place =
                 OpenCall.takePlace(transfers, Refusal.FILE, "This party is sending too many files. Try again later.");
         try {

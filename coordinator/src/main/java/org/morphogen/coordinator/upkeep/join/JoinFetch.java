@@ -24,7 +24,7 @@ import org.morphogen.transport.http.PrintableText;
  * itself, so the result is unproved until it is verified. Used once, by one thread.
  */
 public final class JoinFetch {
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    static final Duration PAUSE = Duration.ofMillis(500);
 
     /** Half a minute of pauses, since the name may be wrong. */
     private static final int MAX_FAILURES_AT_FIRST = 60;

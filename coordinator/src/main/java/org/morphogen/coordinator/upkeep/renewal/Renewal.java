@@ -20,6 +20,7 @@ import org.morphogen.coordinator.generation.publication.Room;
 import org.morphogen.coordinator.upkeep.renewal.CopiedBlock.Fate;
 import org.morphogen.coordinator.upkeep.saving.SnapshotTarget;
 import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.FactNames;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -54,6 +55,11 @@ public final class Renewal implements AutoCloseable {
     /** How long others wait for the copies that a renewal makes. */
     private static final Duration LONGEST_COPYING = Duration.ofHours(1);
 
+    /** A fetch and a verification each read a whole snapshot. */
+    private static final Duration AFTER_FAILED_FETCH = Duration.ofHours(1);
+
+    private static final Duration BETWEEN_VERIFICATIONS = Duration.ofDays(1);
+
     private static final long NOTICE = 50;
     private static final long ROUND = 100;
 
@@ -73,6 +79,8 @@ public final class Renewal implements AutoCloseable {
     private volatile long lastSkipped;
 
     private long tidiedNanos;
+    private long nextFetchNanos;
+    private long nextVerificationNanos;
 
     /**
      * Creates a renewal that works only in {@link #tryStep}.
@@ -88,6 +96,8 @@ public final class Renewal implements AutoCloseable {
         this.freeBytes = freeBytes;
         this.clock = clock;
         this.tidiedNanos = clock.nanos();
+        this.nextFetchNanos = tidiedNanos;
+        this.nextVerificationNanos = tidiedNanos;
         this.folders = new RenewalFolders(snapshots);
     }
 
@@ -209,6 +219,9 @@ public final class Renewal implements AutoCloseable {
         long requested = context.requested().getAsLong();
         dueAfter = load -> rule.block(requested, context.automatic(), load);
         OptionalLong due = dueAfter.apply(context.load().apply(serving.get().getGeneration()));
+        if (due.isPresent() && isMissed(serving.get(), due.getAsLong())) {
+            takeFromOtherParty(rule.now(), due.getAsLong());
+        }
         OptionalLong block = due.isPresent() ? OptionalLong.of(reachable(serving.get(), due.getAsLong())) : due;
         if (clock.nanos() - tidiedNanos > PAUSE_BETWEEN_TIDYING.toNanos()) {
             tidiedNanos = clock.nanos();
@@ -223,7 +236,7 @@ public final class Renewal implements AutoCloseable {
         }
         Path next = folders.next(block.getAsLong());
         if (Files.exists(next)) {
-            publish(SnapshotDirectory.open(next), LeaderCommands::roomFor);
+            publishUnlessDamaged(next);
         } else {
             build(serving.get(), block.getAsLong(), next);
         }
@@ -240,7 +253,7 @@ public final class Renewal implements AutoCloseable {
      */
     private long reachable(ServedGeneration serving, long due) {
         long oldest = serving.getWindow(0).getBlockNumber();
-        if (due >= oldest || due == context.requested().getAsLong() || folders.hasBegun(due)) {
+        if (!isMissed(serving, due) || due == context.requested().getAsLong()) {
             return due;
         }
         long instead = next(serving).insteadOf(due, oldest);
@@ -249,6 +262,46 @@ public final class Renewal implements AutoCloseable {
             LOG.warn(skipped(due, instead));
         }
         return instead;
+    }
+
+    private boolean isMissed(ServedGeneration serving, long due) {
+        return due < serving.getWindow(0).getBlockNumber() && !folders.hasBegun(due);
+    }
+
+    private void takeFromOtherParty(Manifest served, long block) throws IOException {
+        if (clock.nanos() - nextFetchNanos < 0) {
+            return;
+        }
+        // Room may come at any time. Meanwhile, the steps in between keep to the schedule.
+        nextFetchNanos = clock.nanos() + PAUSE_AFTER_FAILURE.multipliedBy(2).toNanos();
+        budget(served).requireDiskForAll();
+        Duration pause = AFTER_FAILED_FETCH;
+        try {
+            context.missed()
+                    .take(
+                            served,
+                            block,
+                            folders,
+                            budget(served).threads(BuildWorkers.allProcessors()),
+                            new Building(block));
+            pause = PAUSE_AFTER_FAILURE;
+        } finally {
+            nextFetchNanos = clock.nanos() + pause.toNanos();
+        }
+    }
+
+    /** A damaged snapshot goes, and is then built again or taken from the other party. Nothing has served from it. */
+    private void publishUnlessDamaged(Path next) throws IOException {
+        try {
+            publish(SnapshotDirectory.open(next), LeaderCommands::roomFor);
+        } catch (MorphogenException e) {
+            boolean isSuspect = RenewalFolders.isDamage(e) || e.facts().containsKey(FactNames.FAILED_GENERATION);
+            if (isSuspect && clock.nanos() - nextVerificationNanos >= 0) {
+                nextVerificationNanos = clock.nanos() + BETWEEN_VERIFICATIONS.toNanos();
+                RenewalFolders.removeIfDamaged(next);
+            }
+            throw e;
+        }
     }
 
     private String skipped(long due, long instead) {

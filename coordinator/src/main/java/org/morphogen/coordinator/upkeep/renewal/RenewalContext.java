@@ -42,6 +42,7 @@ public record RenewalContext(
         SnapshotLibrary library,
         SnapshotSaver saver,
         Switchover switchover,
+        MissedRenewal missed,
         Supplier<MorphogenException> notLeader,
         Supplier<Optional<LeaderCommands>> control) {
     Optional<ServedGeneration> serving() {

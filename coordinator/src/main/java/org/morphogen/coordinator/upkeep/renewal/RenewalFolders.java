@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.WorkFolder;
-import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 record RenewalFolders(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(RenewalFolders.class);
-    private static final Pattern OWN =
-            Pattern.compile("(\\.copied|\\.saved|renewed)-([0-9]{1,18})(-[0-9a-f]+)?(\\.unfinished|\\.fetching)?");
+    private static final Pattern OWN = Pattern.compile(
+            "(\\.copied|\\.saved|\\.fetched|renewed)-([0-9]{1,18})(-[0-9a-f]+)?(\\.unfinished|\\.fetching)?");
 
     /** Whether a folder's name is one that renewals give. */
     static boolean isOwn(Path folder) {
@@ -42,6 +43,11 @@ record RenewalFolders(Path directory) {
     /** Returns the folder for what the party served at a block that stays. */
     Path saved(long block) {
         return directory.resolve(".saved-" + block);
+    }
+
+    /** Returns the folder for the other party's snapshot of a block, until it is proved. */
+    Path fetched(long block) {
+        return directory.resolve(".fetched-" + block);
     }
 
     /** Returns the folder for the snapshot that is built from it. */
@@ -65,6 +71,23 @@ record RenewalFolders(Path directory) {
     long unfinishedBytes(long block) {
         File unfinished = Path.of(next(block) + ".unfinished").toFile();
         return unfinished.isDirectory() ? FileUtils.sizeOfDirectory(unfinished) : 0;
+    }
+
+    static boolean isDamage(MorphogenException failure) {
+        return failure.reason() == FailureReason.SNAPSHOT_INVALID || failure.reason() == FailureReason.SNAPSHOT_UNKNOWN;
+    }
+
+    /** Reads all of a snapshot, and deletes it if a file is wrong or missing. */
+    static void removeIfDamaged(Path snapshot) throws IOException {
+        try {
+            SnapshotDirectory.open(snapshot).verify(SnapshotDirectory.Progress.SILENT);
+        } catch (MorphogenException e) {
+            if (!isDamage(e)) {
+                throw e;
+            }
+            LOG.warn("Deleting the renewed snapshot, which is damaged. {}", e.getMessage());
+            WorkFolder.remove(snapshot);
+        }
     }
 
     /** Whether something of a block's renewal is here. */
@@ -96,6 +119,11 @@ record RenewalFolders(Path directory) {
     }
 
     private static boolean isOver(Path snapshot, Predicate<SnapshotDirectory> isOver) {
-        return Files.exists(snapshot.resolve(Manifest.FILE)) && isOver.test(SnapshotDirectory.open(snapshot));
+        try {
+            return isOver.test(SnapshotDirectory.open(snapshot));
+        } catch (MorphogenException _) {
+            // A damaged manifest must not stop every renewal.
+            return false;
+        }
     }
 }

@@ -73,7 +73,8 @@ class JoinFetchTest {
                 return next.startCall(call, headers);
             }
         };
-        BindableService service = JoinEndpoint.guarded(1, snapshots, token, JoinToken.receivedIn(folder), () -> {});
+        BindableService service = JoinEndpoint.guarded(
+                1, snapshots, token, JoinToken.receivedIn(folder), () -> {}, () -> List.of(party.published));
         serve(List.of(() -> ServerInterceptors.intercept(service, counting)));
     }
 
@@ -262,5 +263,22 @@ class JoinFetchTest {
                 .waitingAtMost(Duration.ofMillis(5));
 
         assertFails(() -> fetch.run(1), FailureReason.UNAVAILABLE, "no progress", "catching up");
+    }
+
+    @Test
+    void aRenewalIsSentAlthoughJoinsWaitForIt() {
+        party.renewAt = FirstParty.BASE;
+        Path out = folder.resolve("out");
+        long bytes = party.published.manifest().matrixBytes();
+
+        assertThat(client.fetchRenewal(FirstParty.BASE + 1, bytes, out, BuildListener.SILENT))
+                .isEmpty();
+        assertFails(
+                () -> client.fetchRenewal(FirstParty.BASE, bytes - 1, out, BuildListener.SILENT),
+                FailureReason.PARTY_MISBEHAVES,
+                "too large");
+        assertThat(client.fetchRenewal(FirstParty.BASE, bytes, out, BuildListener.SILENT))
+                .map(SnapshotDirectory::digest)
+                .contains(party.published.digest());
     }
 }

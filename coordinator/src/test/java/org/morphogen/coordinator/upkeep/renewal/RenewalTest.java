@@ -35,11 +35,14 @@ import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.upkeep.saving.SnapshotSaver;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.Damage;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /** What becomes of the copy of a block, after which the next generation is built from it. */
@@ -57,6 +60,10 @@ class RenewalTest {
     private Windows chain;
     private volatile ServedGeneration serving = ServedGeneration.getDefaultInstance();
     private Renewal renewal;
+    private BlockInfo dueBlock;
+    /** The state from which the other party has built its snapshot. */
+    private Optional<Path> offered = Optional.empty();
+
     private long nanos;
     private long freeBytes = Long.MAX_VALUE;
 
@@ -65,7 +72,8 @@ class RenewalTest {
         Path export = Files.write(
                 folder.resolve("export"), SyntheticState.random(5, 50, 100).export());
         served = build(export, "now", 500);
-        chain = new Windows(build(export, ".copied-" + DUE, DUE).manifest().block());
+        dueBlock = build(export, ".copied-" + DUE, DUE).manifest().block();
+        chain = new Windows(dueBlock);
         SnapshotLibrary library = new SnapshotLibrary(snapshots());
         renewal = new Renewal(
                 new RenewalContext(
@@ -85,6 +93,10 @@ class RenewalTest {
                                 _ -> Optional.empty(),
                                 Duration.ofDays(2),
                                 () -> nanos),
+                        new MissedRenewal(
+                                (_, _, out, _) -> offered.map(state ->
+                                        build(state, snapshots().relativize(out).toString(), DUE)),
+                                _ -> Optional.of(dueBlock)),
                         () -> FailureReason.NOT_LEADER.because("Nobody leads."),
                         Optional::empty),
                 snapshots(),
@@ -184,6 +196,30 @@ class RenewalTest {
 
         freeBytes *= 2;
         stepUntil("the next snapshot", () -> Files.exists(snapshots().resolve("renewed-" + DUE)));
+    }
+
+    @Test
+    void aMissedOrDamagedSnapshotComesFromTheOtherPartyIfItIsTrue() throws IOException {
+        Path next = snapshots().resolve("renewed-" + DUE);
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(DUE + 100, DUE + 163));
+        offered = Optional.of(Files.write(
+                folder.resolve("false"), SyntheticState.random(6, 50, 100).export()));
+        renewal.tryStep();
+        assertThat(renewal.status().getProblem()).contains("another block");
+        assertThat(snapshots().toFile().list()).containsExactly("now");
+
+        offered = Optional.of(folder.resolve("export"));
+        nanos += Duration.ofHours(1).toNanos();
+        renewal.tryStep();
+        Bytes32 digest = SnapshotDirectory.open(next).digest();
+        assertThat(renewal.status().getPhase()).isEqualTo(RenewalStatus.Phase.PUBLISHING);
+
+        Damage.SHORT.to(next.resolve(Manifest.FILE));
+        nanos += Duration.ofHours(1).toNanos();
+        stepUntil("the damaged snapshot to go", () -> Files.notExists(next));
+        stepUntil("another", () -> Files.exists(next));
+        assertThat(SnapshotDirectory.open(next).digest()).isEqualTo(digest);
     }
 
     @Test

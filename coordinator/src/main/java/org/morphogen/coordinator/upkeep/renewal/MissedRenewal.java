@@ -1,0 +1,78 @@
+package org.morphogen.coordinator.upkeep.renewal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import org.morphogen.coordinator.building.ManifestChecks;
+import org.morphogen.coordinator.building.SnapshotVerifier;
+import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.snapshot.TableManifest;
+
+/**
+ * Takes a renewal's snapshot from the other party, when this one cannot build it any more. It is proved like that of a join, within
+ * the budget of a build, while the party goes on serving.
+ *
+ * @param ownChain returns a block as this party's execution client has it
+ */
+public record MissedRenewal(Source otherParty, LongFunction<Optional<BlockInfo>> ownChain) {
+    public static final MissedRenewal NO_SOURCE =
+            new MissedRenewal((_, _, _, _) -> Optional.empty(), _ -> Optional.empty());
+    /** With the proof's files, that fits the disk that a renewal has. */
+    private static final int MAX_GROWTH = 2;
+
+    /** The other party's renewed snapshots. */
+    public interface Source {
+        /** Fetches one into a new folder; empty while there is none. */
+        Optional<SnapshotDirectory> fetch(long block, long maxBytes, Path out, BuildListener progress);
+    }
+
+    /** Creates the block's folder if the other party has the snapshot. Fails with SNAPSHOT_INVALID for a false one. */
+    void take(Manifest served, long block, RenewalFolders folders, int threads, BuildListener progress)
+            throws IOException {
+        Path work = folders.fetched(block);
+        Path out = work.resolve("snapshot");
+        try {
+            WorkFolder.remove(work);
+            Optional<SnapshotDirectory> fetched =
+                    otherParty.fetch(block, MAX_GROWTH * served.matrixBytes(), out, progress);
+            if (fetched.isPresent()) {
+                requireSuccessor(fetched.get().manifest(), served, block);
+                ManifestChecks.requireStateAlone(fetched.get());
+                var _ = SnapshotVerifier.verify(fetched.get(), threads);
+                var _ = SnapshotVerifier.proveState(fetched.get(), work, threads, progress)
+                        .orElseThrow();
+                DurableFile.move(out, folders.next(block));
+            }
+        } finally {
+            WorkFolder.remove(work);
+        }
+    }
+
+    /** The state root proves the rows, but neither the schedule nor which tables there are. */
+    private void requireSuccessor(Manifest next, Manifest served, long block) {
+        if (!ownChain.apply(block).equals(Optional.of(next.block()))
+                || next.saved().isPresent()
+                || next.renewBlocks() != served.renewBlocks()
+                || next.renewAt() != block + served.renewBlocks()
+                || !LoadLimit.checkBlocksOf(next).equals(LoadLimit.checkBlocksOf(served))
+                || !tables(next).equals(tables(served))) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because(
+                            "The other party's renewed snapshot has another block, schedule or tables than this party would build.")
+                    .advising("Ask its operator why.");
+        }
+    }
+
+    private static List<String> tables(Manifest manifest) {
+        return manifest.tables().stream().map(TableManifest::name).toList();
+    }
+}
