@@ -58,6 +58,7 @@ spec:
             - {name: ZK_SERVER_HEAP, value: "512"}
             # The image deletes no logs by itself. Purging keeps the last few, so snapSizeLimitInKb keeps them short.
             - {name: ZOO_AUTOPURGE_PURGEINTERVAL, value: "1"}
+            # No certificate can have a pod's address. With fips-mode=false, a server verifies its caller's name by reverse DNS.
             - name: ZOO_CFG_EXTRA
               value: >-
                 snapSizeLimitInKb=32768 preAllocSize=4096
@@ -66,7 +67,7 @@ spec:
                 ssl.keyStore.location=/certificates/zookeeper-zookeeper.pem ssl.keyStore.type=PEM
                 ssl.trustStore.location=/certificates/authority.pem ssl.trustStore.type=PEM
                 client.certReload=true sslQuorumReloadCertFiles=true
-                sslQuorum=true
+                sslQuorum=true fips-mode=false
                 ssl.quorum.keyStore.location=/certificates/zookeeper-zookeeper.pem ssl.quorum.keyStore.type=PEM
                 ssl.quorum.trustStore.location=/certificates/authority.pem ssl.quorum.trustStore.type=PEM
           ports:

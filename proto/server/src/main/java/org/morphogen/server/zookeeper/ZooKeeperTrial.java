@@ -1,10 +1,18 @@
 package org.morphogen.server.zookeeper;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
+import org.morphogen.server.tls.RecordingTrust;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -34,7 +42,31 @@ public record ZooKeeperTrial(Endpoint server, Outcome outcome, String finding) {
                 .or(() -> session(settings, party, server))
                 .or(() -> probe.tlsProblem(server, true).map(refused))
                 .orElseGet(() -> new ZooKeeperTrial(
-                        server, Outcome.NOT_READY, "cannot open a session: it lacks a quorum or is not ZooKeeper"));
+                        server,
+                        Outcome.NOT_READY,
+                        "cannot open a session: it lacks a quorum or is not ZooKeeper"
+                                + missingAddress(settings, server)));
+    }
+
+    /** ZooKeeper's servers check a caller's certificate against its IP address, and log no more than a broken pipe. */
+    private static String missingAddress(ZooKeeperSettings settings, Endpoint server) {
+        List<X509Certificate> chain = settings.keyStore().isPresent() ? RecordingTrust.chainAt(server) : List.of();
+        try {
+            if (chain.isEmpty()) {
+                return "";
+            }
+            String address = InetAddress.getByName(server.host()).getHostAddress();
+            boolean isNamed = Stream.ofNullable(chain.getFirst().getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .anyMatch(name -> address.equals(name.get(1)));
+            return isNamed
+                    ? ""
+                    : (". Its certificate lacks the address %1$s, so the other servers refuse it unless they have"
+                                    + " fips-mode=false and that address resolves to its name. Issue it for %2$s,%1$s")
+                            .formatted(address, server.host());
+        } catch (UnknownHostException | CertificateParsingException _) {
+            return "";
+        }
     }
 
     /** Does without Curator, which would retry, and create the path of {@code root}. */
