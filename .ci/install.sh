@@ -28,10 +28,11 @@ from_conda() {
     fi
 }
 
-if missing cc c++ busybox prometheus chromium firefox-esr openssl shellcheck microsocks tcpdump ip pebble; then
+if missing cc c++ busybox prometheus chromium firefox-esr openssl shellcheck microsocks tcpdump ip nft pebble; then
     # The browsers and OpenSSL have no fixed version: Debian keeps only their newest.
     from_debian g++=4:12.2.0-3 busybox-static=1:1.35.0-4+deb12u1+b1 prometheus=2.42.0+ds-5+deb12u1 shellcheck=0.9.0-1 \
-        chromium firefox-esr openssl microsocks=1.0.3-2 tcpdump=4.99.3-1 iproute2=6.1.0-3 pebble=2.4.0+ds1-2+b4
+        chromium firefox-esr openssl microsocks=1.0.3-2 tcpdump=4.99.3-1 iproute2=6.1.0-3 pebble=2.4.0+ds1-2+b4 \
+        nftables=1.0.6-2+deb12u2
 fi
 from_conda kustomize kustomize=5.8.1
 from_conda rclone rclone=1.73.3

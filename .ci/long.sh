@@ -4,7 +4,7 @@ set -eu
 trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
-required="units gpu-9 gpu-10 parties accidents chains large-blocks releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+required="units gpu-9 gpu-10 parties accidents lost-rows partitions chains large-blocks releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=efa0ed37
@@ -18,6 +18,8 @@ Without a PART, all but soak run. Each of those takes under 45 minutes on two co
                the tag gpu on the emulator, with the PTX for that compute capability
   parties      parties of real processes lose disks and ZooKeeper, heal, renew and catch up
   accidents    two parties recover by themselves from full disks, hangs, damaged files and long absences
+  lost-rows    parties meet disks that are mounted late, and come back from their backups
+  partitions   the manual's cluster, on hosts of its own, loses machines and links, and is upgraded
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   large-blocks parties and wallets follow 300 blocks full of logs, at their default heaps
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
@@ -92,8 +94,10 @@ run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
         gpu-*) run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=${part#*-}" "$@" ;;
-        parties) run_its "*IT,!AccidentsIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        parties) run_its "*IT,!AccidentsIT,!LostRowsIT,!PartitionsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
+        lost-rows) run_its LostRowsIT "$@" ;;
+        partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT "-Dreleased=$released" "$@" ;;
         chains) run_its "$chains" "$@" ;;
         large-blocks) run_its 'WalletsIT#largeBlocks' "$@" ;;
         releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;

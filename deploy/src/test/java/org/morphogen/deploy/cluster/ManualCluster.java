@@ -1,0 +1,294 @@
+package org.morphogen.deploy.cluster;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.google.common.collect.Iterables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.morphogen.deploy.TestScript;
+import org.morphogen.deploy.launch.Launched;
+import org.morphogen.fixture.Waits;
+import org.morphogen.server.zookeeper.ZooKeeperSettings;
+import org.morphogen.server.zookeeper.ZooKeeperTrial;
+import org.morphogen.transport.Endpoint;
+
+/**
+ * The cluster of docs/operating/cluster.md in a {@link ClosedNetwork}, with each server on its own machine. Commands and files come
+ * from the page and the release's examples. ZooKeeper runs from our jars, and not from Apache's archive.
+ */
+final class ManualCluster {
+    static final List<String> ZOOKEEPERS = List.of("zk-1", "zk-2", "zk-3");
+    static final List<String> COORDINATORS = List.of("coordinator-a", "coordinator-b");
+    static final List<String> NODES = List.of("node-a", "node-b", "node-c");
+    static final List<String> ALL =
+            Stream.of(ZOOKEEPERS, COORDINATORS, NODES).flatMap(List::stream).toList();
+    static final String OTHER_PARTY = "coordinator-a.other-party.example";
+    static final Endpoint GETH = new Endpoint(SimulatedMachine.PRIVATE_BRIDGE, 8545);
+    static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+
+    private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin");
+    private static final YAMLMapper YAML = new YAMLMapper();
+    private static final List<Integer> HOST_NUMBERS = List.of(21, 22, 23, 10, 11, 30, 31, 32);
+
+    /** The administrator's machine. */
+    final SimulatedMachine desk;
+
+    private final Path folder;
+    private final Map<String, SimulatedMachine> machines = new HashMap<>();
+    private final Map<String, SimulatedMachine.Service> running = new HashMap<>();
+    private int starts;
+
+    /** Makes the machines; {@code zooKeeperName} gives the DNS name of each of {@link #ZOOKEEPERS}. */
+    ManualCluster(Path folder, UnaryOperator<String> zooKeeperName) throws Exception {
+        this.folder = folder;
+        TestScript.write(folder.resolve("bin/sudo"), "exec \"$@\"\n");
+        // These mounts exist in the scenario's namespace alone.
+        ClosedNetwork.run(List.of("sh", "-ec", """
+        mount -t tmpfs scenario /var/lib
+        mkdir /var/lib/upper /var/lib/work /var/lib/morphogen /var/lib/zookeeper
+        mount -t overlay etc -o lowerdir=/etc,upperdir=/var/lib/upper,workdir=/var/lib/work /etc
+        mkdir -p /etc/morphogen /etc/zookeeper
+        touch /etc/hosts
+        echo morphogen:x:4242:4242::/var/lib/morphogen:/bin/false >>/etc/passwd
+        """));
+        Map<String, String> names = new HashMap<>(Map.of(OTHER_PARTY, "192.0.2.50"));
+        for (String host : ALL) {
+            if (ZOOKEEPERS.contains(host)) {
+                names.put(zooKeeperName.apply(host), address(host));
+            } else {
+                names.put(nameOf(host), "192.0.2." + number(host));
+            }
+        }
+        SimulatedMachine.createNetwork(folder, names);
+        desk = create("desk", 2);
+        create(OTHER_PARTY, 50);
+        for (String host : ALL) {
+            create(host, number(host));
+        }
+    }
+
+    private SimulatedMachine create(String host, int number) throws Exception {
+        Path home = folder.resolve(host);
+        SimulatedMachine machine = SimulatedMachine.create(
+                home,
+                "192.0.2." + number,
+                "PATH=" + home + "/bin:" + folder + "/bin:" + System.getenv("PATH"),
+                "MORPHOGEN_DATA=/var/lib/morphogen",
+                "NODE_EXTRA_CA_CERTS=" + publicCa(),
+                "MORPHOGEN_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Djavax.net.ssl.trustStore=" + folder + "/public.jks");
+        machine.joinPrivateNetwork("10.0.0." + number);
+        machine.paste(
+                "mkdir etc data; for one in morphogen zookeeper; do mount --bind etc /etc/$one; mount --bind data /var/lib/$one; done");
+        machines.put(host, machine);
+        install(host, CHECKOUT);
+        return machine;
+    }
+
+    /** Sets the release that a machine's next command runs. */
+    void install(String host, Path checkout) throws IOException {
+        TestScript.write(folder.resolve(host + "/bin/morphogen"), "exec '" + checkout + "/morphogen' \"$@\"\n");
+    }
+
+    static String nameOf(String host) {
+        return host + ".party.example";
+    }
+
+    static String address(String host) {
+        return "10.0.0." + number(host);
+    }
+
+    private static int number(String host) {
+        return HOST_NUMBERS.get(ALL.indexOf(host));
+    }
+
+    /** Returns the party's list of names for one of its two public ports. */
+    static String list(int port) {
+        return COORDINATORS.stream().map(host -> nameOf(host) + ":" + port).collect(Collectors.joining(","));
+    }
+
+    SimulatedMachine machine(String host) {
+        return Objects.requireNonNull(machines.get(host));
+    }
+
+    Path publicCa() {
+        return folder.resolve("desk/public/authority.pem");
+    }
+
+    /** Gives a ZooKeeper its files, with this certificate of the desk's folder pki. */
+    void configureZooKeeper(String host, String certificate, String settings) throws Exception {
+        Files.writeString(machine(host).home().resolve("zoo.cfg"), settings);
+        machine(host)
+                .paste(
+                        "cp ../desk/pki/authority.pem ../desk/pki/%s-zookeeper.pem /etc/zookeeper; echo %d >/var/lib/zookeeper/myid"
+                                .formatted(certificate, ZOOKEEPERS.indexOf(host) + 1));
+    }
+
+    void configureZooKeepers() throws Exception {
+        for (String host : ZOOKEEPERS) {
+            configureZooKeeper(host, host, fenced("sslQuorum=").replace("zk-1-zookeeper", host + "-zookeeper"));
+        }
+    }
+
+    /** Follows the page's steps 3 to 6. */
+    void setUp(Path genesis) throws Exception {
+        machine("coordinator-a")
+                .paste(
+                        "mkdir /var/lib/morphogen/snapshots; morphogen snapshot build --state '%s' --ethereum-node http://%s --out /var/lib/morphogen/snapshots/mainnet"
+                                .formatted(genesis, GETH));
+        desk.paste(indented("certificates make --folder pki "));
+        desk.paste("cd pki; " + indented("/dev/urandom"));
+        desk.paste(
+                "morphogen certificates make --folder public 'node:clients@*.party.example,%s'; %s/keytool -importcert -noprompt -file public/authority.pem -storetype JKS -keystore ../public.jks -storepass public"
+                        .formatted(OTHER_PARTY, JAVA));
+        Files.writeString(folder.resolve("join-token"), "0123456789abcdef");
+        configureZooKeepers();
+        for (String host : ZOOKEEPERS) {
+            start(host);
+        }
+        for (String host : Iterables.concat(COORDINATORS, NODES)) {
+            configure(host);
+        }
+        for (String host : List.of("coordinator-a", "node-a")) {
+            machine(host).paste("morphogen check " + role(host) + ".yaml");
+        }
+        for (String host : Iterables.concat(COORDINATORS, NODES)) {
+            start(host);
+        }
+        Files.copy(example("admin"), desk.home().resolve("pki/admin.yaml"));
+        for (String command : fenced("publish mainnet")
+                .lines()
+                .filter(line -> line.contains("morphogen admin"))
+                .toList()) {
+            // Status ends with an error until the other party has joined.
+            desk.paste("cd pki; " + command + (command.endsWith("status") ? " | grep OTHER_PARTY_AWAY" : ""));
+        }
+    }
+
+    private void configure(String host) throws Exception {
+        String first = role(host) + "-a";
+        String text = Files.readString(example(role(host)))
+                .replace(first + ".other-party", "@other")
+                .replace(first, host)
+                .replace("@other", first + ".other-party")
+                .replace(address(first), address(host));
+        // A key of a commented block replaces the earlier one.
+        ObjectNode settings = YAML.readValue(text.replaceAll("(?m)^# ( *[a-z]\\w*:)", "$1"), ObjectNode.class);
+        if (COORDINATORS.contains(host)) {
+            settings.put("replicas", 2).put("ethereumNode", "http://" + GETH).put("joinToken", folder + "/join-token");
+        }
+        YAML.writeValue(machine(host).home().resolve(role(host) + ".yaml").toFile(), settings);
+        machine(host)
+                .paste("cp ../desk/public/clients.* /etc/morphogen; cd ../desk/pki\n"
+                        + indented("sudo install").replace("node-a", host));
+    }
+
+    /** Has a one-machine party join, by the cluster's list of names. */
+    void startOtherParty() throws IOException {
+        machine(OTHER_PARTY)
+                .serve(
+                        "party",
+                        "morphogen party --domain %s --join %s --token-file ../join-token --ethereum-node http://%s --memory 2GiB"
+                                        .formatted(OTHER_PARTY, list(443), GETH)
+                                + " --certificate ../desk/public/clients.pem --private-key ../desk/public/clients.key")
+                .awaitOutput("SERVING at block");
+    }
+
+    void start(String host) throws IOException {
+        String command = ZOOKEEPERS.contains(host)
+                ? "%s/java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s/deploy/target/morphogen/lib/*' %s zoo.cfg"
+                        .formatted(JAVA, CHECKOUT, QuorumPeerMain.class.getName())
+                : fenced("publish mainnet").replaceFirst("(?s).*# or: (morphogen " + role(host) + "[^\\n]*).*", "$1");
+        running.put(host, machine(host).serve("server-" + ++starts, "exec " + command));
+    }
+
+    void stop(String host) {
+        Objects.requireNonNull(running.remove(host)).end(ProcessHandle::destroy);
+    }
+
+    void switchOff(String host) throws Exception {
+        machine(host).switchOff(Objects.requireNonNull(running.remove(host)));
+    }
+
+    /** Ends all cuts, and starts what does not run. */
+    void repair() throws Exception {
+        for (String host : ALL) {
+            machine(host).reconnect();
+            if (!running.containsKey(host)) {
+                start(host);
+            }
+        }
+    }
+
+    /** Waits until all three have joined the quorum, of which status says nothing. */
+    void awaitZooKeepers() {
+        List<Endpoint> servers = ZOOKEEPERS.stream()
+                .map(host -> new Endpoint(nameOf(host), 2281))
+                .toList();
+        Function<String, Optional<Path>> file = name -> Optional.of(desk.home().resolve("pki/" + name));
+        ZooKeeperSettings settings = new ZooKeeperSettings(
+                servers,
+                Duration.ofSeconds(10),
+                file.apply("node-a-zookeeper.pem"),
+                file.apply("authority.pem"),
+                Optional.empty(),
+                file.apply("zookeeper.password"));
+        for (Endpoint server : servers) {
+            await().atMost(Waits.TIMEOUT)
+                    .until(
+                            () -> ZooKeeperTrial.of(settings, 0, server),
+                            trial -> trial.outcome() == ZooKeeperTrial.Outcome.USABLE);
+        }
+    }
+
+    Launched admin(String... arguments) {
+        return Launched.inJvm(
+                ClosedNetwork.with(List.of("admin", "--config=" + desk.home() + "/pki/admin.yaml"), arguments)
+                        .toArray(String[]::new));
+    }
+
+    String otherAdmin(String arguments) throws Exception {
+        return machine(OTHER_PARTY).paste("morphogen admin --config morphogen-party/admin.yaml " + arguments);
+    }
+
+    private static String role(String host) {
+        return host.substring(0, host.indexOf('-'));
+    }
+
+    private static Path example(String name) {
+        return Path.of("src/release/examples", name + ".yaml");
+    }
+
+    /** Returns the page's first indented block with this text. */
+    static String indented(String text) throws IOException {
+        return block("\n\n((?:    .*\n)+)", text);
+    }
+
+    private static String fenced(String text) throws IOException {
+        return block("(?s)```\\w+\n(.*?)```", text);
+    }
+
+    private static String block(String pattern, String text) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(Path.of("../docs/operating/cluster.md")))
+                .results()
+                .map(found -> found.group(1))
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("cluster.md has no block with " + text));
+    }
+}
