@@ -165,7 +165,8 @@ class JoinFetchTest {
     @Test
     void aSecondRunKeepsWhatTheFirstHasFetched() throws InterruptedException, IOException {
         Path last = party.published.path("accounts/way-2/chunk-00002.rows");
-        Path aside = Files.move(last, folder.resolve("aside"));
+        Path aside = folder.resolve("aside");
+        atFifthFile(() -> assertThat(last.toFile().renameTo(aside.toFile())).isTrue());
         assertFails(this::fetch, FailureReason.SNAPSHOT_INVALID, "missing on the coordinator's disk");
 
         Files.move(aside, last);
