@@ -50,13 +50,14 @@ test('a new client does not begin at a coordinator without ZooKeeper', async (t)
 });
 
 test('its old view is never taken for a restart of the party', async (t) => {
-  const { network, version } = scene(t, ['a']);
+  const { network, views, version } = scene(t, ['a']);
   await version();
   network.off.add('b');
   for (let i = 0; i < 10; i++) {
     await network.pass(10_000);
     assert.equal(await version(), 7n);
   }
+  assert.ok((await network.time(views.current())) <= 100, 'no lookup waits for the silent one');
 });
 
 test('while none has ZooKeeper, the last view is used without waiting for a silent one', async (t) => {

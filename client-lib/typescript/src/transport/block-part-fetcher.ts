@@ -40,9 +40,9 @@ type Task = (source: Source) => Promise<boolean>;
 export class BlockPartFetcher {
   /**
    * The source that was of use last, so that a silent one costs its deadline once. A party may lack blocks although it has
-   * headers and lists.
+   * headers and lists. Calls apart must not move the shared ones.
    */
-  private readonly preferred: { parts?: string; blocks?: string } = {};
+  private readonly preferred: Partial<Record<string, string>> = {};
 
   constructor(private readonly parties: readonly Party[]) {}
 
@@ -143,6 +143,7 @@ export class BlockPartFetcher {
 
   /** Asks one source after another, until all is there. */
   private async inTurn(kind: 'parts' | 'blocks', isApart: boolean, task: Task): Promise<void> {
+    const key = `${kind} ${isApart}`;
     const isComplete = isApart ? apart(task) : task;
     this.parties.filter(({ isCutOff }) => isCutOff).forEach((party) => party.refresh());
     const doors = (): Source[] => this.parties.flatMap((party) => party.doors(isApart));
@@ -151,7 +152,8 @@ export class BlockPartFetcher {
       await Promise.allSettled(this.parties.map((party) => party.view()));
     }
     // A party names the coordinator first that has just sent its view.
-    const url = this.preferred[kind] ?? this.parties[Math.floor(Math.random() * this.parties.length)].doors()[0]?.url;
+    const url =
+      this.preferred[key] ?? this.parties[Math.floor(Math.random() * this.parties.length)].doors(isApart)[0]?.url;
     const sources = doors();
     const first = Math.max(
       0,
@@ -160,7 +162,7 @@ export class BlockPartFetcher {
     for (let i = 0; i < sources.length; i++) {
       const source = sources[(first + i) % sources.length];
       if (doors().some((one) => one.url === source.url) && (await isComplete(source))) {
-        this.preferred[kind] = source.url;
+        this.preferred[key] = source.url;
         return;
       }
     }

@@ -54,6 +54,7 @@ export class Party {
   /** Set while no coordinator answers. */
   private outage: { readonly firstCause: MorphogenError; retries: number } | undefined;
   private viewsReceived = 0;
+  private lastLackedZooKeeper = false;
   private isClosed = false;
   /** Since when all coordinators have sent older views than the newest, and how many have. */
   private older = { since: 0, count: 0 };
@@ -170,7 +171,7 @@ export class Party {
    * @param isApart leaves out the view's addresses, which would tie a connection to this client
    */
   doors(isApart = false): { readonly pool: ConnectionPool; readonly url: string }[] {
-    const urls = this.coordinators.filter((url) => !isApart || this.configured.includes(url));
+    const urls = isApart ? this.configured : this.coordinators;
     return this.isClosed || this.isCutOff ? [] : urls.map((url) => ({ pool: this.pool, url }));
   }
 
@@ -205,7 +206,7 @@ export class Party {
         this.reachability.watchFailed(failure);
         const pause = Math.min(FIRST_RETRY_MILLIS * 2 ** this.outage.retries, MAX_RETRY_MILLIS);
         this.dueAt = began + pause * (1 + Math.random() / 8);
-      } else if (this.newest?.isZooKeeperAway) {
+      } else if (this.lastLackedZooKeeper) {
         this.settledAt = Date.now();
         this.dueAt = performance.now() + LAG_MILLIS;
       }
@@ -328,6 +329,7 @@ export class Party {
   /** Takes a view on if it is the newest; returns false if other coordinators should be asked first. */
   private accept(view: PartyView): boolean {
     this.viewsReceived++;
+    this.lastLackedZooKeeper = this.prefersAnother(view);
     this.aliveAt = Date.now();
     this.outage = undefined;
     this.reachability.viewArrived();

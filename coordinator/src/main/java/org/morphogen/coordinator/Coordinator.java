@@ -152,7 +152,13 @@ public final class Coordinator implements AutoCloseable {
                     new NextBlock(settings.chain(), archiving.sources()),
                     timings.clock(),
                     metrics.registry());
-            this.joining = new Joining(settings, state, library, maintenance, archiving);
+            this.joining = new Joining(
+                    settings,
+                    state,
+                    library,
+                    maintenance,
+                    archiving,
+                    () -> leader.abstains() || cluster.view().isZooKeeperAway());
             this.report = report(state, maintenance, settings, library);
             Listeners listeners =
                     Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.following.epoch.TableLoad;
@@ -28,6 +29,9 @@ final class Joining implements AutoCloseable {
     private final SnapshotLibrary library;
     private final Maintenance maintenance;
     private final BlockArchiving archiving;
+    /** Whether the caller should turn to another coordinator. */
+    private final BooleanSupplier isCutOff;
+
     private final JoinSnapshots snapshots;
     private final ClosingStack tasks = new ClosingStack(_ -> {});
 
@@ -36,7 +40,9 @@ final class Joining implements AutoCloseable {
             PartyStateReader state,
             SnapshotLibrary library,
             Maintenance maintenance,
-            BlockArchiving archiving) {
+            BlockArchiving archiving,
+            BooleanSupplier isCutOff) {
+        this.isCutOff = isCutOff;
         this.settings = settings;
         this.state = state;
         this.library = library;
@@ -68,7 +74,7 @@ final class Joining implements AutoCloseable {
         return state.cluster()
                 .view()
                 .known()
-                .filter(view -> view.hasServing() && state.cluster().mirror().filled())
+                .filter(view -> view.hasServing() && state.cluster().mirror().filled() && !isCutOff.getAsBoolean())
                 .map(ClusterView::getServing)
                 .flatMap(serving -> published(serving).map(snapshot -> rules(serving, snapshot)));
     }

@@ -28,6 +28,8 @@ final class LeaderWork implements AutoCloseable {
     private volatile Optional<GenerationControl> control = Optional.empty();
     private volatile Optional<RoundControl> roundControl = Optional.empty();
 
+    private volatile boolean abstains;
+
     /** Creates a candidate that does not take part in the election until {@link #start}. */
     LeaderWork(CuratorFramework client, ClusterPaths paths, String coordinatorId) {
         this.election = new LeaderElection(client, paths, coordinatorId);
@@ -75,7 +77,12 @@ final class LeaderWork implements AutoCloseable {
     }
 
     void abstain(boolean wanted) {
+        abstains = wanted;
         election.abstain(wanted);
+    }
+
+    boolean abstains() {
+        return abstains;
     }
 
     private static long newestTerm(MorphogenException why) {

@@ -13,6 +13,7 @@ import org.morphogen.coordinator.cluster.membership.SelfRegistration;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.view.ViewBuilder;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,6 @@ final class LinkWatch implements AutoCloseable {
     private final LeaderWork leader;
     private final SelfRegistration record;
     private final Candidacy candidacy = new Candidacy();
-    private boolean abstains;
 
     LinkWatch(String coordinatorId, CuratorFramework client, ClusterState cluster, LeaderWork leader) {
         this.coordinatorId = coordinatorId;
@@ -49,8 +49,8 @@ final class LinkWatch implements AutoCloseable {
         if (!own.equals(others.remove(coordinatorId))) {
             record.update(CoordinatorLinks.CODEC.encode(own));
         }
-        if (abstains != candidacy.abstains(own, others.values())) {
-            abstains = !abstains;
+        boolean abstains = candidacy.abstains(own, others.values());
+        if (abstains != leader.abstains()) {
             if (abstains) {
                 LOG.warn(
                         "Leaving the leadership to a coordinator that reaches all shards; this one cannot reach {}",
@@ -67,8 +67,7 @@ final class LinkWatch implements AutoCloseable {
                 .known()
                 .filter(ClusterView::hasServing)
                 .map(ClusterView::getServing)
-                .filter(served -> served.getShardsList().stream()
-                        .allMatch(shard -> holds(reached, served.getGeneration(), shard)))
+                .filter(served -> served.getShardsList().stream().allMatch(shard -> holds(reached, served, shard)))
                 .isPresent();
         return new CoordinatorLinks(
                 reached.keySet(),
@@ -76,10 +75,13 @@ final class LinkWatch implements AutoCloseable {
                 reachesAll);
     }
 
-    private static boolean holds(Map<String, NodeObservation> nodes, long generation, Shard shard) {
+    private static boolean holds(Map<String, NodeObservation> nodes, ServedGeneration served, Shard shard) {
+        // A node that is further behind may need the rows of the very replica that is cut off.
+        long oldest = served.getHead().getEpoch() - served.getWindowCount();
         return shard.getReplicasList().stream()
                 .flatMap(replica -> Stream.ofNullable(nodes.get(replica.getNodeId())))
-                .flatMap(node -> node.held(generation).stream())
+                .flatMap(node -> node.held(served.getGeneration()).stream())
+                .filter(held -> held.getHead().getEpoch() >= oldest)
                 .anyMatch(held -> MissingChunks.among(ViewBuilder.record(shard).chunks(), held)
                         .isEmpty());
     }

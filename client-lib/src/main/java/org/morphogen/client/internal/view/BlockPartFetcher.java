@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -71,10 +72,10 @@ public final class BlockPartFetcher {
 
     private final List<Coordinators> parties;
     private final Semaphore largeBlocks = new Semaphore(2, true);
-    /** The source that was of use last, so that a silent one costs its deadline once. */
-    private volatile Source preferred;
+    /** The source that was of use last, so that a silent one costs its deadline once. Calls apart must not move the shared ones. */
+    private final Map<Connection, Source> preferred = new ConcurrentHashMap<>();
     /** The same for blocks, which a party may lack although it has headers and lists. */
-    private volatile Source preferredForBlocks;
+    private final Map<Connection, Source> preferredForBlocks = new ConcurrentHashMap<>();
 
     /** Which connection to a coordinator calls take. */
     public enum Connection {
@@ -95,18 +96,20 @@ public final class BlockPartFetcher {
     public BlockPartFetcher(List<Coordinators> parties) {
         this.parties = List.copyOf(parties);
         Coordinators first = parties.get(ThreadLocalRandom.current().nextInt(parties.size()));
-        preferred = new Source(first, first.inTurn(0));
-        preferredForBlocks = preferred;
+        for (Connection connection : Connection.values()) {
+            preferred.put(connection, new Source(first, first.inTurn(0)));
+        }
+        preferredForBlocks.putAll(preferred);
     }
 
     /** An address from the view may be this client's alone, and so would tie a connection to it. */
-    private List<Source> inTurn(Source first, Connection connection) {
+    private List<Source> inTurn(Map<Connection, Source> first, Connection connection) {
         List<Source> sources = new ArrayList<>();
         for (Coordinators party : parties) {
             (connection == Connection.APART ? party.configured() : party.endpoints())
                     .forEach(one -> sources.add(new Source(party, one)));
         }
-        Collections.rotate(sources, -Math.max(0, sources.indexOf(first)));
+        Collections.rotate(sources, -Math.max(0, sources.indexOf(first.get(connection))));
         return sources;
     }
 
@@ -161,7 +164,7 @@ public final class BlockPartFetcher {
             if (oldest.block().number() > numbers.getFirst()) {
                 failures++;
             } else {
-                preferred = sources.get(failures);
+                preferred.put(Connection.APART, sources.get(failures));
             }
         }
         return found;
@@ -176,7 +179,7 @@ public final class BlockPartFetcher {
             for (BlockHeader header : askForHeaders(source, Connection.SHARED, numbers)) {
                 if (lacking.removeIf(block -> block.hash().equals(header.block().hash()))) {
                     found.put(header.block().hash(), header);
-                    preferred = source;
+                    preferred.put(Connection.SHARED, source);
                 }
             }
         }
@@ -205,7 +208,7 @@ public final class BlockPartFetcher {
                             source, Connection.SHARED, channel -> call.apply(source.stub(channel, DEADLINE)))
                     .flatMap(gzip -> unpacked(gzip, MAX_LIST_BYTES));
             if (list.map(Keccak256::of).equals(Optional.of(digest))) {
-                preferred = source;
+                preferred.put(Connection.SHARED, source);
                 return list;
             }
         }
@@ -232,7 +235,7 @@ public final class BlockPartFetcher {
                 return lacking;
             });
             if (lacking.isEmpty()) {
-                preferredForBlocks = source;
+                preferredForBlocks.put(connection, source);
             }
         }
     }

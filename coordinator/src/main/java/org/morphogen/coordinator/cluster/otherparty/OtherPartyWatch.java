@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.membership.QueryCall;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureCodec;
@@ -181,7 +182,11 @@ public final class OtherPartyWatch {
             }
             failures = 0;
             answering.put(coordinator, view);
-            last = new Answer(Optional.of(view), clock.nanos(), "");
+            ClusterView best = Stream.concat(Stream.of(view), answering.values().stream())
+                    .filter(one -> !one.getZookeeperAway())
+                    .findFirst()
+                    .orElse(view);
+            last = new Answer(Optional.of(best), clock.nanos(), "");
         } catch (RuntimeException e) {
             String problem =
                     FailureCodec.fromStatus("Coordinator " + coordinator, e).getMessage();

@@ -116,7 +116,7 @@ public final class ServedView implements ViewSource {
                 .ifPresent(this::publish);
     }
 
-    private boolean isZooKeeperAway() {
+    public synchronized boolean isZooKeeperAway() {
         return pollsWithoutZooKeeper == POLLS_UNTIL_AWAY && !mirror.connected();
     }
 

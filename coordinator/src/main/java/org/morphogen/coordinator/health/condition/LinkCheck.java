@@ -31,11 +31,12 @@ final class LinkCheck {
         });
     }
 
-    /** Whether some coordinator cannot reach a node that another one reaches. */
-    static boolean isCut(ObservedParty party, String nodeId) {
+    /** Whether the leader cannot reach a node that another coordinator reaches. */
+    static boolean isCutFromLeader(ObservedParty party, String nodeId) {
         return Stream.ofNullable(party.nodes().get(nodeId))
-                .anyMatch(
-                        node -> party.coordinators().stream().anyMatch(coordinator -> isCut(party, coordinator, node)));
+                .anyMatch(node -> party.leader()
+                        .filter(leader -> isCut(party, leader.coordinatorId(), node))
+                        .isPresent());
     }
 
     private static boolean isCut(ObservedParty party, String coordinator, NodeObservation node) {

@@ -102,10 +102,10 @@ final class ShardCheck {
         return Optional.empty();
     }
 
-    /** Returns advice if a replica's only problem is that clients or a coordinator cannot reach it. */
+    /** Returns advice if a replica's only problem is that clients or the leader cannot reach it. */
     private Optional<String> ports() {
         if (shard.getReplicasList().stream()
-                .anyMatch(replica -> !replica.getReady() && LinkCheck.isCut(party, replica.getNodeId()))) {
+                .anyMatch(replica -> !replica.getReady() && LinkCheck.isCutFromLeader(party, replica.getNodeId()))) {
             return Optional.of("Fix the problem under LINK_CUT.");
         }
         return Optional.of("Fix the problem under CLIENT_PORT_UNREACHABLE.")

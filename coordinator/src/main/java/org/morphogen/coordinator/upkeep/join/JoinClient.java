@@ -131,20 +131,21 @@ public final class JoinClient implements AutoCloseable {
     }
 
     private <T> T call(Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {
-        for (int tried = 1; ; tried++) {
+        List<MorphogenException> failures = new ArrayList<>();
+        while (failures.size() < hosts.size()) {
             Host host = current;
             try {
                 return call(host, call);
             } catch (MorphogenException e) {
-                if (e.reason() != FailureReason.UNAVAILABLE) {
-                    throw e;
-                }
+                failures.add(e);
                 current = hosts.get((hosts.indexOf(host) + 1) % hosts.size());
-                if (tried == hosts.size()) {
-                    throw e;
-                }
             }
         }
+        // A refusal says more than a host that is off.
+        throw failures.stream()
+                .filter(failure -> failure.reason() != FailureReason.UNAVAILABLE)
+                .findFirst()
+                .orElse(failures.getLast());
     }
 
     private <T> T call(Host host, Function<JoinServiceGrpc.JoinServiceBlockingStub, T> call) {

@@ -39,8 +39,11 @@ public final class JoinFetch {
     private static final int REMEMBERED_ANSWERS = 1_000;
 
     /** Prepare tells what has become of the offer, or what to do about the token. */
-    private static final Set<FailureReason> ASK_AGAIN =
-            Set.of(FailureReason.SNAPSHOT_UNKNOWN, FailureReason.UNAVAILABLE, FailureReason.NOT_ALLOWED);
+    private static final Set<FailureReason> ASK_AGAIN = Set.of(
+            FailureReason.SNAPSHOT_UNKNOWN,
+            FailureReason.UNAVAILABLE,
+            FailureReason.NOT_ALLOWED,
+            FailureReason.NOT_SERVING);
 
     private final JoinClient client;
     private final FetchFolder folder;
