@@ -24,6 +24,8 @@ const LATER_SCHEDULE = { target: quantity(32), max: quantity(48), baseFeeUpdateF
 const BLOB_BASE_FEE = `4a${RETURN_WORD}`;
 /** Creates a contract of 36,000 bytes, and reverts if that fails. */
 const FACTORY = '64618ca05ff35f52' + '6005601b5ff0' + '6014575f5ffd5b';
+/** Creates 40 contracts of 800 bytes, and reverts if one fails. */
+const BATCH = '646103205ff35f52' + '60285b' + '6005601b5ff0' + '6017575f5ffd5b' + '6001900380600a57';
 /** Loses most of its gas to an invalid opcode, calls itself without gas, and reverts. */
 const BURNS_ITS_GAS = '60fe5f5360015f5ff0' + '5f5f5f5f305ffa' + '5f5ffd';
 
@@ -100,6 +102,12 @@ test('state gas may take an estimate and an access list beyond 50 million', asyn
 
   assert.equal(error, undefined);
   assert.ok(55e6 < Number(gasUsed) && Number(gasUsed) <= gas && gas < 57e6, `${gas}`);
+});
+
+test('so may many small frames, of which the last runs out', async () => {
+  const gas = Number(await ask(BATCH, 'eth_estimateGas', [{ to }]));
+
+  assert.ok(55e6 < gas && gas < 60e6, `${gas}`);
 });
 
 test('a revert names the gas cap if a call has used that up', async () => {

@@ -36,10 +36,11 @@ export async function estimate(machine: Machine, message: Message): Promise<Hex>
     }
   }
   let ample = await runWithGas(machine, message, enough);
-  if (ample?.ranOutOfGas && most > enough) {
-    // Only a large deployment needs more gas than a call has. Other failures are reported at the usual cap.
+  if ((ample?.ranOutOfGas || (ample?.lackedGas && ample.halt !== undefined)) && most > enough) {
+    // Only much new state needs more gas than a call has. Other failures are reported at the usual cap.
     const retried = await runWithGas(machine, message, most);
-    if (retried !== undefined && !retried.ranOutOfGas) {
+    const isMended = ample.halt !== undefined && retried?.halt === undefined;
+    if (retried !== undefined && (isMended || (ample.ranOutOfGas && !retried.ranOutOfGas))) {
       [ample, enough] = [retried, most];
     }
   }

@@ -30,6 +30,8 @@ export interface Outcome {
   readonly halt: string | undefined;
   /** Whether a call frame ran out of ample gas, so that a higher gas limit might have helped. */
   readonly ranOutOfGas: boolean;
+  /** Whether any frame has, however little it was given. */
+  readonly lackedGas: boolean;
   readonly returned: Uint8Array;
   readonly gasUsed: bigint;
   /** The gas used before refunds. */
@@ -113,6 +115,7 @@ export class Machine {
     const tx = this.transactionOf(message, gas, isCall || !this.environment.has('amsterdam'));
     const { intrinsic, floor } = requireEnoughGas(tx);
     let ranOutOfGas = false;
+    let lackedGas = false;
     const evm = engine.newEvm({
       state,
       meter,
@@ -130,6 +133,7 @@ export class Machine {
         }
         const { gasLimit = 0n } = call.message ?? call;
         const result = await reads.within(call, around ? () => around(call, run) : run);
+        lackedGas ||= isOutOfGas(result.execResult);
         ranOutOfGas ||= gasLimit > AMPLE_GAS && isOutOfGas(result.execResult);
         if (call.message === undefined) {
           state.endExecution();
@@ -151,6 +155,7 @@ export class Machine {
     return {
       halt: haltOf(execResult),
       ranOutOfGas,
+      lackedGas,
       returned: execResult.returnValue,
       gasUsed: totalGasSpent,
       peakGas: peakGas > floor ? peakGas : floor,
