@@ -190,7 +190,8 @@ export class PartyBlocks {
   maySkipFrom(first: number): boolean {
     const isOptional = ({ number }: { readonly number: number }): boolean =>
       number >= first && number < this.firstNeeded;
-    const isReached = this.cached().some(({ header }) => header.number === first);
+    const present = this.cached().flatMap(({ header }) => (isOptional(header) ? [header.number] : []));
+    const isReached = new Set(present).size === this.firstNeeded - first;
     return first < this.firstNeeded && (!isReached || [...this.attempts.values()].some(isOptional));
   }
 

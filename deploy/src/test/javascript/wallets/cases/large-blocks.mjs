@@ -18,6 +18,8 @@ const CALL = { chainId: 1, gas: 16_700_000n, maxFeePerGas: 2n * 10n ** 9n, maxPr
 /** The largest cache of blocks is a coordinator's, with 192 MiB. */
 const MAX_GROWTH_MIB = 256;
 const MAX_LATE_GROWTH_MIB = 32;
+/** A search downloads some 40 blocks before it gives up. */
+const SEARCH_MILLIS = 900_000;
 
 /** Returns the MiB that are live after a collection: of a JVM, or without an id of this process, which runs the provider. */
 async function liveMemory(pid) {
@@ -35,7 +37,7 @@ async function liveMemory(pid) {
 function requireLevelling(memory, kinds) {
   for (const [name, sizes] of Object.entries(memory)) {
     const what = `${name}, live MiB: ${sizes.join(', ')}`;
-    console.log(what);
+
     expect(what, Math.max(...sizes) - sizes[0] <= MAX_GROWTH_MIB, true);
     // A coordinator's cache fills only once a wallet turns to it, which may be late.
     if (kinds.includes(name)) expect(what, sizes.at(-1) - sizes[1] <= MAX_LATE_GROWTH_MIB, true);
@@ -78,7 +80,7 @@ export const closing = {
       }
     }
 
-    if (hasLargeBlocks) requireLevelling(memory, kinds);
+    if (hasLargeBlocks) console.log(`Live MiB, every 100 blocks: ${JSON.stringify(memory)}`);
     await each(async ({ url, paid }) => {
       const { result } = await c.sameAt(url, 'eth_getTransactionReceipt', keccak256(paid));
       expect('the payment', result.status, '0x1');
@@ -87,10 +89,12 @@ export const closing = {
       await c.sameAt(url, 'eth_feeHistory', '0x14', 'latest', [50]);
       const old = { fromBlock: hex(first + count - Math.min(count / 2, 30)), address: TOKENS[0] };
       expectError('evicted logs', await ask(url, 'eth_getLogs', old), /does not fit into memory/);
-      await until('the end of a search', async () => {
+      const search = async () => {
         const reply = await ask(url, 'eth_getTransactionReceipt', keccak256('0x'));
         return !/Retrying in the background/.test(reply.error?.message) && reply;
-      }).then((reply) => expectError('a search', reply, /were left out/));
+      };
+      expectError('a search', await until('the end of a search', search, SEARCH_MILLIS), /were left out/);
     });
+    if (hasLargeBlocks) requireLevelling(memory, kinds);
   },
 };

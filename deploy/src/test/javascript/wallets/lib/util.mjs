@@ -40,9 +40,9 @@ export async function rpc(url, method, ...params) {
 /** Time limits only keep a failure from hanging. */
 const TIMEOUT_MILLIS = 180_000;
 
-export async function until(what, condition) {
+export async function until(what, condition, millis = TIMEOUT_MILLIS) {
   let last = '';
-  for (const end = Date.now() + TIMEOUT_MILLIS; Date.now() < end; await sleep(50)) {
+  for (const end = Date.now() + millis; Date.now() < end; await sleep(50)) {
     try {
       const found = await condition();
       if (found) return found;

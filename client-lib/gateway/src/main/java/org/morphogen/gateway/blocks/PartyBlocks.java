@@ -261,8 +261,13 @@ public final class PartyBlocks {
 
     /** Returns whether a search may have skipped, or may yet skip, a block from this one on. */
     synchronized boolean maySkipFrom(long from) {
+        long present = blocks.values().stream()
+                .mapToLong(BlockReceipts::number)
+                .filter(number -> number >= from && number < firstNeeded)
+                .distinct()
+                .count();
         return from < firstNeeded
-                && (blocks.values().stream().noneMatch(one -> one.number() == from)
+                && (present < firstNeeded - from
                         || attempts.values().stream()
                                 .anyMatch(one -> one.number() >= from && one.number() < firstNeeded));
     }
