@@ -7,17 +7,19 @@ import org.morphogen.failure.MorphogenException;
 /** The fetch of a snapshot that a remedy needs, which ends early if the party recovers otherwise. Thread-safe. */
 final class Download {
     private final SnapshotCommands commands;
+    private final ServerData data;
     private final PartyProgress progress;
     private final AtomicBoolean fetching = new AtomicBoolean();
 
-    Download(SnapshotCommands commands, PartyProgress progress) {
+    Download(SnapshotCommands commands, ServerData data, PartyProgress progress) {
+        this.data = data;
         this.commands = commands;
         this.progress = progress;
     }
 
     /** Returns false if the fetch was cancelled. */
     boolean run(WayBack.Work fetch) throws IOException, InterruptedException {
-        new ServerData(commands.folder()).beginRemedy();
+        data.beginRemedy();
         fetching.set(true);
         try {
             fetch.run();
@@ -41,5 +43,11 @@ final class Download {
         if (fetching.getAndSet(false)) {
             commands.stop();
         }
+    }
+
+    /** Ends a verification too, for which the servers have stopped. */
+    void abort() {
+        fetching.set(false);
+        commands.stop();
     }
 }

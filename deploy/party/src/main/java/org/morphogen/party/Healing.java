@@ -1,6 +1,5 @@
 package org.morphogen.party;
 
-import com.google.common.collect.Comparators;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -29,9 +28,7 @@ final class Healing {
     /** A remedy that has helped for less than this counts as failed. */
     private static final Duration HEALTHY = Duration.ofMinutes(10);
 
-    /** The longest wait for a short way's obstacle to pass, before a longer way is taken. */
-    private static final Duration MAX_DETOUR_WAIT = Duration.ofMinutes(10);
-    /** Nor is that wait more than this part of what the short way saves. */
+    /** A longer way waits for this part of what the shortest would save, in case that one's obstacle passes. */
     private static final int DETOUR_PART = 10;
     /** A loss that has lasted so long without any change needs the operator. */
     private static final Duration STUCK = Duration.ofMinutes(30);
@@ -102,8 +99,10 @@ final class Healing {
         if (!loss.equals(seen) || head != seenHead) {
             seen = loss;
             seenHead = head;
-            lostNanos = clock.nanos();
-            progressNanos = lostNanos;
+            progressNanos = clock.nanos();
+            if (attemptsByWay.values().stream().allMatch(attempts -> attempts.count == 0)) {
+                lostNanos = progressNanos;
+            }
             seenNanos = clock.nanos();
             blocked = false;
         }
@@ -166,14 +165,20 @@ final class Healing {
     /** A way that has failed comes after those that have not been tried, since each attempt can take hours. */
     private void tryWaysBack(Loss loss, PartyStatus status) throws InterruptedException {
         try {
-            List<WayBack> ways = waysBack.apply(loss, status).stream()
+            List<WayBack> all = waysBack.apply(loss, status);
+            Duration shortest = all.stream()
+                    .map(WayBack::time)
+                    .min(Comparator.naturalOrder())
+                    .orElse(Duration.ZERO);
+            List<WayBack> ways = all.stream()
                     .filter(way -> attempts(way).isDue())
+                    .filter(way -> hasPassed(way.time().minus(shortest).dividedBy(DETOUR_PART), lostNanos))
                     .sorted(Comparator.comparingInt((WayBack way) -> attempts(way).count)
                             .thenComparing(WayBack::time))
                     .toList();
+            blocked = blocked || ways.isEmpty();
             for (WayBack way : ways) {
-                Duration wait = way.time().minus(ways.getFirst().time()).dividedBy(DETOUR_PART);
-                if (hasPassed(Comparators.min(wait, MAX_DETOUR_WAIT), lostNanos) && take(way, loss)) {
+                if (take(way, loss)) {
                     break;
                 }
             }

@@ -149,6 +149,7 @@ public final class Party implements AutoCloseable {
             new ServerData(folder).settle(progress::say);
         }
         if (source.isEmpty()) {
+            new ServerData(folder).makeRoom();
             awaitRoom();
         }
         options.ports().requireFree(options.listen());

@@ -152,9 +152,11 @@ record PartyFolder(Path root) {
 
     /** Whether a disk of the party has next to no room. One that tells no size never counts as full. */
     boolean isFull() {
-        return Stream.of(root, snapshots(), node(), zooKeeper())
-                .map(Path::toFile)
-                .anyMatch(disk -> disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES);
+        return Stream.of(root, snapshots(), node(), zooKeeper()).anyMatch(PartyFolder::isFull);
+    }
+
+    static boolean isFull(Path disk) {
+        return disk.toFile().getTotalSpace() > 0 && disk.toFile().getUsableSpace() < MIN_FREE_BYTES;
     }
 
     /** Returns the disk that a download can have: what is free, and what it has taken already. */

@@ -50,6 +50,10 @@ final class Rejoin {
                 .register(metrics);
     }
 
+    boolean isAllowed() {
+        return !options.noRejoin && options.other().isPresent();
+    }
+
     Optional<WayBack.Work> plan(Loss loss, long head) throws IOException, InterruptedException {
         ChainCheck chain = new ChainCheck(options, progress::say);
         if (loss == Loss.BLOCKS && !chain.isBeyondHistory(head)) {

@@ -48,12 +48,12 @@ final class SelfHealing implements AutoCloseable {
         this.servers = servers;
         this.progress = progress;
         this.data = new ServerData(folder);
-        this.download = new Download(commands, progress);
+        this.download = new Download(commands, data, progress);
         this.remedies = new AdminRemedies(admin, new ManifestRepair(folder, progress::say), progress);
         Rejoin rejoin = new Rejoin(options, commands, servers, download, progress, metrics);
         this.healing = new Healing(
                 remedies,
-                new WaysBack(remedies, rejoin, download, commands, servers, progress)::list,
+                new WaysBack(remedies, rejoin, download, data, commands, servers, progress)::list,
                 progress::warnOnce,
                 MonotonicClock.SYSTEM);
     }
@@ -79,7 +79,9 @@ final class SelfHealing implements AutoCloseable {
         hasRestartLoop = failing.isPresent();
         failing.ifPresent(server -> progress.warnOnce("The " + server + " keeps failing, and restarts do not help. See "
                 + folder.logs().resolve(server + ".log") + "."));
-        if (status.filter(SelfHealing::isWell).isPresent() || data.haveRowsTurnedUp()) {
+        if (data.haveRowsTurnedUp()) {
+            download.abort();
+        } else if (status.filter(SelfHealing::isWell).isPresent()) {
             download.cancel();
         } else if (download.isRunning()
                 && status.flatMap(Loss::of).equals(Optional.of(Loss.RECORDS))
@@ -124,9 +126,10 @@ final class SelfHealing implements AutoCloseable {
             if (data.haveRowsTurnedUp()) {
                 servers.stop();
                 status = Optional.empty();
-            } else if (folder.isFull()) {
-                data.dropWhatIsAside();
+            } else if (data.noteDisk()) {
+                status = Optional.empty();
             }
+            data.makeRoom();
             if (status.isPresent()) {
                 repairManifests(status.get());
             }

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each remedy stamps the node's folder, and notes the stamp beside party.json. Rows without it were out of sight then, as on a
  * disk that was not mounted. ZooKeeper may have retired them since, so its records must be rebuilt before the node starts.
  */
-record ServerData(PartyFolder folder) {
+final class ServerData {
     private static final Logger LOG = LoggerFactory.getLogger(ServerData.class);
     private static final String STAMP = ".stamp-";
     /** What the coordinator keeps of generations beside their snapshots. The block archive does not depend on them. */
@@ -38,14 +40,41 @@ record ServerData(PartyFolder folder) {
     /** The node's new rows with their log, and a margin. */
     private static final double COPIES = 1.5;
 
+    private final PartyFolder folder;
+    /** Only the thread that heals uses it. */
+    private Optional<Object> seenDisk = Optional.empty();
+
+    ServerData(PartyFolder folder) {
+        this.folder = folder;
+    }
+
+    /** Returns whether the node's folder is another one than at the last call, so that what the node has reported may be outdated. */
+    boolean noteDisk() {
+        Optional<Object> before = seenDisk;
+        seenDisk = disk();
+        return !seenDisk.equals(before);
+    }
+
+    private Optional<Object> disk() {
+        try {
+            return Optional.ofNullable(Files.readAttributes(folder.node(), BasicFileAttributes.class)
+                    .fileKey());
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
     /** Call it before a remedy's first step. */
     void beginRemedy() throws IOException {
-        if (haveRowsTurnedUp()) {
+        if (!haveRowsTurnedUp()) {
+            stampAnew();
+        }
+        // A disk that has come just now has got the stamp itself.
+        if (haveRowsTurnedUp() || (seenDisk.isPresent() && !seenDisk.equals(disk()))) {
             throw FailureReason.UNAVAILABLE
                     .because("Rows have turned up in " + folder.node() + ".")
                     .advising("The party tries those first.");
         }
-        stampAnew();
     }
 
     boolean haveRowsTurnedUp() {
@@ -132,7 +161,16 @@ record ServerData(PartyFolder folder) {
         }
     }
 
-    /** Deletes what was set aside, once its replacement serves or needs the room. */
+    /** Deletes what was set aside on a disk that is full. */
+    void makeRoom() throws IOException {
+        for (Path aside : List.of(rowsAside(), snapshotsAside())) {
+            if (PartyFolder.isFull(aside)) {
+                WorkFolder.remove(aside);
+            }
+        }
+    }
+
+    /** Deletes what was set aside, once its replacement serves. */
     void dropWhatIsAside() throws IOException {
         WorkFolder.remove(rowsAside());
         WorkFolder.remove(snapshotsAside());

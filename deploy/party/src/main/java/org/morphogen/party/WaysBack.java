@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.admin.cli.ExitCode;
@@ -19,6 +20,7 @@ record WaysBack(
         AdminRemedies admin,
         Rejoin rejoin,
         Download download,
+        ServerData data,
         SnapshotCommands commands,
         PartyServers servers,
         PartyProgress progress) {
@@ -32,7 +34,7 @@ record WaysBack(
                         "the backup " + copy.getName(),
                         time(WayBack.Source.BACKUP, copy),
                         () -> planRestore(copy, loss)));
-            } else if (loss == Loss.ROWS && !status.hasStaged()) {
+            } else if (loss != Loss.RECORDS && !status.hasStaged()) {
                 ways.add(new WayBack(
                         "its snapshot", time(WayBack.Source.SNAPSHOT, copy), () -> Optional.of(() -> reload(copy))));
             }
@@ -40,8 +42,14 @@ record WaysBack(
         // What the other party says of its size must not decide.
         long bytes = copies.stream().mapToLong(Fallback::getMatrixBytes).max().orElse(0);
         long head = status.getView().getServing().getHead().getBlockNumber();
-        ways.add(new WayBack(
-                "the other party", WayBack.Source.OTHER_PARTY.time(bytes, 0), () -> rejoin.plan(loss, head)));
+        // A rejoin that the options rule out comes last, only to say so.
+        Duration time = rejoin.isAllowed()
+                ? WayBack.Source.OTHER_PARTY.time(bytes, 0)
+                : ways.stream()
+                        .map(WayBack::time)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Duration.ZERO);
+        ways.add(new WayBack("the other party", time, () -> rejoin.plan(loss, head)));
         return ways;
     }
 
@@ -51,7 +59,7 @@ record WaysBack(
 
     /** The leader verifies the snapshot before it lets the node drop anything. */
     private void reload(Fallback snapshot) throws IOException {
-        ServerData data = new ServerData(commands.folder());
+
         data.beginRemedy();
         data.setRowsAside(snapshot.getMatrixBytes());
         admin.reload(snapshot.getName());
@@ -59,11 +67,17 @@ record WaysBack(
 
     private Optional<WayBack.Work> planRestore(Fallback backup, Loss loss) throws IOException {
         PartyFolder folder = commands.folder();
-        new ServerData(folder).requireReplaceable();
+        if (!backup.getProblem().isEmpty()) {
+            throw FailureReason.UNAVAILABLE.because(backup.getProblem()).advising("Check 'backups.to'.");
+        }
+        data.requireReplaceable();
         Path work = folder.unverifiedBackup();
-        RejoinRules.requireDiskForBackup(backup.getMatrixBytes(), folder.roomAt(work));
+        RejoinRules.requireDiskForBackup(backup.getMatrixBytes(), folder.roomAt(folder.unverified()));
         return Optional.of(() -> {
             progress.say(loss.clause() + ", so the party is restoring its backup " + backup.getName() + ".");
+            if (folder.roomAt(work) < 2 * backup.getMatrixBytes()) {
+                PartyFolder.removeFrom(folder.unverified(), file -> !file.equals(work));
+            }
             restore(backup, work);
         });
     }

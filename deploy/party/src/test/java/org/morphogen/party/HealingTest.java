@@ -119,11 +119,11 @@ class HealingTest implements Healing.LocalRemedies {
         stall(StallReason.ROWS_LOST);
         offer("snapshot", WayBack.Source.SNAPSHOT, 30);
         clientDown = true;
-        pass(590);
+        pass(8600);
         assertThat(done).isEmpty();
         assertThat(healing.isBlocked()).isTrue();
 
-        pass(40);
+        pass(200);
         assertThat(done).containsExactly("reload snapshot");
     }
 
@@ -136,6 +136,16 @@ class HealingTest implements Healing.LocalRemedies {
         status.clearStaged();
         pass(60);
         assertThat(done).containsExactly("reload snapshot", "reload backup");
+    }
+
+    @Test
+    void theOperatorIsStillCalledAfterAFailedAttemptHasRestartedTheServers() throws InterruptedException {
+        stall(StallReason.ROWS_LOST);
+        falsified = true;
+        pass(3000);
+        healing.step(Optional.empty());
+        pass(21);
+        assertThat(healing.isBlocked()).isTrue();
     }
 
     @Test

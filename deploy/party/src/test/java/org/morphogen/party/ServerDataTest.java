@@ -1,6 +1,7 @@
 package org.morphogen.party;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,6 +109,15 @@ class ServerDataTest {
         assertThat(manifest).hasBinaryContent(sound);
         assertThat(folder.zooKeeper()).isEmptyDirectory();
         assertThat(data.haveRowsTurnedUp()).isFalse();
+    }
+
+    @Test
+    void noRemedyBeginsOnOneThatHasComeSinceTheNodesLastReport() throws IOException {
+        unmount();
+        Files.createDirectories(folder.node());
+        data.noteDisk();
+        mount();
+        assertThatThrownBy(data::beginRemedy).hasMessageContaining("Rows have turned up");
     }
 
     @Test

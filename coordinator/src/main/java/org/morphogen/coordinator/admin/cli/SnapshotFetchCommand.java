@@ -63,7 +63,8 @@ final class SnapshotFetchCommand implements Callable<Integer> {
     @Option(
             names = "--max-wait",
             paramLabel = "MINUTES",
-            description = "Give up when a party has made no progress for this long. Default: wait.")
+            description =
+                    "Give up when a party has made no progress for this long, or offers nothing in twelve times that. Default: wait.")
     private Optional<Integer> maxWait = Optional.empty();
 
     @Option(

@@ -37,6 +37,8 @@ public final class JoinFetch {
 
     private static final int MAX_NOTICE_CHARS = 300;
     private static final int REMEMBERED_ANSWERS = 1_000;
+    /** Bounds a wait whose progress the party makes up. */
+    private static final int MAX_IDLE_PERIODS = 12;
 
     /** Prepare tells what has become of the offer, or what to do about the token. */
     private static final Set<FailureReason> ASK_AGAIN = Set.of(
@@ -105,12 +107,13 @@ public final class JoinFetch {
         JoinPreparation answer = ask(() -> client.prepare(begun));
         // A save that fails and begins again is no progress.
         Queue<Integer> seen = EvictingQueue.create(REMEMBERED_ANSWERS);
-        for (long idle = 0; answer.getSnapshotDigest().isEmpty(); idle++) {
+        for (long idle = 0, all = 0; answer.getSnapshotDigest().isEmpty(); idle++, all++) {
             notice(answer.getWaiting());
             if (!seen.contains(answer.hashCode())) {
                 seen.add(answer.hashCode());
                 idle = 0;
-            } else if (idle > maxIdlePauses) {
+            }
+            if (Math.max(idle, all / MAX_IDLE_PERIODS) > maxIdlePauses) {
                 throw FailureReason.UNAVAILABLE
                         .because("The party makes no progress. " + lastNotice)
                         .advising("Ask its operator why.");

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.upkeep.renewal;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import org.morphogen.coordinator.building.SnapshotVerifier;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.BlockInfo;
@@ -41,19 +43,26 @@ public record MissedRenewal(Source otherParty, LongFunction<Optional<BlockInfo>>
         Path work = folders.fetched(block);
         Path out = work.resolve("snapshot");
         try {
-            WorkFolder.remove(work);
-            Optional<SnapshotDirectory> fetched =
-                    otherParty.fetch(block, MAX_GROWTH * served.matrixBytes(), out, progress);
+            Optional<SnapshotDirectory> fetched = Files.exists(out)
+                    ? Optional.of(SnapshotDirectory.open(out))
+                    : otherParty.fetch(block, MAX_GROWTH * served.matrixBytes(), out, progress);
             if (fetched.isPresent()) {
                 requireSuccessor(fetched.get().manifest(), served, block);
                 ManifestChecks.requireStateAlone(fetched.get());
                 var _ = SnapshotVerifier.verify(fetched.get(), threads);
-                var _ = SnapshotVerifier.proveState(fetched.get(), work, threads, progress)
+                WorkFolder.remove(work.resolve("proof"));
+                var _ = SnapshotVerifier.proveState(
+                                fetched.get(), Files.createDirectory(work.resolve("proof")), threads, progress)
                         .orElseThrow();
                 DurableFile.move(out, folders.next(block));
+                WorkFolder.remove(work);
             }
-        } finally {
-            WorkFolder.remove(work);
+        } catch (MorphogenException e) {
+            // After any other failure, the next attempt resumes.
+            if (RenewalFolders.isDamage(e)) {
+                WorkFolder.remove(work);
+            }
+            throw e;
         }
     }
 

@@ -225,7 +225,7 @@ public final class Renewal implements AutoCloseable {
         OptionalLong block = due.isPresent() ? OptionalLong.of(reachable(serving.get(), due.getAsLong())) : due;
         if (clock.nanos() - tidiedNanos > PAUSE_BETWEEN_TIDYING.toNanos()) {
             tidiedNanos = clock.nanos();
-            folders.tidy(block.orElse(0), context.isOver());
+            folders.tidy(block.orElse(0), due.orElse(0), context.isOver());
         }
         if (block.isEmpty() || Files.notExists(folders.next(block.getAsLong()))) {
             context.switchover().reset();
@@ -236,9 +236,12 @@ public final class Renewal implements AutoCloseable {
         }
         Path next = folders.next(block.getAsLong());
         if (Files.exists(next)) {
-            publishUnlessDamaged(next);
+            discardingDamage(next, () -> publish(SnapshotDirectory.open(next), LeaderCommands::roomFor));
         } else {
-            build(serving.get(), block.getAsLong(), next);
+            long at = block.getAsLong();
+            discardingDamage(
+                    Files.exists(folders.saved(at)) ? folders.saved(at) : folders.copied(at),
+                    () -> build(serving.get(), at, next));
         }
         if (!block.equals(due) && status.getPhase() == Phase.WAITING) {
             status = status.toBuilder()
@@ -274,7 +277,7 @@ public final class Renewal implements AutoCloseable {
         }
         // Room may come at any time. Meanwhile, the steps in between keep to the schedule.
         nextFetchNanos = clock.nanos() + PAUSE_AFTER_FAILURE.multipliedBy(2).toNanos();
-        budget(served).requireDiskForAll();
+        budget(served).requireDiskForAll(RenewalFolders.bytesIn(folders.fetched(block)));
         Duration pause = AFTER_FAILED_FETCH;
         try {
             context.missed()
@@ -290,15 +293,19 @@ public final class Renewal implements AutoCloseable {
         }
     }
 
+    private interface Step {
+        void run() throws IOException;
+    }
+
     /** A damaged snapshot goes, and is then built again or taken from the other party. Nothing has served from it. */
-    private void publishUnlessDamaged(Path next) throws IOException {
+    private void discardingDamage(Path snapshot, Step step) throws IOException {
         try {
-            publish(SnapshotDirectory.open(next), LeaderCommands::roomFor);
+            step.run();
         } catch (MorphogenException e) {
             boolean isSuspect = RenewalFolders.isDamage(e) || e.facts().containsKey(FactNames.FAILED_GENERATION);
-            if (isSuspect && clock.nanos() - nextVerificationNanos >= 0) {
+            if (isSuspect && Files.exists(snapshot) && clock.nanos() - nextVerificationNanos >= 0) {
                 nextVerificationNanos = clock.nanos() + BETWEEN_VERIFICATIONS.toNanos();
-                RenewalFolders.removeIfDamaged(next);
+                RenewalFolders.removeIfDamaged(snapshot);
             }
             throw e;
         }
@@ -372,7 +379,7 @@ public final class Renewal implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> missed(block));
         report(block, Phase.SAVING, "copying chunks", 0, 0);
-        budget(next(serving).now()).requireDiskForAll();
+        budget(next(serving).now()).requireDiskForAll(0);
         LOG.info("Copying what the party serves at block {}, to build the next generation from it", block);
         CopiedBlock now = watched(DeltaCodec.read(at).block());
         copyingSinceNanos = Optional.of(clock.nanos());

@@ -1,6 +1,5 @@
 package org.morphogen.coordinator.upkeep.renewal;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +68,11 @@ record RenewalFolders(Path directory) {
 
     /** Returns what an interrupted build has written. */
     long unfinishedBytes(long block) {
-        File unfinished = Path.of(next(block) + ".unfinished").toFile();
-        return unfinished.isDirectory() ? FileUtils.sizeOfDirectory(unfinished) : 0;
+        return bytesIn(Path.of(next(block) + ".unfinished"));
+    }
+
+    static long bytesIn(Path folder) {
+        return Files.isDirectory(folder) ? FileUtils.sizeOfDirectory(folder.toFile()) : 0;
     }
 
     static boolean isDamage(MorphogenException failure) {
@@ -85,7 +87,7 @@ record RenewalFolders(Path directory) {
             if (!isDamage(e)) {
                 throw e;
             }
-            LOG.warn("Deleting the renewed snapshot, which is damaged. {}", e.getMessage());
+            LOG.warn("Deleting {}, which is damaged. {}", snapshot, e.getMessage());
             WorkFolder.remove(snapshot);
         }
     }
@@ -99,16 +101,17 @@ record RenewalFolders(Path directory) {
      * Deletes what other renewals than the one that is due have begun, and snapshots that are over.
      *
      * @param due the block of the renewal that is due; 0 if none is
+     * @param missed the block of one that may be coming from the other party
      * @param isOver whether the party has retired a snapshot or passed it over
      */
-    void tidy(long due, Predicate<SnapshotDirectory> isOver) throws IOException {
+    void tidy(long due, long missed, Predicate<SnapshotDirectory> isOver) throws IOException {
         List<Path> folders;
         try (Stream<Path> all = Files.list(directory)) {
             folders = all.toList();
         }
         for (Path folder : folders) {
             Matcher own = OWN.matcher(String.valueOf(folder.getFileName()));
-            if (own.matches()) {
+            if (own.matches() && !folder.equals(fetched(missed))) {
                 boolean hasManifest = own.group(1).equals("renewed") && !".unfinished".equals(own.group(4));
                 if (hasManifest ? isOver(folder, isOver) : Long.parseLong(own.group(2)) != due) {
                     LOG.info("Deleting {}, which is no longer needed", folder);
