@@ -59,13 +59,15 @@ final class ManualCluster {
         TestScript.write(folder.resolve("bin/sudo"), "exec \"$@\"\n");
         // These mounts exist in the scenario's namespace alone.
         ClosedNetwork.run(List.of("sh", "-ec", """
-        mount -t tmpfs scenario /var/lib
-        mkdir /var/lib/upper /var/lib/work /var/lib/morphogen /var/lib/zookeeper
-        mount -t overlay etc -o lowerdir=/etc,upperdir=/var/lib/upper,workdir=/var/lib/work /etc
-        mkdir -p /etc/morphogen /etc/zookeeper
+        mkdir "$0"; mount -t tmpfs layers "$0"; cd "$0"
+        for lower in /etc /var/lib; do
+            mkdir -p upper$lower work$lower
+            mount -t overlay scenario -o lowerdir=$lower,upperdir=upper$lower,workdir=work$lower $lower
+            mkdir -p $lower/morphogen $lower/zookeeper
+        done
         touch /etc/hosts
         echo morphogen:x:4242:4242::/var/lib/morphogen:/bin/false >>/etc/passwd
-        """));
+        """, folder + "/layers"));
         Map<String, String> names = new HashMap<>(Map.of(OTHER_PARTY, "192.0.2.50"));
         for (String host : ALL) {
             if (ZOOKEEPERS.contains(host)) {
