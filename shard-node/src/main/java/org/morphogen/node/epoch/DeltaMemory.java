@@ -3,6 +3,7 @@ package org.morphogen.node.epoch;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 
 /** Divides the heap for deltas among a node's generations, and between windows and pinned epochs. Thread-safe. */
 public final class DeltaMemory {
@@ -40,6 +41,12 @@ public final class DeltaMemory {
     /** One generation's claim to the memory, until it is closed. */
     final class Share implements AutoCloseable {
         private volatile Runnable shrink = () -> {};
+        private volatile LongSupplier used = () -> 0;
+
+        /** Sets what tells the generation's bytes without a lock. */
+        void measure(LongSupplier bytes) {
+            used = bytes;
+        }
 
         /** Sets what makes room when another generation opens. */
         void onShrink(Runnable action) {
@@ -75,6 +82,20 @@ public final class DeltaMemory {
     /** Returns what pinned epochs may take beside a window of {@code usedBytes}. */
     long pinnedBytes(long usedBytes) {
         return sharedBytes.isEmpty() ? maxWindowBytes : shareBytes() - Math.min(usedBytes, windowBytes());
+    }
+
+    /** Whether all generations together fit, so that a backup may borrow what another one leaves of its share. */
+    boolean canLend() {
+        return sharedBytes.isPresent()
+                && shares.size() > 1
+                && shares.stream().mapToLong(share -> share.used.getAsLong()).sum() <= sharedBytes.getAsLong();
+    }
+
+    /** Takes back what was lent, if that is needed. Uses another thread, since the caller holds its generation's lock. */
+    void reclaim() {
+        if (sharedBytes.isPresent() && shares.size() > 1 && !canLend()) {
+            Thread.startVirtualThread(() -> shares.forEach(each -> each.shrink.run()));
+        }
     }
 
     private long shareBytes() {

@@ -109,6 +109,7 @@ public final class EpochStore implements AutoCloseable {
             ProblemListener problems) {
         EpochStore store = new EpochStore(base, manifest, folder, settings, overflows, problems);
         store.share.onShrink(store::trimWindow);
+        store.share.measure(store.timeline::usedBytes);
         return store;
     }
 

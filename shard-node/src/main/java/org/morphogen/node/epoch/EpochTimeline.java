@@ -37,6 +37,8 @@ public final class EpochTimeline {
     /** The pins that end by themselves when memory gets short. */
     private final List<Pin> kept = new ArrayList<>();
 
+    private volatile long usedBytes;
+
     /** Keeps an epoch readable until this pin is closed, even if the epoch leaves the window. */
     public final class Pin implements AutoCloseable {
         private final KnownEpoch epoch;
@@ -103,10 +105,16 @@ public final class EpochTimeline {
         return isTooOld(chain.getFirst());
     }
 
+    /** Returns {@link #heapBytes} as of the last block, without a lock. */
+    long usedBytes() {
+        return usedBytes;
+    }
+
     private boolean isTooOld(KnownEpoch pinned) {
         KnownEpoch first = oldest();
         long windowBytes = head().heapBytesSince(first) + head().heapBytes();
-        return first.heapBytesSince(pinned) > memory.pinnedBytes(windowBytes)
+        boolean borrows = kept.stream().anyMatch(pin -> !pin.closed.get()) && memory.canLend();
+        return (!borrows && first.heapBytesSince(pinned) > memory.pinnedBytes(windowBytes))
                 || first.number() - pinned.number() > MAX_PINNED_EPOCHS;
     }
 
@@ -222,6 +230,7 @@ public final class EpochTimeline {
         }
         chain.addLast(next);
         trim();
+        memory.reclaim();
     }
 
     /** Shortens the window to its limits. */
@@ -267,5 +276,6 @@ public final class EpochTimeline {
             chain.removeFirst();
         }
         chain.getFirst().forgetParent();
+        usedBytes = heapBytes();
     }
 }

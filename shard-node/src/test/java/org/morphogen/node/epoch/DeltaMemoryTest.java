@@ -1,6 +1,7 @@
 package org.morphogen.node.epoch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.OptionalLong;
@@ -56,6 +57,43 @@ class DeltaMemoryTest {
             assertThat(timeline.known(kept.epoch().digest())).isPresent();
             timeline.forgetBefore(timeline.head().number());
             assertThat(timeline.isFull()).isFalse();
+        }
+    }
+
+    @Test
+    void aBackupOutlastsASecondGenerationUntilThatNeedsItsShare() {
+        DeltaMemory memory = DeltaMemory.ofHeap(1 << 20);
+        EpochSettings settings =
+                new EpochSettings(1000, memory, OptionalLong.empty(), new WrittenBytes(), CrashPointListener.NONE);
+        Epochs epochs = new Epochs(1);
+        EpochTimeline served = opened(epochs, settings);
+        KnownEpoch kept = served.head();
+        try (EpochTimeline.Pin _ = served.keep(kept.number(), kept.epoch().mark())) {
+            append(800, served, epochs);
+            Epochs later = new Epochs(2);
+            EpochTimeline second = opened(later, settings);
+            append(200, second, later);
+            append(100, served, epochs);
+            assertThat(served.isFull()).isFalse();
+            assertThat(served.known(kept.epoch().digest())).isPresent();
+
+            append(200, second, later);
+            await().until(() -> served.known(kept.epoch().digest()).isEmpty());
+            assertThat(served.heapBytes() + second.heapBytes()).isLessThan(576L << 10);
+        }
+    }
+
+    private static EpochTimeline opened(Epochs epochs, EpochSettings settings) {
+        EpochTimeline timeline = new EpochTimeline(epochs.root(), settings);
+        DeltaMemory.Share share = settings.memory().open();
+        share.onShrink(timeline::trim);
+        share.measure(timeline::usedBytes);
+        return timeline;
+    }
+
+    private static void append(int blocks, EpochTimeline timeline, Epochs epochs) {
+        for (int block = 0; block < blocks; block++) {
+            timeline.append(epochs.next(timeline.head(), List.of()));
         }
     }
 }
