@@ -129,7 +129,11 @@ class ClientCallsTest {
             assertThat(calls.excuse(second, failure)).isEmpty();
 
             ProbeResults results = new ProbeResults(
-                    Set.of(first), Map.of(second, ""), Map.of(0, "web ports are excused"), Optional.empty(), List.of());
+                    Set.of(first),
+                    Map.of(second, new ProbeFailure("", false)),
+                    Map.of(0, "web ports are excused"),
+                    Optional.empty(),
+                    List.of());
             assertThat(List.of("node-a", "node-b", "not probed yet"))
                     .filteredOn(node -> results.reaches(0, node))
                     .containsExactly("node-a");
