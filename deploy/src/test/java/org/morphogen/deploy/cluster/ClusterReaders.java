@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -26,6 +28,7 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.fixture.Waits;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.transport.TrustSettings;
@@ -38,25 +41,31 @@ final class ClusterReaders {
 
     private final ManualCluster cluster;
     private final PaymentChain chain;
-    private final List<String> readers = new ArrayList<>();
+    private final Set<String> readers = new TreeSet<>();
     private final List<Path> logs = new ArrayList<>();
     /** In the format of cluster-readers.mjs. */
     private final Queue<String> javaLines = new ConcurrentLinkedQueue<>();
+
+    private ClosingStack withOneName = new ClosingStack(_ -> {});
 
     ClusterReaders(ManualCluster cluster, PaymentChain chain) {
         this.cluster = cluster;
         this.chain = chain;
     }
 
+    /** Replaces those of an earlier call, which may all have moved to one coordinator. */
     void startWithOneName() throws IOException {
+        withOneName.close();
+        withOneName = new ClosingStack(_ -> {});
         for (String host : ManualCluster.COORDINATORS) {
-            startJava("java-" + host, ManualCluster.nameOf(host));
+            withOneName.add(startJava("java-" + host, ManualCluster.nameOf(host)));
         }
-        startTypeScript(
+        SimulatedMachine.Service script = startTypeScript(
                 ManualCluster.CHECKOUT,
                 ManualCluster.COORDINATORS.stream()
                         .map(host -> "ts-" + host + "=" + ManualCluster.nameOf(host) + ":8443")
                         .toList());
+        withOneName.add(script, running -> running.end(ProcessHandle::destroy));
     }
 
     void startWithTheList() throws IOException {
@@ -64,27 +73,28 @@ final class ClusterReaders {
         startTypeScript(ManualCluster.CHECKOUT, List.of("ts-new=" + ManualCluster.list(8443)));
     }
 
-    void startTypeScript(Path checkout, List<String> named) throws IOException {
+    SimulatedMachine.Service startTypeScript(Path checkout, List<String> named) throws IOException {
         named.forEach(reader -> readers.add(reader.substring(0, reader.indexOf('='))));
-        logs.add(cluster.desk
-                .serve(
-                        "readers-" + logs.size(),
-                        "node '%s/deploy/src/test/javascript/cluster-readers.mjs' '%s' %s %s %s"
-                                .formatted(
-                                        ManualCluster.CHECKOUT,
-                                        checkout,
-                                        PaymentChain.PAYEE,
-                                        ManualCluster.OTHER_PARTY,
-                                        String.join(" ", named)))
-                .log());
+        SimulatedMachine.Service script = cluster.desk.serve(
+                "readers-" + logs.size(),
+                "node '%s/deploy/src/test/javascript/cluster-readers.mjs' '%s' %s %s %s"
+                        .formatted(
+                                ManualCluster.CHECKOUT,
+                                checkout,
+                                PaymentChain.PAYEE,
+                                ManualCluster.OTHER_PARTY,
+                                String.join(" ", named)));
+        logs.add(script.log());
+        return script;
     }
 
-    private void startJava(String reader, String name) {
+    private ClosingStack startJava(String reader, String name) {
         readers.add(reader);
         ClientSettings settings = ClientSettings.of(party(name), party(ManualCluster.OTHER_PARTY));
+        ClosingStack parts = new ClosingStack(_ -> {});
         Optional<MorphogenClient> lasting =
-                reader.endsWith("new") ? Optional.empty() : Optional.of(MorphogenClient.connect(settings));
-        var _ = PeriodicTask.start(reader, MonotonicClock.SYSTEM, PAUSE, () -> {
+                reader.endsWith("new") ? Optional.empty() : Optional.of(parts.add(MorphogenClient.connect(settings)));
+        parts.add(PeriodicTask.start(reader, MonotonicClock.SYSTEM, PAUSE, () -> {
             try {
                 javaLines.add(reader + " "
                         + lasting.map(ClusterReaders::read).orElseGet(() -> {
@@ -95,7 +105,8 @@ final class ClusterReaders {
             } catch (MorphogenException e) {
                 javaLines.add(reader + " failed " + e.reason() + " " + e.getMessage());
             }
-        });
+        }));
+        return parts;
     }
 
     private PartySettings party(String name) {

@@ -168,7 +168,7 @@ final class ManualCluster {
         for (String host : List.of("coordinator-a", "node-a")) {
             machine(host).paste("morphogen check " + role(host) + ".yaml");
         }
-        for (String host : Iterables.concat(COORDINATORS, NODES)) {
+        for (String host : ClosedNetwork.with(NODES, "coordinator-a")) {
             start(host);
         }
         Files.copy(example("admin"), desk.home().resolve("pki/admin.yaml"));
@@ -179,6 +179,8 @@ final class ManualCluster {
             // Status ends with an error until the other party has joined.
             desk.paste("cd pki; " + command + (command.endsWith("status") ? " | grep OTHER_PARTY_AWAY" : ""));
         }
+        start("coordinator-b");
+        await().atMost(Waits.TIMEOUT).until(() -> Files.exists(folder.resolve("coordinator-b/data/snapshots/mainnet")));
     }
 
     private void configure(String host) throws Exception {

@@ -216,6 +216,8 @@ class PartitionsIT {
 
         void survive(Fault fault) throws Exception {
             awaitHealth();
+            readers.startWithOneName();
+            readers.awaitEach(_ -> true);
             fault.cause().with(status().path("leader").asText(), "node-a");
             System.out.println(fault.name() + ": seconds until fresh answers " + readers.awaitFresh());
             awaitStatus(status -> {
