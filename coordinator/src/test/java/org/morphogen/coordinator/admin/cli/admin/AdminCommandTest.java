@@ -84,7 +84,8 @@ class AdminCommandTest {
                         "party        0",
                         "state        SERVING",
                         "leader       c1 at " + coordinator.endpoint(),
-                        "block        5");
+                        "block        5",
+                        "engine       fake");
         assertThat(admin("status", "--verbose")).isZero();
         assertThat(out).contains("state        SERVING\nleader").contains("2/2").contains("n1, n2");
         assertThat(admin("nodes")).isZero();
@@ -133,7 +134,12 @@ class AdminCommandTest {
                         "canLookUp",
                         "lookups",
                         "coordinators",
-                        "catchingUp");
+                        "catchingUp",
+                        "names",
+                        "webNames",
+                        "engines",
+                        "damagedChunks",
+                        "parityRepairs");
         JsonNode shard = json(out).get("shards").get(0);
         assertThat(shard.get("chunks").asInt()).isEqualTo(9);
         assertThat(shard.get("replicas").get(0).get("ready").asBoolean()).isTrue();
@@ -258,7 +264,7 @@ class AdminCommandTest {
         assertThat(admin("status", "--output", "json")).isEqualTo(3);
         assertThat(json(out).get("state").asText()).isEqualTo("DEGRADED");
         assertThat(names(json(out).get("problems").get(0).toString()))
-                .containsExactly("kind", "subject", "since", "description", "advice");
+                .containsExactly("kind", "subject", "since", "description", "advice", "code");
         assertThat(names(json(out).get("staged").get(0).toString()))
                 .containsExactly(
                         "generation",
