@@ -77,6 +77,7 @@ final class RolesTest {
             Admin/Status            -        -       -       -      x      -    -           x
             Admin/Nodes             -        -       -       -      x      -    -           x
             Admin/Generations       -        -       -       -      x      -    -           x
+            Admin/ListFallbacks     -        -       -       -      x      -    -           x
             Admin/Digests           -        -       -       -      x      -    -           x
             Admin/Plan              -        -       -       -      x      -    -           x
             Admin/Changes           -        -       -       -      x      -    -           x
