@@ -95,7 +95,9 @@ public final class JoinClient implements AutoCloseable {
             return Optional.empty();
         }
         if (Long.compareUnsigned(offer.getMatrixBytes(), maxBytes) > 0) {
-            throw FailureReason.PARTY_MISBEHAVES.because("The other party's renewed snapshot is too large.");
+            throw FailureReason.PARTY_MISBEHAVES
+                    .because("The other party's renewed snapshot is too large.")
+                    .advising("Agree on a block with its operator, and both run 'morphogen admin renew'.");
         }
         Bytes32 digest = DeltaCodec.snapshotDigest(offer.getSnapshotDigest());
         return Optional.of(new SnapshotFetch(source(digest), out, JoinFetch.PAUSE)

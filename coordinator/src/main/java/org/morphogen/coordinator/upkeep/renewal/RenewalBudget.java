@@ -41,7 +41,7 @@ record RenewalBudget(long matrixBytes, long freeDiskBytes, long heapBytes) {
             throw FailureReason.CAPACITY_LACKING
                     .because("The renewal needs " + new ByteSize(needed).display()
                             + " of heap, and the coordinator has " + new ByteSize(heapBytes).display() + ".")
-                    .advising("Restart it with 3 GiB more than that, as -Xmx in MORPHOGEN_JAVA_OPTS.");
+                    .advising("Restart it with 3 GiB more than the renewal needs, as -Xmx in MORPHOGEN_JAVA_OPTS.");
         }
         return Math.clamp((heapBytes - needed) / 2 / HEAP_PER_THREAD, 1, Math.max(1, processors / 2));
     }
