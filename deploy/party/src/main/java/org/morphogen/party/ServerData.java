@@ -152,10 +152,10 @@ final class ServerData {
                 Files.createLink(link, file);
             }
             DurableFile.moveTree(unfinished, rowsAside());
+        } catch (NoSuchFileException e) {
+            // The running node has removed a file meanwhile, so the next attempt can succeed.
+            throw e;
         } catch (FileSystemException | UnsupportedOperationException e) {
-            if (e instanceof NoSuchFileException changed) {
-                throw changed;
-            }
             LOG.warn("The node's files cannot be set aside, which takes hard links: {}", e.toString());
             WorkFolder.remove(unfinished);
         }
