@@ -40,7 +40,7 @@ type Task = (source: Source) => Promise<boolean>;
 export class BlockPartFetcher {
   /**
    * The source that was of use last, so that a silent one costs its deadline once. A party may lack blocks although it has
-   * headers and lists. Calls apart must not move the shared ones.
+   * headers and lists. Each kind of connection has its own, so that a party cannot link them by steering both.
    */
   private readonly preferred: Partial<Record<string, string>> = {};
 

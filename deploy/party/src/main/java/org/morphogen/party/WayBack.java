@@ -13,7 +13,7 @@ import java.util.Optional;
 record WayBack(String name, Duration time, Plan plan) {
     private static final Duration PER_BLOCK = Duration.ofMillis(450);
 
-    /** How fast each source yields verified rows. Loading them takes equally long, and is left out. */
+    /** How fast each source yields verified rows. The node loads them equally fast from all, so that time is left out. */
     enum Source {
         SNAPSHOT(500_000_000, Duration.ZERO),
         /** The servers restart. */

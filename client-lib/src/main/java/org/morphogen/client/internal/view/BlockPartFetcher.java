@@ -72,7 +72,7 @@ public final class BlockPartFetcher {
 
     private final List<Coordinators> parties;
     private final Semaphore largeBlocks = new Semaphore(2, true);
-    /** The source that was of use last, so that a silent one costs its deadline once. Calls apart must not move the shared ones. */
+    /** The source that was of use last, so that a silent one costs its deadline once. Each kind of connection has its own, so that a party cannot link them by steering both. */
     private final Map<Connection, Source> preferred = new ConcurrentHashMap<>();
     /** The same for blocks, which a party may lack although it has headers and lists. */
     private final Map<Connection, Source> preferredForBlocks = new ConcurrentHashMap<>();

@@ -48,7 +48,7 @@ public final class Coordinators {
     /** The configured ones, then those of the view. A party could mark a client by the latter, so they are never stored. */
     private volatile List<Endpoint> endpoints;
 
-    /** Turns begin with it. */
+    /** The coordinator that a call tries first. */
     private volatile Endpoint preferred;
 
     private record Answer<T>(Endpoint coordinator, T value) {}

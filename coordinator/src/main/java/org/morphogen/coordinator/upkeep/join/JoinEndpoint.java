@@ -50,6 +50,7 @@ public final class JoinEndpoint extends JoinServiceGrpc.JoinServiceImplBase {
     private final FairShares transfers = new FairShares(MAX_TRANSFERS, FairShares.Victim.IDLEST);
     private final Uplink line = new Uplink(Optional.of(MAX_RATE), Optional.empty(), MonotonicClock.SYSTEM);
 
+    /** The snapshot that FindRenewal has named last. Fetch sends it although it is not on offer for a join. */
     private volatile Optional<SnapshotDirectory> askedRenewal = Optional.empty();
 
     private JoinEndpoint(

@@ -55,7 +55,7 @@ public final class Renewal implements AutoCloseable {
     /** How long others wait for the copies that a renewal makes. */
     private static final Duration LONGEST_COPYING = Duration.ofHours(1);
 
-    /** A fetch and a verification each read a whole snapshot. */
+    /** This pause and the next are long, because a fetch and a verification each read a whole snapshot. */
     private static final Duration AFTER_FAILED_FETCH = Duration.ofHours(1);
 
     private static final Duration BETWEEN_VERIFICATIONS = Duration.ofDays(1);
@@ -275,7 +275,7 @@ public final class Renewal implements AutoCloseable {
         if (clock.nanos() - nextFetchNanos < 0) {
             return;
         }
-        // Room may come at any time. Meanwhile, the steps in between keep to the schedule.
+        // A full disk is checked again soon, but not at every step, which would hold up the next scheduled renewal.
         nextFetchNanos = clock.nanos() + PAUSE_AFTER_FAILURE.multipliedBy(2).toNanos();
         budget(served).requireDiskForAll(RenewalFolders.bytesIn(folders.fetched(block)));
         Duration pause = AFTER_FAILED_FETCH;
