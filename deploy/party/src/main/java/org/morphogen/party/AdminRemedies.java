@@ -42,8 +42,8 @@ record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyP
                 .getFallbacksList();
     }
 
-    /** Returns false if the coordinator could not say which snapshots it serves. */
-    boolean repairManifests() throws IOException {
+    /** Returns false if the coordinator could not say which snapshots it serves, or a file could not be written. */
+    boolean repairManifests() {
         try {
             for (GenerationInfo generation : admin().ask(
                             party -> party.generations(GenerationsRequest.getDefaultInstance()))
@@ -54,6 +54,9 @@ record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyP
                 }
             }
             return true;
+        } catch (IOException e) {
+            warnOfManifest(e);
+            return false;
         } catch (MorphogenException _) {
             return false;
         }
@@ -85,7 +88,7 @@ record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyP
         try {
             manifests.repairWithoutRecords();
         } catch (IOException e) {
-            progress.warnOnce("A manifest cannot be restored: " + e + ".");
+            warnOfManifest(e);
         }
         var _ = admin().askLeader(leader -> leader.adopt(AdoptRequest.getDefaultInstance()));
         progress.say("ZooKeeper's records have been rebuilt from the node.");
@@ -100,6 +103,11 @@ record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyP
                 .build();
         var _ = admin().askLeader(leader -> leader.publish(request).hasNext());
         progress.say("Loading the party's snapshot '" + snapshot + "'.");
+    }
+
+    /** Another remedy may still succeed, so healing goes on. */
+    private void warnOfManifest(IOException failure) {
+        progress.warnOnce("A manifest cannot be restored: " + failure + ".");
     }
 
     private AdminClient admin() {

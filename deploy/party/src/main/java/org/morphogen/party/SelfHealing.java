@@ -130,9 +130,7 @@ final class SelfHealing implements AutoCloseable {
                 status = Optional.empty();
             }
             data.makeRoom();
-            if (status.isPresent()) {
-                repairManifests(status.get());
-            }
+            status.ifPresent(this::repairManifests);
             if (status.filter(now -> !isWell(now)).isPresent() && restartFailedNode()) {
                 // It is of the old process.
                 status = Optional.empty();
@@ -149,7 +147,7 @@ final class SelfHealing implements AutoCloseable {
         }
     }
 
-    private void repairManifests(PartyStatus status) throws IOException {
+    private void repairManifests(PartyStatus status) {
         String served = status.getView().getClusterId() + " "
                 + status.getView().getServing().getGeneration();
         if ((!isWell(status) || !served.equals(repaired)) && remedies.repairManifests()) {

@@ -140,7 +140,7 @@ final class ServerData {
         if (Files.exists(rowsAside()) || !hasRows() || !hasRoom(matrixBytes)) {
             return;
         }
-        Path unfinished = Path.of(rowsAside() + ".unfinished");
+        Path unfinished = unfinishedRowsAside();
         WorkFolder.remove(unfinished);
         Files.createDirectory(unfinished);
         try (Stream<Path> all = Files.walk(folder.generations(), FileVisitOption.FOLLOW_LINKS)) {
@@ -163,7 +163,7 @@ final class ServerData {
 
     /** Deletes what was set aside on a disk that is full. */
     void makeRoom() throws IOException {
-        for (Path aside : List.of(rowsAside(), snapshotsAside())) {
+        for (Path aside : allAside()) {
             if (PartyFolder.isFull(aside)) {
                 WorkFolder.remove(aside);
             }
@@ -172,8 +172,9 @@ final class ServerData {
 
     /** Deletes what was set aside, once its replacement serves. */
     void dropWhatIsAside() throws IOException {
-        WorkFolder.remove(rowsAside());
-        WorkFolder.remove(snapshotsAside());
+        for (Path aside : allAside()) {
+            WorkFolder.remove(aside);
+        }
     }
 
     /** Fails with UNAVAILABLE unless a fetched snapshot can be renamed into its place. */
@@ -245,6 +246,14 @@ final class ServerData {
 
     private Path rowsAside() {
         return folder.node().resolve("set-aside");
+    }
+
+    private Path unfinishedRowsAside() {
+        return Path.of(rowsAside() + ".unfinished");
+    }
+
+    private List<Path> allAside() {
+        return List.of(unfinishedRowsAside(), rowsAside(), snapshotsAside());
     }
 
     Path snapshotsAside() {

@@ -93,6 +93,16 @@ class ServerDataTest {
     }
 
     @Test
+    void linksThatAKillHasLeftBehindAreDroppedToo() throws IOException {
+        data.setRowsAside(0);
+        Path left = Files.move(folder.node().resolve("set-aside"), folder.node().resolve("set-aside.unfinished"));
+
+        data.dropWhatIsAside();
+
+        assertThat(left).doesNotExist();
+    }
+
+    @Test
     void nothingIsSetAsideWithoutRoom() throws IOException {
         data.setRowsAside(Long.MAX_VALUE);
         assertThat(folder.node().resolve("set-aside")).doesNotExist();
