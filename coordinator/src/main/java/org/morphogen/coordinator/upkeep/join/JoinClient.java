@@ -85,13 +85,16 @@ public final class JoinClient implements AutoCloseable {
                 service.pair(PairRequest.newBuilder().setJoinToken(token).build()));
     }
 
-    /** Fetches what the party has built at a renewal's block, unproved; empty while it names nothing, for whatever reason. */
+    /** Fetches what the party has built at a renewal's block, unproved; empty while it is away or names nothing. */
     public Optional<SnapshotDirectory> fetchRenewal(long block, long maxBytes, Path out, BuildListener progress) {
         RenewedSnapshot offer;
         try {
             offer = call(service -> service.findRenewal(
                     FindRenewalRequest.newBuilder().setBlockNumber(block).build()));
-        } catch (MorphogenException _) {
+        } catch (MorphogenException e) {
+            if (e.reason() == FailureReason.NOT_ALLOWED) {
+                throw e;
+            }
             return Optional.empty();
         }
         if (Long.compareUnsigned(offer.getMatrixBytes(), maxBytes) > 0) {
@@ -100,8 +103,18 @@ public final class JoinClient implements AutoCloseable {
                     .advising("Agree on a block with its operator, and both run 'morphogen admin renew'.");
         }
         Bytes32 digest = DeltaCodec.snapshotDigest(offer.getSnapshotDigest());
-        return Optional.of(new SnapshotFetch(source(digest), out, JoinFetch.PAUSE)
-                .runOffered(digest, offer.getMatrixBytes(), JoinEndpoint.MAX_TRANSFERS / 2, progress));
+        try {
+            return Optional.of(new SnapshotFetch(source(digest), out, JoinFetch.PAUSE)
+                    .runOffered(digest, offer.getMatrixBytes(), JoinEndpoint.MAX_TRANSFERS / 2, progress));
+        } catch (MorphogenException e) {
+            // A restart makes the party forget its offer. What has arrived is sound, and must not pass for damaged.
+            throw e.reason() == FailureReason.SNAPSHOT_UNKNOWN
+                    ? FailureReason.UNAVAILABLE
+                            .because("The other party no longer sends its renewed snapshot.")
+                            .advising("This party asks again by itself.")
+                            .causedBy(e)
+                    : e;
+        }
     }
 
     JoinPreparation prepare(Optional<Bytes32> begun) {

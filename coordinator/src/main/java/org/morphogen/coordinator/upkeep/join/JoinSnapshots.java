@@ -68,8 +68,9 @@ public final class JoinSnapshots implements AutoCloseable {
     }
 
     JoinRules currentRules() {
-        JoinRules now =
-                rules.get().orElseThrow(() -> FailureReason.NOT_SERVING.because("This party serves nothing yet."));
+        JoinRules now = rules.get()
+                .orElseThrow(() -> FailureReason.NOT_SERVING.because(
+                        "This party serves nothing yet, or this coordinator has lost ZooKeeper."));
         // Two damaged parties would otherwise wait for each other.
         if (now.hasLostRows()
                 && !now.offersPublished()

@@ -3,6 +3,7 @@ package org.morphogen.coordinator.upkeep.renewal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -14,6 +15,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -30,6 +32,8 @@ public record MissedRenewal(Source otherParty, LongFunction<Optional<BlockInfo>>
             new MissedRenewal((_, _, _, _) -> Optional.empty(), _ -> Optional.empty());
     /** With the proof's files, that fits the disk that a renewal has. */
     private static final int MAX_GROWTH = 2;
+    /** No other renewal runs during an attempt. The next attempt resumes. */
+    private static final Duration LONGEST_FETCH = Duration.ofHours(6);
 
     /** The other party's renewed snapshots. */
     public interface Source {
@@ -38,14 +42,24 @@ public record MissedRenewal(Source otherParty, LongFunction<Optional<BlockInfo>>
     }
 
     /** Creates the block's folder if the other party has the snapshot. Fails with SNAPSHOT_INVALID for a false one. */
-    void take(Manifest served, long block, RenewalFolders folders, int threads, BuildListener progress)
+    void take(
+            Manifest served,
+            long block,
+            RenewalFolders folders,
+            int threads,
+            BuildListener progress,
+            MonotonicClock clock)
             throws IOException {
         Path work = folders.fetched(block);
         Path out = work.resolve("snapshot");
         try {
             Optional<SnapshotDirectory> fetched = Files.exists(out)
                     ? Optional.of(SnapshotDirectory.open(out))
-                    : otherParty.fetch(block, MAX_GROWTH * served.matrixBytes(), out, progress);
+                    : otherParty.fetch(
+                            block,
+                            MAX_GROWTH * served.matrixBytes(),
+                            out,
+                            new TimedFetch(progress, clock, clock.nanos()));
             if (fetched.isPresent()) {
                 requireSuccessor(fetched.get().manifest(), served, block);
                 ManifestChecks.requireStateAlone(fetched.get());
@@ -83,5 +97,26 @@ public record MissedRenewal(Source otherParty, LongFunction<Optional<BlockInfo>>
 
     private static List<String> tables(Manifest manifest) {
         return manifest.tables().stream().map(TableManifest::name).toList();
+    }
+
+    /** Ends a fetch that only trickles. One that stands still ends by itself. */
+    private record TimedFetch(BuildListener listener, MonotonicClock clock, long startNanos) implements BuildListener {
+        @Override
+        public void progress(String table, Stage stage, long done, long total) {
+            if (clock.nanos() - startNanos > LONGEST_FETCH.toNanos()) {
+                throw FailureReason.UNAVAILABLE
+                        .because("The other party has not sent its renewed snapshot within " + LONGEST_FETCH.toHours()
+                                + " hours.")
+                        .advising(
+                                "The fetch resumes by itself. If it stays slow, run 'morphogen admin renew' at both parties.");
+            }
+            listener.progress(table, stage, done, total);
+        }
+
+        @Override
+        public void placementFailed(String table, int attempt) {}
+
+        @Override
+        public void blockKnown(BlockInfo block) {}
     }
 }

@@ -225,7 +225,7 @@ public final class Renewal implements AutoCloseable {
         OptionalLong block = due.isPresent() ? OptionalLong.of(reachable(serving.get(), due.getAsLong())) : due;
         if (clock.nanos() - tidiedNanos > PAUSE_BETWEEN_TIDYING.toNanos()) {
             tidiedNanos = clock.nanos();
-            folders.tidy(block.orElse(0), due.orElse(0), context.isOver());
+            folders.tidy(rule.now().block().number(), block.orElse(0), due.orElse(0), context.isOver());
         }
         if (block.isEmpty() || Files.notExists(folders.next(block.getAsLong()))) {
             context.switchover().reset();
@@ -286,7 +286,8 @@ public final class Renewal implements AutoCloseable {
                             block,
                             folders,
                             budget(served).threads(BuildWorkers.allProcessors()),
-                            new Building(block));
+                            new Building(block),
+                            clock);
             pause = PAUSE_AFTER_FAILURE;
         } finally {
             nextFetchNanos = clock.nanos() + pause.toNanos();

@@ -100,11 +100,12 @@ record RenewalFolders(Path directory) {
     /**
      * Deletes what other renewals than the one that is due have begun, and snapshots that are over.
      *
+     * @param served the block of the snapshot that serves
      * @param due the block of the renewal that is due; 0 if none is
      * @param missed the block of one that may be coming from the other party
      * @param isOver whether the party has retired a snapshot or passed it over
      */
-    void tidy(long due, long missed, Predicate<SnapshotDirectory> isOver) throws IOException {
+    void tidy(long served, long due, long missed, Predicate<SnapshotDirectory> isOver) throws IOException {
         List<Path> folders;
         try (Stream<Path> all = Files.list(directory)) {
             folders = all.toList();
@@ -113,7 +114,8 @@ record RenewalFolders(Path directory) {
             Matcher own = OWN.matcher(String.valueOf(folder.getFileName()));
             if (own.matches() && !folder.equals(fetched(missed))) {
                 boolean hasManifest = own.group(1).equals("renewed") && !".unfinished".equals(own.group(4));
-                if (hasManifest ? isOver(folder, isOver) : Long.parseLong(own.group(2)) != due) {
+                long block = Long.parseLong(own.group(2));
+                if (hasManifest ? isOver(folder, isOver, block < served) : block != due) {
                     LOG.info("Deleting {}, which is no longer needed", folder);
                     WorkFolder.remove(folder);
                 }
@@ -121,12 +123,12 @@ record RenewalFolders(Path directory) {
         }
     }
 
-    private static boolean isOver(Path snapshot, Predicate<SnapshotDirectory> isOver) {
+    private static boolean isOver(Path snapshot, Predicate<SnapshotDirectory> isOver, boolean hasSuccessor) {
         try {
             return isOver.test(SnapshotDirectory.open(snapshot));
-        } catch (MorphogenException _) {
-            // A damaged manifest must not stop every renewal.
-            return false;
+        } catch (MorphogenException e) {
+            // The manifest of a snapshot that is still needed may yet be repaired.
+            return hasSuccessor && isDamage(e);
         }
     }
 }

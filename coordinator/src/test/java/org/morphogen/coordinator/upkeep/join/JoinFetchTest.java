@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -281,5 +282,28 @@ class JoinFetchTest {
         assertThat(client.fetchRenewal(FirstParty.BASE, bytes, out, BuildListener.SILENT))
                 .map(SnapshotDirectory::digest)
                 .contains(party.published.digest());
+    }
+
+    @Test
+    void aRenewalsFetchGoesOnAfterThePartyHasForgottenIt() {
+        party.renewAt = FirstParty.BASE;
+        atFifthFile(() -> {
+            throw FailureReason.SNAPSHOT_UNKNOWN.because("It has restarted.");
+        });
+
+        assertFails(this::fetchRenewal, FailureReason.UNAVAILABLE, "no longer sends");
+        assertThat(fetchRenewal()).map(SnapshotDirectory::digest).contains(party.published.digest());
+    }
+
+    @Test
+    void aWrongTokenIsNotTakenForALackOfRenewals() throws IOException {
+        Path wrong = Files.writeString(folder.resolve("wrong"), "fedcba9876543210");
+        client = parts.add(new JoinClient(new PartyName(endpoint, false), wrong));
+
+        assertFails(this::fetchRenewal, FailureReason.NOT_ALLOWED, "current join token");
+    }
+
+    private Optional<SnapshotDirectory> fetchRenewal() {
+        return client.fetchRenewal(FirstParty.BASE, Long.MAX_VALUE, folder.resolve("out"), BuildListener.SILENT);
     }
 }

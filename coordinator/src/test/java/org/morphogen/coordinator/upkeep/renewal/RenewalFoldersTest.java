@@ -30,7 +30,7 @@ class RenewalFoldersTest {
         }
 
         new RenewalFolders(snapshots)
-                .tidy(30, 30, snapshot -> List.of(retired, administrators).contains(snapshot.digest()));
+                .tidy(20, 30, 30, snapshot -> List.of(retired, administrators).contains(snapshot.digest()));
 
         try (Stream<Path> left = Files.list(snapshots)) {
             assertThat(left.map(folder -> folder.getFileName().toString()))

@@ -64,6 +64,7 @@ class RenewalTest {
     /** The state from which the other party has built its snapshot. */
     private Optional<Path> offered = Optional.empty();
 
+    private Duration fetchTime = Duration.ZERO;
     private long nanos;
     private long freeBytes = Long.MAX_VALUE;
 
@@ -94,8 +95,12 @@ class RenewalTest {
                                 Duration.ofDays(2),
                                 () -> nanos),
                         new MissedRenewal(
-                                (_, _, out, _) -> offered.map(state ->
-                                        build(state, snapshots().relativize(out).toString(), DUE)),
+                                (_, _, out, progress) -> {
+                                    nanos += fetchTime.toNanos();
+                                    progress.progress("the snapshot", BuildListener.Stage.READING, 1, 2);
+                                    return offered.map(state -> build(
+                                            state, snapshots().relativize(out).toString(), DUE));
+                                },
                                 _ -> Optional.of(dueBlock)),
                         () -> FailureReason.NOT_LEADER.because("Nobody leads."),
                         Optional::empty),
@@ -220,6 +225,29 @@ class RenewalTest {
         stepUntil("the damaged snapshot to go", () -> Files.notExists(next));
         stepUntil("another", () -> Files.exists(next));
         assertThat(SnapshotDirectory.open(next).digest()).isEqualTo(digest);
+    }
+
+    @Test
+    void aFetchThatTricklesIsReported() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(DUE + 100, DUE + 163));
+        fetchTime = Duration.ofDays(1);
+
+        renewal.tryStep();
+
+        assertThat(renewal.status().getProblem()).contains("has not sent its renewed snapshot within 6 hours");
+    }
+
+    @Test
+    void aSnapshotWithADamagedManifestGoesOnceANewerOneServes() throws IOException {
+        for (String name : List.of("renewed-499", "renewed-500", "renewed-501")) {
+            Files.writeString(Files.createDirectory(snapshots().resolve(name)).resolve(Manifest.FILE), "{");
+        }
+        serve(chain.from(DUE - 40, DUE));
+
+        stepUntil("the old one to go", () -> Files.notExists(snapshots().resolve("renewed-499")));
+
+        assertThat(snapshots().toFile().list()).contains("renewed-500", "renewed-501");
     }
 
     @Test
