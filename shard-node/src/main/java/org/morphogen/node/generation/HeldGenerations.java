@@ -276,15 +276,15 @@ public final class HeldGenerations implements AutoCloseable {
     }
 
     /**
-     * Returns the exception NOT_SERVING for clients and other callers that need rows, if the scan engine has failed. It
+     * Returns the exception NOT_SERVING for clients and other callers that need rows, if there is a {@link #fault}. It
      * does not state the cause, which is for the operator only.
      */
     public Optional<MorphogenException> refusal() {
         return fault().map(why -> FailureReason.NOT_SERVING.because(
-                "This node's engine has failed, and its operator must restart it. Use another replica."));
+                "This node cannot read its rows, and its operator must restart it. Use another replica."));
     }
 
-    /** Fails with NOT_SERVING if the scan engine has failed. */
+    /** Fails with NOT_SERVING if there is a {@link #fault}. */
     public void requireNoFault() {
         refusal().ifPresent(refusal -> {
             throw refusal;
