@@ -3,6 +3,7 @@ package org.morphogen.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,8 +91,18 @@ final class SeveralCoordinatorsTest {
     }
 
     private MorphogenClient connect() {
-        return MorphogenClient.connect(ClientSettings.named(
+        ClientSettings named = ClientSettings.named(
                 first.endpoint().toString(),
-                parties.party1().endpoints().getFirst().toString()));
+                parties.party1().endpoints().getFirst().toString());
+        // A client settles for the first view if no better one comes in time, which a busy machine must not decide.
+        return MorphogenClient.connect(new ClientSettings(
+                named.party0(),
+                named.party1(),
+                Duration.ofMinutes(10),
+                named.lookupDeadline(),
+                named.maxAttempts(),
+                named.maxKeysPerMessage(),
+                named.roundPause(),
+                named.maxCodeBytes()));
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ import org.morphogen.transport.Endpoint;
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LostRowsIT {
+    private static final String ROWS = "node/generations/0000000001";
     private static final String RELOADS = "Loading the party's snapshot";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -127,8 +129,8 @@ class LostRowsIT {
     private void loseAChunkEach() throws IOException {
         a.stop();
         b.stop();
-        Files.delete(files(a, ".checkpoint").getFirst());
-        Files.delete(files(b, ".checkpoint").getLast());
+        Files.delete(files(a.file(ROWS), ".checkpoint").getFirst());
+        Files.delete(files(b.file(ROWS), ".checkpoint").getLast());
     }
 
     private static long generation(PartyService party) {
@@ -137,17 +139,24 @@ class LostRowsIT {
 
     /** A checkpoint may take the place of the snapshot's file at any time. */
     private static List<Path> chunks(PartyService party) throws IOException {
-        return files(party, ".rows", ".checkpoint").stream()
+        return files(party.file(ROWS), ".rows", ".checkpoint").stream()
                 .map(file -> Path.of(file.toString().replace(".checkpoint", "")))
                 .distinct()
                 .toList();
     }
 
-    private static List<Path> files(PartyService party, String... endings) throws IOException {
-        try (Stream<Path> all = Files.walk(party.file("node/generations/0000000001"))) {
-            return all.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
-                    .sorted()
-                    .toList();
+    /** Unlike Files.walk, the listing of a folder reads no attributes of files that a running node deletes. */
+    private static List<Path> files(Path folder, String... endings) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> all = Files.list(folder)) {
+            for (Path file : all.sorted().toList()) {
+                if (Stream.of(endings).anyMatch(file.toString()::endsWith)) {
+                    found.add(file);
+                } else if (Files.isDirectory(file)) {
+                    found.addAll(files(file, endings));
+                }
+            }
         }
+        return found;
     }
 }
