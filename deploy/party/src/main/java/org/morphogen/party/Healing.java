@@ -201,6 +201,13 @@ final class Healing {
                 try {
                     work.get().run();
                     publications.count = 0;
+                } catch (IOException | UncheckedIOException | MorphogenException e) {
+                    // The first attempt may have used up the wait for a longer way, and a second one resumes its
+                    // download.
+                    if (attempts(way).count == 0) {
+                        lostNanos = clock.nanos();
+                    }
+                    throw e;
                 } finally {
                     attempts(way).note();
                 }

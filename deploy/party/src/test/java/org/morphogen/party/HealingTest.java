@@ -22,6 +22,7 @@ class HealingTest implements Healing.LocalRemedies {
     private final List<String> warnings = new ArrayList<>();
     private final PartyStatus.Builder status = PartyStatus.newBuilder().setLeaderId("a");
     private long seconds;
+    private long rejoinSeconds;
     private boolean nodeLoaded = true;
     private boolean nodeHasRows = true;
     private boolean clientDown;
@@ -128,6 +129,20 @@ class HealingTest implements Healing.LocalRemedies {
     }
 
     @Test
+    void norDoesOneFailureAtTheEndOfALongRejoin() throws InterruptedException {
+        stall(StallReason.ROWS_LOST);
+        offer("snapshot", WayBack.Source.SNAPSHOT, 30);
+        rejoinSeconds = 9000;
+        falsified = true;
+        pass(21);
+        pass(60);
+        assertThat(done).containsExactly("rejoin after ROWS", "rejoin after ROWS");
+
+        pass(60);
+        assertThat(done).endsWith("reload snapshot");
+    }
+
+    @Test
     void aWayThatFailsAfterHoursGivesTheOthersTheirTurn() throws InterruptedException {
         stall(StallReason.ROWS_LOST);
         offer("snapshot", WayBack.Source.SNAPSHOT, 0);
@@ -195,6 +210,7 @@ class HealingTest implements Healing.LocalRemedies {
         }
         return Optional.of(() -> {
             done.add("rejoin after " + loss);
+            seconds += rejoinSeconds;
             if (falsified) {
                 throw FailureReason.SNAPSHOT_INVALID.because("It is falsified.");
             }
