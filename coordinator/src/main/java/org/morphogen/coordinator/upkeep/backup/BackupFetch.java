@@ -4,9 +4,11 @@ import io.grpc.Context;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -70,20 +72,29 @@ public record BackupFetch(String place, SnapshotStore store, String own, Snapsho
     /** A whole backup, with the address that {@code snapshot fetch} takes. */
     public record Described(String name, String address, Bytes32 digest, Manifest manifest) {}
 
-    /** Returns the party's whole backups, but for those whose manifest cannot be read. */
+    /** Returns the party's whole backups, but for those whose manifest cannot be read. Fails if an outage may hide them all. */
     public List<Described> describeAll() throws IOException {
-        return store.list(own).stream()
-                .filter(Stored::whole)
-                .flatMap(backup -> describe(backup.name()).stream())
-                .toList();
+        List<Described> all = new ArrayList<>();
+        Optional<IOException> failure = Optional.empty();
+        for (Stored backup : store.list(own).stream().filter(Stored::whole).toList()) {
+            try {
+                describe(backup.name()).ifPresent(all::add);
+            } catch (IOException e) {
+                failure = Optional.of(e);
+            }
+        }
+        if (all.isEmpty() && failure.isPresent()) {
+            throw failure.get();
+        }
+        return all;
     }
 
-    private Optional<Described> describe(String name) {
+    private Optional<Described> describe(String name) throws IOException {
         try (InputStream in = store.open(name, Manifest.FILE, 0)) {
             byte[] bytes = in.readNBytes(ManifestCodec.MAX_BYTES);
             return Optional.of(
                     new Described(name, place + "/" + name, ManifestCodec.digest(bytes), ManifestCodec.decode(bytes)));
-        } catch (IOException | MorphogenException _) {
+        } catch (NoSuchFileException | MorphogenException _) {
             return Optional.empty();
         }
     }

@@ -76,6 +76,20 @@ class SnapshotStoreTest {
         assertThat(store.list("")).isEmpty();
     }
 
+    @Test
+    void aBackupThatCannotBeReadIsNotTakenForNone() throws IOException {
+        Files.createDirectories(folder.resolve("store/backup").resolve(Manifest.FILE));
+        String place = folder.resolve("store").toString();
+        BackupFetch backups = new BackupFetch(place, SnapshotStore.at(place), "back", new SnapshotLibrary(folder));
+
+        assertThatThrownBy(backups::describeAll).isInstanceOf(IOException.class);
+
+        TestSnapshots.write(folder.resolve("store"), "backup-2", 3);
+        assertThat(backups.describeAll())
+                .extracting(BackupFetch.Described::name)
+                .containsExactly("backup-2");
+    }
+
     /** After a party has lost everything, its newest backup comes back from the bucket. */
     private void isFetched(String place) throws IOException {
         SnapshotDirectory made = TestSnapshots.write(folder, "made", 3);
