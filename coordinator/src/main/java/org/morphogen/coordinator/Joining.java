@@ -30,9 +30,8 @@ final class Joining implements AutoCloseable {
     private final Maintenance maintenance;
     private final BlockArchiving archiving;
     /** Whether the caller should turn to another coordinator. */
-    private final BooleanSupplier isCutOff;
-
     private final JoinSnapshots snapshots;
+
     private final ClosingStack tasks = new ClosingStack(_ -> {});
 
     Joining(
@@ -42,7 +41,7 @@ final class Joining implements AutoCloseable {
             Maintenance maintenance,
             BlockArchiving archiving,
             BooleanSupplier isCutOff) {
-        this.isCutOff = isCutOff;
+
         this.settings = settings;
         this.state = state;
         this.library = library;
@@ -53,7 +52,7 @@ final class Joining implements AutoCloseable {
         if (settings.joinToken().isEmpty()) {
             copy.delete();
         }
-        this.snapshots = new JoinSnapshots(this::rules, maintenance.saver()::save, copy, clock);
+        this.snapshots = new JoinSnapshots(this::rules, isCutOff, maintenance.saver()::save, copy, clock);
     }
 
     /** Returns the service, if the settings permit joins; fails with SETTINGS_INVALID if the token cannot be read. */
@@ -74,7 +73,7 @@ final class Joining implements AutoCloseable {
         return state.cluster()
                 .view()
                 .known()
-                .filter(view -> view.hasServing() && state.cluster().mirror().filled() && !isCutOff.getAsBoolean())
+                .filter(view -> view.hasServing() && state.cluster().mirror().filled())
                 .map(ClusterView::getServing)
                 .flatMap(serving -> published(serving).map(snapshot -> rules(serving, snapshot)));
     }

@@ -34,6 +34,7 @@ public final class JoinSnapshots implements AutoCloseable {
     private static final Backoff AFTER_FAILURE = new Backoff(Duration.ofSeconds(5), Duration.ofHours(1));
 
     private final Supplier<Optional<JoinRules>> rules;
+    private final BooleanSupplier isCutOff;
     private final Saver saver;
     private final JoinCopy copy;
     private final InstantSource clock;
@@ -60,17 +61,30 @@ public final class JoinSnapshots implements AutoCloseable {
      *
      * @param rules returns those of the moment; empty while the party serves nothing
      */
-    public JoinSnapshots(Supplier<Optional<JoinRules>> rules, Saver saver, JoinCopy copy, InstantSource clock) {
+    public JoinSnapshots(
+            Supplier<Optional<JoinRules>> rules,
+            BooleanSupplier isCutOff,
+            Saver saver,
+            JoinCopy copy,
+            InstantSource clock) {
         this.rules = rules;
+        this.isCutOff = isCutOff;
         this.saver = saver;
         this.copy = copy;
         this.clock = clock;
     }
 
+    /** Returns the rules for a new offer, which a coordinator with an outdated view leaves to another. */
     JoinRules currentRules() {
-        JoinRules now = rules.get()
-                .orElseThrow(() -> FailureReason.NOT_SERVING.because(
-                        "This party serves nothing yet, or this coordinator has lost ZooKeeper."));
+        if (isCutOff.getAsBoolean()) {
+            throw FailureReason.NOT_SERVING.because("This coordinator is cut off from ZooKeeper or from its nodes.");
+        }
+        return knownRules();
+    }
+
+    private JoinRules knownRules() {
+        JoinRules now =
+                rules.get().orElseThrow(() -> FailureReason.NOT_SERVING.because("This party serves nothing yet."));
         // Two damaged parties would otherwise wait for each other.
         if (now.hasLostRows()
                 && !now.offersPublished()
@@ -82,7 +96,7 @@ public final class JoinSnapshots implements AutoCloseable {
 
     /** Returns a snapshot that is still offered; fails with SNAPSHOT_UNKNOWN for any other. */
     SnapshotDirectory find(Bytes32 digest) {
-        return useful(currentRules(), digest)
+        return useful(knownRules(), digest)
                 .orElseThrow(() -> FailureReason.SNAPSHOT_UNKNOWN.because("This snapshot is no longer offered."));
     }
 

@@ -48,6 +48,7 @@ final class FirstParty {
     volatile long renewAt;
     volatile boolean serves = true;
     volatile boolean catchingUp;
+    volatile boolean isCutOff;
     volatile StallReason stall = StallReason.NONE;
     volatile int windowEpochs = 128;
     volatile boolean savesFail;
@@ -85,7 +86,11 @@ final class FirstParty {
     /** Returns what a coordinator has after a start. */
     JoinSnapshots start() {
         return new JoinSnapshots(
-                this::rules, this::save, new JoinCopy(copyFolder, () -> freeBytes, () -> now), () -> now);
+                this::rules,
+                () -> isCutOff,
+                this::save,
+                new JoinCopy(copyFolder, () -> freeBytes, () -> now),
+                () -> now);
     }
 
     private Optional<JoinRules> rules() {

@@ -258,6 +258,14 @@ class JoinFetchTest {
     }
 
     @Test
+    void aCoordinatorThatIsCutOffFinishesAFetchButOffersNoOther() throws InterruptedException {
+        atFifthFile(() -> party.isCutOff = true);
+
+        assertThat(fetch().digest()).isEqualTo(party.published.digest());
+        assertFails(client::describe, FailureReason.UNAVAILABLE, "is cut off");
+    }
+
+    @Test
     void aWaitWithoutProgressEnds() {
         party.catchingUp = true;
         JoinFetch fetch = new JoinFetch(
