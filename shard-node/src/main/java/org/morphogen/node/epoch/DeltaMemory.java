@@ -43,9 +43,10 @@ public final class DeltaMemory {
         private volatile Runnable shrink = () -> {};
         private volatile LongSupplier used = () -> 0;
 
-        /** Sets what tells the generation's bytes without a lock. */
+        /** Sets what tells the generation's bytes without a lock, once its log is read. */
         void measure(LongSupplier bytes) {
             used = bytes;
+            reclaim();
         }
 
         /** Sets what makes room when another generation opens. */

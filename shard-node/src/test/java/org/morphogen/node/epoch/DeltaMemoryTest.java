@@ -83,6 +83,23 @@ class DeltaMemoryTest {
         }
     }
 
+    @Test
+    void aGenerationThatOpensWithALongLogTakesItsShareBack() {
+        DeltaMemory memory = DeltaMemory.ofHeap(1 << 20);
+        Epochs epochs = new Epochs(1);
+        EpochTimeline served = opened(
+                epochs,
+                new EpochSettings(1000, memory, OptionalLong.empty(), new WrittenBytes(), CrashPointListener.NONE));
+        KnownEpoch kept = served.head();
+        try (EpochTimeline.Pin _ = served.keep(kept.number(), kept.epoch().mark())) {
+            append(800, served, epochs);
+
+            memory.open().measure(memory::windowBytes);
+
+            await().until(() -> served.known(kept.epoch().digest()).isEmpty());
+        }
+    }
+
     private static EpochTimeline opened(Epochs epochs, EpochSettings settings) {
         EpochTimeline timeline = new EpochTimeline(epochs.root(), settings);
         DeltaMemory.Share share = settings.memory().open();
