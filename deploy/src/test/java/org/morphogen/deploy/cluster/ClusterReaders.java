@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.morphogen.client.ClientSettings;
@@ -92,6 +93,7 @@ final class ClusterReaders {
         readers.add(reader);
         ClientSettings settings = ClientSettings.of(party(name), party(ManualCluster.OTHER_PARTY));
         ClosingStack parts = new ClosingStack(_ -> {});
+        AtomicBoolean isClosing = new AtomicBoolean();
         Optional<MorphogenClient> lasting =
                 reader.endsWith("new") ? Optional.empty() : Optional.of(parts.add(MorphogenClient.connect(settings)));
         parts.add(PeriodicTask.start(reader, MonotonicClock.SYSTEM, PAUSE, () -> {
@@ -104,8 +106,13 @@ final class ClusterReaders {
                         }));
             } catch (MorphogenException e) {
                 javaLines.add(reader + " failed " + e.reason() + " " + e.getMessage());
+            } catch (RuntimeException e) {
+                if (!isClosing.get()) {
+                    javaLines.add(reader + " failed INTERNAL " + e);
+                }
             }
         }));
+        parts.add(isClosing, flag -> flag.set(true));
         return parts;
     }
 

@@ -1,5 +1,6 @@
 package org.morphogen.deploy.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.jspecify.annotations.Nullable;
 import org.morphogen.deploy.TestScript;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Waits;
@@ -221,21 +223,31 @@ final class ManualCluster {
     }
 
     void stop(String host) {
-        Objects.requireNonNull(running.remove(host)).end(ProcessHandle::destroy);
+        requireAlive(running.remove(host)).end(ProcessHandle::destroy);
     }
 
     void switchOff(String host) throws Exception {
-        machine(host).switchOff(Objects.requireNonNull(running.remove(host)));
+        machine(host).switchOff(requireAlive(running.remove(host)));
     }
 
     /** Ends all cuts, and starts what does not run. */
     void repair() throws Exception {
         for (String host : ALL) {
             machine(host).reconnect();
-            if (!running.containsKey(host)) {
+            if (running.containsKey(host)) {
+                requireAlive(running.get(host));
+            } else {
                 start(host);
             }
         }
+    }
+
+    /** A restart must not hide that a server has ended by itself. */
+    private static SimulatedMachine.Service requireAlive(SimulatedMachine.@Nullable Service server) {
+        assertThat(Objects.requireNonNull(server).process().isAlive())
+                .as("the server of %s runs", server.log())
+                .isTrue();
+        return server;
     }
 
     /** Waits until all three have joined the quorum, of which status says nothing. */

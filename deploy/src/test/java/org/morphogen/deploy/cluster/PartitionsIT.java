@@ -117,25 +117,35 @@ class PartitionsIT {
     static final class Soak implements ClosedNetwork.Scenario {
         @Override
         public void play(Path folder) throws Exception {
-            Random random = new Random(Long.parseLong(Files.readString(folder.resolve("seed"))));
+            long seed = Long.parseLong(Files.readString(folder.resolve("seed")));
+            System.out.println("seed " + seed);
+            Random random = new Random(seed);
             Stage stage = new Stage(folder, ManualCluster.CHECKOUT);
             stage.readers.startWithOneName();
             stage.awaitHealth();
             long minutes = Long.parseLong(Files.readString(folder.resolve("minutes")));
-            // The next fault comes whether or not the party has got over the last.
-            for (Stopwatch run = Stopwatch.createStarted(); run.elapsed().toMinutes() < minutes; ) {
-                Fault fault = stage.faults().get(random.nextInt(stage.faults().size()));
-                System.out.println(fault.name());
-                fault.cause()
-                        .with(
-                                ManualCluster.COORDINATORS.get(random.nextInt(2)),
-                                ManualCluster.NODES.get(random.nextInt(3)));
+            List<Fault> faults = new ArrayList<>(stage.faults());
+            faults.add(new Fault("quorum", "", (_, _) -> stage.endQuorum()));
+            Stopwatch run = Stopwatch.createStarted();
+            for (int round = 1; run.elapsed().toMinutes() < minutes; round++) {
+                Fault fault = faults.get(random.nextInt(faults.size()));
+                // There may be no leader, so either coordinator takes its part in the fault.
+                String coordinator = ManualCluster.COORDINATORS.get(random.nextInt(2));
+                String node = ManualCluster.NODES.get(random.nextInt(3));
+                int depth = random.nextBoolean() ? 1 + random.nextInt(5) : 0;
+                System.out.printf("%s: %s with %s and %s, reorg of %d%n", run, fault.name(), coordinator, node, depth);
+                fault.cause().with(coordinator, node);
                 Thread.sleep(Duration.ofSeconds(random.nextInt(30)));
-                if (random.nextBoolean()) {
-                    stage.chain.reorg(1 + random.nextInt(5));
+                if (depth > 0) {
+                    stage.chain.reorg(depth);
                 }
                 stage.cluster.repair();
                 Thread.sleep(Duration.ofSeconds(random.nextInt(30)));
+                // Most faults come before the party has got over the last, but a later kill must not hide that it is
+                // stuck.
+                if (round % 5 == 0) {
+                    System.out.println("    seconds until fresh answers " + stage.readers.awaitFresh());
+                }
             }
             stage.finish();
         }
@@ -232,10 +242,14 @@ class PartitionsIT {
             cluster.repair();
         }
 
-        void loseQuorum() throws Exception {
-            awaitHealth();
+        void endQuorum() throws Exception {
             cluster.switchOff("zk-1");
             cluster.switchOff("zk-2");
+        }
+
+        void loseQuorum() throws Exception {
+            awaitHealth();
+            endQuorum();
             awaitStatus(status -> assertThat(status.path("problems").findValuesAsText("kind"))
                     .filteredOn("ZOOKEEPER_AWAY"::equals)
                     .hasSize(2));
@@ -255,8 +269,9 @@ class PartitionsIT {
         }
 
         void finish() throws Exception {
-            long block = chain.head();
             awaitHealth();
+            long block = chain.head();
+            readers.awaitFresh();
             System.out.println(readers.requireNoWrongAnswer());
             Launched own = cluster.admin("digests", "--block=" + block);
             assertThat(own.code()).as("%s", own).isZero();
