@@ -110,6 +110,10 @@ test('so may many small frames, of which the last runs out', async () => {
   assert.ok(55e6 < gas && gas < 60e6, `${gas}`);
 });
 
+test('a batch that needs that much gas to reach its revert gives the reason', async () => {
+  await assert.rejects(ask(`${BATCH}60015ffd`, 'eth_estimateGas', [{ to }]), { data: '0x00' });
+});
+
 test('a revert names the gas cap if a call has used that up', async () => {
   const capped = /^execution reverted .*50 million/;
 

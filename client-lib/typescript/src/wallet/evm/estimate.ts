@@ -39,7 +39,7 @@ export async function estimate(machine: Machine, message: Message): Promise<Hex>
   if ((ample?.ranOutOfGas || (ample?.lackedGas && ample.halt !== undefined)) && most > enough) {
     // Only much new state needs more gas than a call has. Other failures are reported at the usual cap.
     const retried = await runWithGas(machine, message, most);
-    const isMended = ample.halt !== undefined && retried?.halt === undefined;
+    const isMended = ample.halt !== undefined && (retried?.halt === undefined || !retried.lackedGas);
     if (retried !== undefined && (isMended || (ample.ranOutOfGas && !retried.ranOutOfGas))) {
       [ample, enough] = [retried, most];
     }
