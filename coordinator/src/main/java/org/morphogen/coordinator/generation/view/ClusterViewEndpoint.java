@@ -90,7 +90,7 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
     public void getChangeList(GetChangeListRequest request, StreamObserver<BlockPart> reply) {
         Bytes32 hash = hash(request.getBlockHash());
         ByteString list = run(() -> changeLists.find(hash)).orElse(ByteString.EMPTY);
-        BlockParts.send(list, reply, largeSends.admit(list.size()));
+        BlockParts.send(list, reply, largeSends.admit(list));
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
         Runnable sent;
         try {
             block = run(() -> blocks.block(request.getBlockNumber(), hash)).orElse(ByteString.EMPTY);
-            sent = largeSends.admit(block.size());
+            sent = largeSends.admit(block);
         } catch (RuntimeException e) {
             done.run();
             throw e;
