@@ -99,9 +99,10 @@ run_part() {
         lost-rows) run_its LostRowsIT "$@" ;;
         partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT "-Dreleased=$released" "$@" ;;
         chains) run_its "$chains" "$@" ;;
-        large-blocks) run_its 'WalletsIT#largeBlocks' "$@" ;;
+        # These servers live long enough for the second compiler to pay.
+        large-blocks) run_its 'WalletsIT#largeBlocks' -Dtest.jvm.compilers=-XX:+TieredCompilation "$@" ;;
         releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;
-        gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" "$@" ;;
+        gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" -Dtest.jvm.tier=-XX:TieredStopAtLevel=4 "$@" ;;
         # The GPU check packs the benchmarks' jars, which Maven makes only after their tests.
         bench) MORPHOGEN_NO_BUILD='' ./morphogen bench --version && run -DskipITs '-Dtest=org/morphogen/bench/**/*Test' "-Dtest.groups=$full_forms" "$@" ;;
         soak) run '-Dtest.groups=!long & !sized | soak' '-Dit.groups=!long & !sized | soak' "$@" ;;
