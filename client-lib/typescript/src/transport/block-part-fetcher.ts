@@ -13,6 +13,7 @@ import {
 } from '../generated/morphogen/v1/cluster_view_pb.js';
 import type { Hex } from '../hex.js';
 import type { Block } from '../read/account.js';
+import { Turns } from '../turns.js';
 import { type BlockHeader, readHeader } from '../view/block-header.js';
 import type { Party } from './party.js';
 
@@ -43,6 +44,12 @@ export class BlockPartFetcher {
    * headers and lists. Each kind of connection has its own, so that a party cannot link them by steering both.
    */
   private readonly preferred: Partial<Record<string, string>> = {};
+
+  /**
+   * Without these, every new head and retry would add a download to a line that is too slow, until none ends in time. Each party and each
+   * separate connection has its own, so that a party cannot link connections by delaying one.
+   */
+  private readonly downloads = new WeakMap<Source['pool'], Turns>();
 
   constructor(private readonly parties: readonly Party[]) {}
 
@@ -114,9 +121,13 @@ export class BlockPartFetcher {
     const lacking = new Set(headers);
     const fetch: Task = async (source) => {
       const unasked = [...lacking];
+      const turns = this.downloads.get(source.pool) ?? new Turns(BLOCKS_AT_ONCE);
+      this.downloads.set(source.pool, turns);
+      const ask = (header: BlockHeader): Promise<Uint8Array | undefined> =>
+        turns.run(() => askForBlock(source, header));
       const work = async (): Promise<void> => {
         for (let header = unasked.shift(); header !== undefined; header = unasked.shift()) {
-          const rlp = await askForBlock(source, header);
+          const rlp = await ask(header);
           if (rlp !== undefined && accepts(header, rlp)) {
             lacking.delete(header);
           }

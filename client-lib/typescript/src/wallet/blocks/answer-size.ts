@@ -1,12 +1,32 @@
-import { TooLarge } from '../rpc/rpc-error.js';
+import { failed, TooLarge } from '../rpc/rpc-error.js';
 
 export const MAX_ANSWER_MEBIBYTES = 64;
 /** What a decoded log takes beside its hex digits. */
 const LOG_BYTES = 1024;
+/** An answer of this size is built however busy the provider is, and no other caller can notice it. */
+const SMALL_BYTES = 256 << 10;
+const MAX_SHARED_BYTES = 100 << 20;
+/** What each answer that is being built counts towards that. */
+const held = new Map<AnswerSize, number>();
 
 /** Bounds the memory of the logs in one answer. A block can have 25 MB of logs, or half a million empty ones. */
 export class AnswerSize {
   private bytes = 0;
+
+  /** Builds an answer that waits while it holds logs, and so shares the memory with others. */
+  static async shared<T>(build: (size: AnswerSize) => Promise<T>): Promise<T> {
+    const size = new AnswerSize();
+    held.set(size, 0);
+    try {
+      return await build(size);
+    } finally {
+      size.release();
+    }
+  }
+
+  release(): void {
+    held.delete(this);
+  }
 
   get isExceeded(): boolean {
     return this.bytes > MAX_ANSWER_MEBIBYTES << 20;
@@ -25,6 +45,12 @@ export class AnswerSize {
         `The answer has more than ${MAX_ANSWER_MEBIBYTES} MiB of logs. Ask for single receipts, or for the logs of ` +
           'fewer contracts.',
       );
+    }
+    if (this.bytes > SMALL_BYTES && held.has(this)) {
+      held.set(this, this.bytes - SMALL_BYTES);
+      if ([...held.values()].reduce((sum, one) => sum + one) > MAX_SHARED_BYTES) {
+        throw failed('Too many large answers are in memory. Try again, with fewer requests at a time.');
+      }
     }
   }
 }

@@ -129,10 +129,12 @@ export class BlockReceipts implements Evictable {
   /** Answers eth_getBlockReceipts. */
   async receipts(): Promise<Json[]> {
     this.requireWhole();
-    new AnswerSize().add(this.firstLogs.at(-1)!, this.packed.rawBytes);
-    await this.block.transactions.recoverSenders();
-    const transactions = this.block.transactions.all();
-    return Array.from(this.packed.entries(), ([index, rlp]) => this.decoded(index, transactions[index], rlp));
+    return AnswerSize.shared(async (size) => {
+      size.add(this.firstLogs.at(-1)!, this.packed.rawBytes);
+      await this.block.transactions.recoverSenders();
+      const transactions = this.block.transactions.all();
+      return Array.from(this.packed.entries(), ([index, rlp]) => this.decoded(index, transactions[index], rlp));
+    });
   }
 
   /** Returns the logs whose address and topics match, in their order. The data of the others is never decoded. */

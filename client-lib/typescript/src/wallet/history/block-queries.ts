@@ -83,11 +83,10 @@ export class BlockQueries {
       );
     }
     await this.requireReach(latest, range.first);
-    return this.logsIn(latest, range, filter);
+    return AnswerSize.shared((size) => this.logsIn(latest, range, filter, size));
   }
 
-  private async logsIn(latest: Block, range: Range, filter: LogFilter): Promise<Json[]> {
-    const size = new AnswerSize();
+  private async logsIn(latest: Block, range: Range, filter: LogFilter, size: AnswerSize): Promise<Json[]> {
     let logs: Json[] = [];
     let failure: Error | undefined;
     // Keep fetching blocks past the result limit. Stopping early would tell the server roughly how many logs match.
@@ -97,6 +96,9 @@ export class BlockQueries {
           logs = failure || logs.length > MAX_LOGS ? logs : logs.concat(filter.select(block, size));
         } catch (error) {
           failure = error as Error;
+          // Other answers can use the memory while the remaining blocks are fetched.
+          logs = [];
+          size.release();
         }
         if (block.rawBytes > LARGE_BLOCK_BYTES) {
           await new Promise<void>(afterPendingEvents);

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -426,6 +427,31 @@ final class WaveTest {
 
             client.fetchBlocks(List.of(header), (_, _) -> true);
             assertThat(connections.getAsLong()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void recentBlocksComeFourAtATimeAndNoSearchWaitsForThem() throws Exception {
+        List<BlockHeader> block = List.of(headerWith(Rlp.list()));
+        ByteString gzip = gzip(Rlp.list());
+        parties.both().forEach(party -> party.coordinators().forEach(one -> one.serveAccessList(gzip)));
+        Semaphore arrived = new Semaphore(0);
+        Semaphore verified = new Semaphore(0);
+
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+            for (int head = 0; head < 20; head++) {
+                Thread.startVirtualThread(() -> client.fetchRecentBlocks(block, (_, _) -> {
+                    arrived.release();
+                    verified.acquireUninterruptibly();
+                    return true;
+                }));
+            }
+            arrived.acquire(4);
+            client.fetchBlocks(block, (_, _) -> true);
+            assertThat(arrived.availablePermits()).isZero();
+
+            verified.release(20);
+            arrived.acquire(16);
         }
     }
 

@@ -106,10 +106,10 @@ final class Periods implements AutoCloseable {
     /** Opens a feed. Its reader keeps the period from ending. */
     Subscriptions.Changes subscribe(Parameters parameters) throws InterruptedException {
         Subscriptions.Changes changes = run(wallet -> wallet.awaitNode().subscribe(parameters));
-        return () -> {
+        return tryReserve -> {
             count(1);
             try {
-                return changes.next();
+                return changes.next(tryReserve);
             } finally {
                 count(-1);
             }

@@ -308,9 +308,11 @@ final class WalletNode implements AutoCloseable {
         requireSameChain();
         Filter filter = fromParties(() -> filters.ofSubscription(parameters));
         HeadChanges changes = new HeadChanges(head, ChainHead::last);
-        return () -> {
+        return tryReserve -> {
             usage.note();
-            return changes.await().isEmpty() || chainId.problem().isPresent() ? List.of() : filter.changes(head);
+            return changes.await().isEmpty() || chainId.problem().isPresent()
+                    ? List.of()
+                    : filter.changes(head, tryReserve);
         };
     }
 

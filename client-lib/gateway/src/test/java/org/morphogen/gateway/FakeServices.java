@@ -72,6 +72,15 @@ final class FakeServices {
         Subscriptions.Source feeds = _ -> {
             throw RpcError.refused("eth_subscribe", "no");
         };
+        return start(methods, feeds, secret, origins, problems);
+    }
+
+    static Gateway start(
+            RpcMethods methods,
+            Subscriptions.Source feeds,
+            Optional<String> secret,
+            Set<WebOrigin> origins,
+            String... problems) {
         return Gateway.start(
                 new Gateway.Services(
                         methods, feeds, new Status(new CopyOnWriteArrayList<>(List.of(problems))), () -> {}),

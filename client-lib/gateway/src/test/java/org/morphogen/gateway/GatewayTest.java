@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.gateway.disk.UrlSecret;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
@@ -282,6 +285,32 @@ class GatewayTest {
         }
         assertThat(received).isEqualTo(expected);
         socket.abort();
+    }
+
+    @Test
+    void aSubscriptionHoldsItsMemoryUntilItsLastMessageHasGone() throws Exception {
+        BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+        BlockingQueue<Boolean> polls = new LinkedBlockingQueue<>();
+        Semaphore messages = new Semaphore(0);
+        Subscriptions.Source feeds = _ -> tryReserve -> {
+            polls.add(tryReserve.test(Integer.MAX_VALUE));
+            return Lists.transform(List.of("log"), log -> {
+                messages.acquireUninterruptibly();
+                return TextNode.valueOf(log);
+            });
+        };
+        try (Gateway feeding = FakeServices.start((_, _) -> TextNode.valueOf(""), feeds, Optional.empty(), Set.of())) {
+            WebSocket socket = webSocket(feeding, "chrome-extension://wallet", answers);
+            socket.sendText(json(CALL.formatted("1", "subscribe")), true).get();
+            assertThat(polls.take()).isTrue();
+            messages.release();
+            assertThat(polls.take()).as("the next poll").isTrue();
+
+            socket.sendText(json(CALL.formatted("2", "subscribe")), true).get();
+            assertThat(polls.take()).as("another subscription's poll").isFalse();
+        } finally {
+            messages.release(2);
+        }
     }
 
     /** web3.py sends its JSON so. The two fragments split a character. */

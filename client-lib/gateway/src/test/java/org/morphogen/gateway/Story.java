@@ -110,7 +110,8 @@ final class Story implements AutoCloseable {
             millis.addAndGet(12_000);
         }
         this.wallet = start(story.path("settings"));
-        this.subscriptions = new Subscriptions(parameters -> wallet.subscribe(parameters), _ -> {});
+        this.subscriptions =
+                new Subscriptions(parameters -> wallet.subscribe(parameters), messages -> messages.next(_ -> true));
         pass(0);
     }
 

@@ -13,7 +13,7 @@ public final class AnswerSize implements AutoCloseable {
     private static final long MAX_BYTES = (long) MAX_MEBIBYTES << 20;
     /** What a decoded log takes beside its hex digits. */
     private static final long LOG_BYTES = 1024;
-    /** An answer of this size is built however busy the gateway is. */
+    /** An answer of this size is built however busy the gateway is, and no other caller can notice it. */
     private static final long SMALL_BYTES = 256 << 10;
 
     private static final long MAX_SHARED_BYTES =
@@ -22,6 +22,10 @@ public final class AnswerSize implements AutoCloseable {
 
     private long bytes;
     private boolean isExceeded;
+
+    public int bytes() {
+        return Math.toIntExact(bytes);
+    }
 
     public boolean isExceeded() {
         return isExceeded;
@@ -44,11 +48,15 @@ public final class AnswerSize implements AutoCloseable {
 
     /** Counts objects of about a log's size, and throws only if other answers leave no room for them. */
     void reserve(int objects, long rlpBytes) {
-        long more = Math.min(estimate(objects, rlpBytes), MAX_BYTES - bytes);
-        bytes += more;
-        if (SHARED_BYTES.addAndGet(more) > MAX_SHARED_BYTES && bytes > SMALL_BYTES) {
+        long before = sharedBytes();
+        bytes = Math.min(bytes + estimate(objects, rlpBytes), MAX_BYTES);
+        if (SHARED_BYTES.addAndGet(sharedBytes() - before) > MAX_SHARED_BYTES && bytes > SMALL_BYTES) {
             throw RpcError.tooManyLargeAnswers();
         }
+    }
+
+    private long sharedBytes() {
+        return Math.max(0, bytes - SMALL_BYTES);
     }
 
     private static long estimate(int logs, long rlpBytes) {
@@ -57,7 +65,7 @@ public final class AnswerSize implements AutoCloseable {
 
     @Override
     public void close() {
-        SHARED_BYTES.addAndGet(-bytes);
+        SHARED_BYTES.addAndGet(-sharedBytes());
         bytes = 0;
     }
 }

@@ -202,6 +202,9 @@ public record BlockQueries(
                     logs.addAll(failure.isPresent() || logs.size() > MAX_LOGS ? List.of() : filter.select(block, size));
                 } catch (RpcError e) {
                     failure = Optional.of(e);
+                    // Other answers can use the memory while the remaining blocks are fetched.
+                    logs.clear();
+                    size.close();
                 }
             }
         }

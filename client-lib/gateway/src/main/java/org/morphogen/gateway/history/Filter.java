@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.AnswerSize;
@@ -118,8 +119,10 @@ public final class Filter {
     /**
      * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results,
      * unless it says "filter not found".
+     *
+     * @param tryReserve reserves bytes until the results are sent
      */
-    public List<JsonNode> changes(ChainHead head) throws InterruptedException {
+    public List<JsonNode> changes(ChainHead head, IntPredicate tryReserve) throws InterruptedException {
         polling.lockInterruptibly();
         try {
             BlockInfo latest = head.latest();
@@ -128,15 +131,15 @@ public final class Filter {
                 throw RpcError.failed(
                         "filter not found: it has missed more blocks than are available without --upstream.");
             }
-            return changes(latest);
+            return changes(latest, tryReserve);
         } finally {
             polling.unlock();
         }
     }
 
-    List<JsonNode> changes(BlockInfo latest) throws InterruptedException {
+    List<JsonNode> changes(BlockInfo latest, IntPredicate tryReserve) throws InterruptedException {
         try (AnswerSize size = new AnswerSize()) {
-            return changesUpTo(latest, size);
+            return changesUpTo(latest, size, tryReserve);
         } catch (RpcError e) {
             RpcError skipped = skippedError(e);
             // Every later poll would fail at the same block.
@@ -145,7 +148,8 @@ public final class Filter {
         }
     }
 
-    private List<JsonNode> changesUpTo(BlockInfo latest, AnswerSize size) throws InterruptedException {
+    private List<JsonNode> changesUpTo(BlockInfo latest, AnswerSize size, IntPredicate tryReserve)
+            throws InterruptedException {
         List<Delivered> kept = new ArrayList<>(delivered);
         List<Items> removed = new ArrayList<>();
         while (!kept.isEmpty() && !verifyCanonical(kept.getLast().block(), latest)) {
@@ -184,6 +188,9 @@ public final class Filter {
                 gap = Optional.of(skippedError(e));
                 kept.add(new Delivered(headers.get(i).block(), NONE));
             }
+        }
+        if (!changes.isEmpty() && !tryReserve.test(size.bytes())) {
+            throw RpcError.tooManyLargeAnswers();
         }
         delivered = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));
         if (gap.isPresent()) {

@@ -8,7 +8,7 @@ import org.morphogen.gateway.rpc.BoundedJson;
 import org.morphogen.gateway.rpc.JsonRpc;
 
 /**
- * The memory budget that all connections share for JSON-RPC requests and batch responses. A request blocks until its
+ * The memory budget that all connections share for JSON-RPC requests, responses and notifications. A request blocks until its
  * memory can be reserved. Small requests have a separate pool, so that slow large uploads cannot starve them. Responses
  * never block, since they are already in memory. Thread-safe.
  */
@@ -28,6 +28,9 @@ public final class RequestMemory {
     private final Semaphore small;
     private final Semaphore large;
     private final Semaphore answers;
+    /** One response counts for no more, so that the largest can be sent, and ordinary ones beside it. */
+    private final int maxAnswerBytes;
+
     private final Duration maxWait;
 
     public RequestMemory() {
@@ -44,6 +47,7 @@ public final class RequestMemory {
         // Keep the budget for responses small. Sending a response copies it up to three times, so the real memory use
         // is a multiple of the budget.
         this.answers = pool(heapBytes / 16, JsonRpc.MAX_BATCH_ANSWER_BYTES);
+        this.maxAnswerBytes = Math.max(JsonRpc.MAX_BATCH_ANSWER_BYTES, answers.availablePermits() / 4 * 3);
         this.maxWait = maxWait;
     }
 
@@ -117,9 +121,9 @@ public final class RequestMemory {
             return bytes;
         }
 
-        /** Reserves memory for additional bytes of a JSON-RPC batch response; returns false if too little is free. */
+        /** Reserves memory for additional bytes of a response; returns false if too little is free. */
         synchronized boolean tryReserveAnswer(int bytes) {
-            int more = Math.clamp(answerBytes + bytes - SMALL_BYTES, 0, bytes);
+            int more = Math.clamp(answerBytes + bytes - SMALL_BYTES, 0, maxAnswerBytes) - reservedAnswers;
             if (isClosed || !answers.tryAcquire(more)) {
                 return false;
             }

@@ -1,6 +1,7 @@
 package org.morphogen.gateway.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,8 +52,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         this.scheduler = scheduler;
         this.rpc = rpc;
         this.memory = memory;
-        this.subscriptions =
-                new Subscriptions(feeds, message -> send(message.toString().getBytes(StandardCharsets.UTF_8)));
+        this.subscriptions = new Subscriptions(feeds, this::sendNext);
     }
 
     /** Returns a handler that performs WebSocket upgrades, and passes all other requests on. */
@@ -176,6 +176,14 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
             session.ifPresent(open -> open.close(refusal.closeCode(), refusal.getMessage(), Callback.NOOP));
         } catch (JsonProcessingException e) {
             session.ifPresent(Session::disconnect);
+        }
+    }
+
+    private void sendNext(Subscriptions.Changes messages) throws InterruptedException {
+        try (RequestMemory.Reservation reservation = memory.open(0)) {
+            for (JsonNode message : messages.next(reservation::tryReserveAnswer)) {
+                send(message.toString().getBytes(StandardCharsets.UTF_8));
+            }
         }
     }
 

@@ -53,7 +53,8 @@ public final class FilterMethods implements RpcMethods {
                 install(Filter.ofHeaders(
                         history, header -> JSON.textNode(header.block().hash().toString())));
             case "eth_newFilter" -> install(Filter.ofLogs(history.require(method), LogFilter.of(first)));
-            case "eth_getFilterChanges" -> JSON.arrayNode().addAll(find(first).changes(names.head()));
+            case "eth_getFilterChanges" ->
+                JSON.arrayNode().addAll(find(first).changes(names.head(), parameters.tryReserve()));
             case "eth_getFilterLogs" ->
                 JSON.arrayNode()
                         .addAll(history.require(method)

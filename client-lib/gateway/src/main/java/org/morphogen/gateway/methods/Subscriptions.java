@@ -3,12 +3,13 @@ package org.morphogen.gateway.methods;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.rpc.Parameters;
@@ -24,7 +25,7 @@ public final class Subscriptions implements AutoCloseable {
     private static final int MAX_SUBSCRIPTIONS = 256;
 
     private final Source source;
-    private final Consumer<JsonNode> send;
+    private final Sender sender;
     private final Map<String, Thread> running = new HashMap<>();
     private boolean isClosed;
 
@@ -36,12 +37,18 @@ public final class Subscriptions implements AutoCloseable {
 
     public interface Changes {
         /** Waits for a new block, and returns its notifications; none on timeout. */
-        List<JsonNode> next() throws InterruptedException;
+        List<JsonNode> next(IntPredicate tryReserve) throws InterruptedException;
     }
 
-    public Subscriptions(Source source, Consumer<JsonNode> send) {
+    /** The connection's side of all its subscriptions. */
+    public interface Sender {
+        /** Sends the next messages, and holds the memory that they reserve until the last has gone. */
+        void sendNext(Changes messages) throws InterruptedException;
+    }
+
+    public Subscriptions(Source source, Sender sender) {
         this.source = source;
-        this.send = send;
+        this.sender = sender;
     }
 
     /**
@@ -83,23 +90,26 @@ public final class Subscriptions implements AutoCloseable {
         try {
             answered.await();
             while (isRunning(id)) {
-                for (JsonNode change : next(changes)) {
-                    ObjectNode message = JSON.objectNode().put("jsonrpc", "2.0").put("method", "eth_subscription");
-                    message.putObject("params").put("subscription", id).set("result", change);
-                    send.accept(message);
-                }
+                sender.sendNext(
+                        tryReserve -> Lists.transform(next(changes, tryReserve), change -> notification(id, change)));
             }
         } catch (InterruptedException e) {
             LOG.debug("A subscription has ended.");
         }
     }
 
+    private static JsonNode notification(String id, JsonNode change) {
+        ObjectNode message = JSON.objectNode().put("jsonrpc", "2.0").put("method", "eth_subscription");
+        message.putObject("params").put("subscription", id).set("result", change);
+        return message;
+    }
+
     /**
      * Returns the next notifications, or none on failure. A failed poll loses only blocks that can no longer be had.
      */
-    private static List<JsonNode> next(Changes changes) throws InterruptedException {
+    private static List<JsonNode> next(Changes changes, IntPredicate tryReserve) throws InterruptedException {
         try {
-            return changes.next();
+            return changes.next(tryReserve);
         } catch (RpcError | MorphogenException e) {
             return List.of();
         }

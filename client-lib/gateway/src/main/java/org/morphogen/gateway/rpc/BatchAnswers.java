@@ -15,12 +15,12 @@ final class BatchAnswers {
         this.tryReserve = tryReserve;
     }
 
-    synchronized boolean tryKeep(byte[] answer) {
-        int counted = Math.min(answer.length, left);
-        if (left == 0 || !tryReserve.test(counted)) {
+    synchronized boolean tryKeep(int bytes) {
+
+        if (left == 0 || !tryReserve.test(bytes)) {
             return false;
         }
-        left -= counted;
+        left -= Math.min(bytes, left);
         return true;
     }
 }

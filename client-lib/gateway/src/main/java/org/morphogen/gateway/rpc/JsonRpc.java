@@ -28,7 +28,7 @@ public final class JsonRpc {
 
     public static final int MAX_BATCH_ANSWER_BYTES = 25_000_000;
     private static final int MAX_BATCH_CALLS = 1000;
-    private static final int MAX_UNRESERVED_BYTES = 2 << 20;
+    private static final int MAX_UNRESERVED_BYTES = 256 << 10;
     /**
      * Maximum number of JSON tokens in a request. A maximum-size request full of storage keys uses about a third of
      * this limit.
@@ -100,12 +100,9 @@ public final class JsonRpc {
     /** Answers a call outside a batch. Slow readers of large blocks must not fill the heap either. */
     private Optional<byte[]> answerAlone(JsonNode call, IntPredicate tryReserve)
             throws InterruptedException, JsonProcessingException {
-        Optional<byte[]> answer = answerCall(call);
+        Optional<byte[]> answer = answerCall(call, tryReserve);
         int bytes = answer.map(json -> json.length).orElse(0);
-        // A filter's changes cannot be asked for again.
-        boolean isKept = bytes <= MAX_UNRESERVED_BYTES
-                || call.path("method").asText().equals("eth_getFilterChanges")
-                || tryReserve.test(Math.min(bytes, MAX_BATCH_ANSWER_BYTES));
+        boolean isKept = bytes <= MAX_UNRESERVED_BYTES || isPoll(call) || tryReserve.test(bytes);
         return isKept
                 ? answer
                 : Optional.of(JSON.writeValueAsBytes(failed(reply(id(call)), RpcError.tooManyLargeAnswers())));
@@ -168,8 +165,13 @@ public final class JsonRpc {
      */
     private Optional<byte[]> answerInBatch(JsonNode call, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
-        Optional<byte[]> answer = answerCall(call);
-        return answer.isEmpty() || kept.tryKeep(answer.get()) ? answer : batchLimitError(call);
+        Optional<byte[]> answer = answerCall(call, kept::tryKeep);
+        return answer.isEmpty() || isPoll(call) || kept.tryKeep(answer.get().length) ? answer : batchLimitError(call);
+    }
+
+    /** A filter's changes cannot be asked for again, so it reserves their memory before it advances. */
+    private static boolean isPoll(JsonNode call) {
+        return call.path("method").asText().equals("eth_getFilterChanges");
     }
 
     private static boolean isSending(JsonNode call) {
@@ -191,7 +193,8 @@ public final class JsonRpc {
         return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
     }
 
-    private Optional<byte[]> answerCall(JsonNode call) throws InterruptedException, JsonProcessingException {
+    private Optional<byte[]> answerCall(JsonNode call, IntPredicate tryReserve)
+            throws InterruptedException, JsonProcessingException {
         ObjectNode reply = reply(id(call));
         if (!call.path("method").isTextual()) {
             return Optional.of(JSON.writeValueAsBytes(
@@ -200,7 +203,9 @@ public final class JsonRpc {
         try {
             reply.set(
                     "result",
-                    methods.answer(call.path("method").asText(), new Parameters(call.path("params"), cancellation)));
+                    methods.answer(
+                            call.path("method").asText(),
+                            new Parameters(call.path("params"), cancellation, /* isOneOff= */ false, tryReserve)));
         } catch (RpcError e) {
             failed(reply, e);
         } catch (MorphogenException e) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.hash.Bytes32;
@@ -14,8 +15,9 @@ import org.morphogen.hash.Bytes32;
  *
  * @param isOneOff whether the call counts as new unless the very same was made before, and stays out of the stored
  *     record of reads
+ * @param tryReserve reserves bytes until the response is sent, for an answer that cannot be asked for again
  */
-public record Parameters(JsonNode values, Cancellation cancellation, boolean isOneOff) {
+public record Parameters(JsonNode values, Cancellation cancellation, boolean isOneOff, IntPredicate tryReserve) {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
     private static final Pattern ADDRESS = Pattern.compile("(?i)(0x)?[0-9a-f]{40}");
     private static final Pattern HASH = Pattern.compile("(?i)0x[0-9a-f]{64}");
@@ -29,11 +31,11 @@ public record Parameters(JsonNode values, Cancellation cancellation, boolean isO
 
     /** Creates the parameters of a wallet's call. */
     public Parameters(JsonNode values, Cancellation cancellation) {
-        this(values, cancellation, /* isOneOff= */ false);
+        this(values, cancellation, /* isOneOff= */ false, _ -> true);
     }
 
     public static Parameters oneOff(JsonNode values, Cancellation cancellation) {
-        return new Parameters(values, cancellation, /* isOneOff= */ true);
+        return new Parameters(values, cancellation, /* isOneOff= */ true, _ -> true);
     }
 
     /** Returns the parameter at this index, or Jackson's MissingNode if it is absent. */

@@ -1,6 +1,7 @@
 package org.morphogen.gateway.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.morphogen.gateway.blocks.FakeChain;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.rpc.RpcError;
 
 class FilterTest {
     private final FakeChain node = new FakeChain(12);
@@ -35,7 +37,7 @@ class FilterTest {
     }
 
     private List<String> told(Filter filter, long latest) throws InterruptedException {
-        return filter.changes(node.header(latest).block()).stream()
+        return filter.changes(node.header(latest).block(), _ -> true).stream()
                 .map(log -> (log.path("removed").asBoolean() ? "-" : "+") + log.path("block"))
                 .toList();
     }
@@ -55,5 +57,16 @@ class FilterTest {
 
         assertThat(told(filter, 12)).hasSize(12_000).containsOnly("+10", "+11");
         assertThat(told(filter, 12)).hasSize(6000).containsOnly("+12");
+    }
+
+    @Test
+    void aPollWithoutMemoryForItsAnswerLosesNothing() throws InterruptedException {
+        Filter filter = filter(1);
+
+        assertThatThrownBy(() -> filter.changes(node.header(11).block(), _ -> false))
+                .isInstanceOfSatisfying(
+                        RpcError.class, e -> assertThat(e.text()).contains("Too many large answers"));
+
+        assertThat(told(filter, 11)).containsExactly("+10", "+11");
     }
 }

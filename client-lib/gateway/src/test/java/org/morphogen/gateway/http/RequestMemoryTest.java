@@ -65,6 +65,15 @@ class RequestMemoryTest {
         }
     }
 
+    @Test
+    void theLargestAnswerLeavesRoomForOrdinaryOnesAlone() {
+        RequestMemory usual = new RequestMemory(1 << 30, Duration.ZERO);
+
+        assertThat(usual.open(0).tryReserveAnswer(100 << 20)).isTrue();
+        assertThat(usual.open(0).tryReserveAnswer(100 << 20)).isFalse();
+        assertThat(usual.open(0).tryReserveAnswer(2 << 20)).isTrue();
+    }
+
     private RequestMemory.Reservation receive(byte[] request) throws RefusedException, InterruptedException {
         RequestMemory.Reservation share = memory.open(request.length);
         share.add(request, request.length);

@@ -72,6 +72,11 @@ public final class BlockPartFetcher {
 
     private final List<Coordinators> parties;
     private final Semaphore largeBlocks = new Semaphore(2, true);
+    /**
+     * Without these, every new head and retry would add a download to a line that is too slow, until none ends in time. Each party and each
+     * separate connection has its own, so that a party cannot link connections by delaying one.
+     */
+    private final Map<Coordinators, Semaphore> downloads = new ConcurrentHashMap<>();
     /** The source that was of use last, so that a silent one costs its deadline once. Each kind of connection has its own, so that a party cannot link them by steering both. */
     private final Map<Connection, Source> preferred = new ConcurrentHashMap<>();
     /** The same for blocks, which a party may lack although it has headers and lists. */
@@ -223,11 +228,19 @@ public final class BlockPartFetcher {
                 return;
             }
             Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
+            Semaphore turns = connection == Connection.SHARED
+                    ? downloads.computeIfAbsent(source.party(), _ -> new Semaphore(BLOCKS_AT_ONCE, true))
+                    : new Semaphore(BLOCKS_AT_ONCE);
             ask(source, connection, channel -> {
                 Runnable worker = () -> {
                     for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
-                        if (tryFetchBlock(source.stub(channel, deadlineOf(header)), header, accepts)) {
-                            lacking.remove(header);
+                        turns.acquireUninterruptibly();
+                        try {
+                            if (tryFetchBlock(source.stub(channel, deadlineOf(header)), header, accepts)) {
+                                lacking.remove(header);
+                            }
+                        } finally {
+                            turns.release();
                         }
                     }
                 };
