@@ -396,6 +396,10 @@ final class ChainFollower implements AutoCloseable {
     }
 
     private void stallAndPause(StallReason reason, String why) throws InterruptedException {
+        if (ending) {
+            // The stop itself has interrupted the work, and wallets would see the stall until another leader comes.
+            return;
+        }
         setStall(new Stall(reason, why));
         position = HeadPosition.UNKNOWN;
         report();

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,11 +17,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeNode;
+import org.morphogen.coordinator.feed.BlockFeed;
+import org.morphogen.coordinator.feed.ChangeScope;
+import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.snapshot.BlockInfo;
 
 /** A single leader that follows a chain, and the problems that it meets. */
 class ChainFollowerTest {
@@ -136,6 +143,29 @@ class ChainFollowerTest {
         return party.store().status().answered(recorded).stream()
                 .map(EpochBinding::getEpoch)
                 .toList();
+    }
+
+    @Test
+    void workThatAStopInterruptsIsNoStall() throws InterruptedException {
+        CountDownLatch working = new CountDownLatch(1);
+        party.startLeader(() -> new BlockFeed() {
+            @Override
+            public FeedStep next(List<BlockInfo> applied, ChangeScope wanted, Duration wait) {
+                working.countDown();
+                while (!Thread.currentThread().isInterrupted()) {
+                    LockSupport.park();
+                }
+                throw FailureReason.UNAVAILABLE.because("The call was interrupted.");
+            }
+
+            @Override
+            public void close() {}
+        });
+        working.await();
+
+        party.stopLeader();
+
+        assertThat(party.store().status().stalled()).isEmpty();
     }
 
     @Test
