@@ -74,6 +74,10 @@ final class ClusterReaders {
         startTypeScript(ManualCluster.CHECKOUT, List.of("ts-new=" + ManualCluster.list(8443)));
     }
 
+    void startWithTheSharedName() {
+        startJava("java-shared-new", ManualCluster.SHARED_NAME);
+    }
+
     SimulatedMachine.Service startTypeScript(Path checkout, List<String> named) throws IOException {
         named.forEach(reader -> readers.add(reader.substring(0, reader.indexOf('='))));
         SimulatedMachine.Service script = cluster.desk.serve(

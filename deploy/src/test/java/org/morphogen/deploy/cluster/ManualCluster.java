@@ -40,6 +40,9 @@ final class ManualCluster {
     static final List<String> ALL =
             Stream.of(ZOOKEEPERS, COORDINATORS, NODES).flatMap(List::stream).toList();
     static final String OTHER_PARTY = "coordinator-a.other-party.example";
+    /** Has the addresses of both coordinators. */
+    static final String SHARED_NAME = "pir.party.example";
+
     static final Endpoint GETH = new Endpoint(SimulatedMachine.PRIVATE_BRIDGE, 8545);
     static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
@@ -68,6 +71,7 @@ final class ManualCluster {
             mkdir -p $lower/morphogen $lower/zookeeper
         done
         touch /etc/hosts
+                echo multi on >/etc/host.conf
         echo morphogen:x:4242:4242::/var/lib/morphogen:/bin/false >>/etc/passwd
         """, folder + "/layers"));
         Map<String, String> names = new HashMap<>(Map.of(OTHER_PARTY, "192.0.2.50"));
@@ -75,7 +79,9 @@ final class ManualCluster {
             if (ZOOKEEPERS.contains(host)) {
                 names.put(zooKeeperName.apply(host), address(host));
             } else {
-                names.put(nameOf(host), "192.0.2." + number(host));
+                names.put(
+                        nameOf(host) + (COORDINATORS.contains(host) ? " " + SHARED_NAME : ""),
+                        "192.0.2." + number(host));
             }
         }
         SimulatedMachine.createNetwork(folder, names);

@@ -72,6 +72,7 @@ class PartitionsIT {
         public void play(Path folder) throws Exception {
             Stage stage = new Stage(folder, ManualCluster.CHECKOUT);
             stage.readers.startWithOneName();
+            stage.readers.startWithTheSharedName();
             assertThat(stage.cluster.admin("status").out()).contains(ManualCluster.list(443), ManualCluster.list(8443));
             String selection = Files.readString(folder.resolve("faults"));
             for (Fault fault : stage.faults()) {
