@@ -235,7 +235,7 @@ class BenchCommandTest {
 
     /** The state grows by a tenth, past the size at which the account trie's groups split. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void aPartyEnduresGrowthAndRestarts() throws Exception {
         assumeTrue(
                 Files.isDirectory(Path.of("../deploy/target/morphogen/lib")) || "true".equals(System.getenv("CI")),

@@ -9,10 +9,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.cluster.LocalCluster;
 
@@ -35,9 +34,18 @@ class LibraryExampleIT {
         assertThat(Files.readString(ROOT.resolve("docs/client.md"))).contains(wanted);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void mavenBuildsItAndItReadsABalanceWithItsOwnDependenciesAlone(boolean ownNetty) throws Exception {
+    @Test
+    void mavenBuildsItAndItReadsABalanceWithItsOwnDependenciesAlone() throws Exception {
+        buildAndRun(/* ownNetty= */ false);
+    }
+
+    @Test
+    @Tag("long")
+    void soItDoesBesideAnotherNetty() throws Exception {
+        buildAndRun(/* ownNetty= */ true);
+    }
+
+    private void buildAndRun(boolean ownNetty) throws Exception {
         Path repository = folder.resolve("repository");
         String version = version();
         install(repository, "morphogen", version, ROOT.resolve("pom.xml"));
