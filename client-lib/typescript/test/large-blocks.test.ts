@@ -17,7 +17,7 @@ test('answers that are being built share their memory, and small ones need none 
   }
 });
 
-test('recent blocks come four at a time whoever asks, and no search waits for them', async () => {
+test('retries of a block come four at a time, and no search or new head waits for them', async () => {
   const open: (() => void)[] = [];
   const pool: any = {
     ask: () => new Promise((_, reject) => open.push(() => reject(new Error('It is slow.')))),
@@ -26,12 +26,13 @@ test('recent blocks come four at a time whoever asks, and no search waits for th
   const fetcher = new BlockPartFetcher([{ doors: () => [{ pool, url: 'wss://a' }] } as any]);
   const header: any = { number: 1, hash: '0x00', fields: { gasUsed: '0x0' } };
 
-  for (let head = 0; head < 6; head++) void fetcher.blocks([header], () => true);
+  for (let attempt = 0; attempt < 9; attempt++) void fetcher.blocks([header], () => true);
   await settled();
-  assert.equal(open.length, 4);
+  assert.equal(open.length, 5);
 
   void fetcher.blocks([header], () => true, true);
-  open[0]();
+  void fetcher.blocks([{ ...header, number: 2 }], () => true);
+  open[1]();
   await settled();
-  assert.equal(open.length, 6);
+  assert.equal(open.length, 8);
 });

@@ -13,8 +13,8 @@ import {
 } from '../generated/morphogen/v1/cluster_view_pb.js';
 import type { Hex } from '../hex.js';
 import type { Block } from '../read/account.js';
-import { Turns } from '../turns.js';
 import { type BlockHeader, readHeader } from '../view/block-header.js';
+import { BLOCKS_AT_ONCE, DownloadTurns } from './download-turns.js';
 import type { Party } from './party.js';
 
 const SERVICE = 'morphogen.v1.ClusterViewService';
@@ -24,7 +24,6 @@ const BLOCK_DEADLINE_MILLIS = 10_000;
 const GAS_PER_MILLI = 4000;
 const MAX_BLOCK_DEADLINE_MILLIS = 60_000;
 const MAX_HEADERS = 100;
-const BLOCKS_AT_ONCE = 4;
 /** Twice what a block of 200 million gas can list. */
 const MAX_LIST_BYTES = 32 << 20;
 const MAX_BLOCK_BYTES = 64 << 20;
@@ -45,11 +44,8 @@ export class BlockPartFetcher {
    */
   private readonly preferred: Partial<Record<string, string>> = {};
 
-  /**
-   * Without these, every new head and retry would add a download to a line that is too slow, until none ends in time. Each party and each
-   * separate connection has its own, so that a party cannot link connections by delaying one.
-   */
-  private readonly downloads = new WeakMap<Source['pool'], Turns>();
+  /** Each party and each separate connection has its own, so that a party cannot link connections by delaying one. */
+  private readonly downloads = new WeakMap<Source['pool'], DownloadTurns>();
 
   constructor(private readonly parties: readonly Party[]) {}
 
@@ -121,10 +117,10 @@ export class BlockPartFetcher {
     const lacking = new Set(headers);
     const fetch: Task = async (source) => {
       const unasked = [...lacking];
-      const turns = this.downloads.get(source.pool) ?? new Turns(BLOCKS_AT_ONCE);
+      const turns = this.downloads.get(source.pool) ?? new DownloadTurns();
       this.downloads.set(source.pool, turns);
       const ask = (header: BlockHeader): Promise<Uint8Array | undefined> =>
-        turns.run(() => askForBlock(source, header));
+        turns.run(header.number, () => askForBlock(source, header));
       const work = async (): Promise<void> => {
         for (let header = unasked.shift(); header !== undefined; header = unasked.shift()) {
           const rlp = await ask(header);

@@ -3,7 +3,7 @@ import { failed, TooLarge } from '../rpc/rpc-error.js';
 export const MAX_ANSWER_MEBIBYTES = 64;
 /** What a decoded log takes beside its hex digits. */
 const LOG_BYTES = 1024;
-/** An answer of this size is built however busy the provider is, and no other caller can notice it. */
+/** An answer of this size is built however busy the provider is, and takes no room from others. */
 const SMALL_BYTES = 256 << 10;
 const MAX_SHARED_BYTES = 100 << 20;
 /** What each answer that is being built counts towards that. */

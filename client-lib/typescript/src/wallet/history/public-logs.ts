@@ -38,6 +38,8 @@ interface Search {
  */
 export class PublicLogs {
   private readonly cache = new LogCache();
+  /** Each search can hold as many logs as the cache. */
+  private readonly searches = new Turns(2);
   /**
    * Serializes eth_getLogs calls to the upstream. If two requests need the same logs, the second finds the logs in the
    * cache.
@@ -78,9 +80,11 @@ export class PublicLogs {
     this.cache.forgetIfBeyond(latest.number);
     const lastCacheable = Math.floor((latest.number - MIN_DEPTH) / ALIGNED) * ALIGNED - 1;
     const search: Search = { latest, lastCacheable, found: [], timeoutBefore: this.lastTimeout, bytes: 0, fetched: 0 };
-    for (const contract of this.contractsOf(filter)) {
-      await this.collect(search, contract, range);
-    }
+    await this.searches.run(async () => {
+      for (const contract of this.contractsOf(filter)) {
+        await this.collect(search, contract, range);
+      }
+    });
     // Verified blocks overrule the upstream, which could mark a user of a shielded pool by hiding the newest deposits.
     // Only cached ones are taken, since a fetch would show the parties that the pool is used.
     const verified = cached();

@@ -13,7 +13,7 @@ public final class AnswerSize implements AutoCloseable {
     private static final long MAX_BYTES = (long) MAX_MEBIBYTES << 20;
     /** What a decoded log takes beside its hex digits. */
     private static final long LOG_BYTES = 1024;
-    /** An answer of this size is built however busy the gateway is, and no other caller can notice it. */
+    /** An answer of this size is built however busy the gateway is, and takes no room from others. */
     private static final long SMALL_BYTES = 256 << 10;
 
     private static final long MAX_SHARED_BYTES =

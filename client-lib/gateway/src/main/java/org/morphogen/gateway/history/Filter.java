@@ -172,6 +172,7 @@ public final class Filter {
                 .map(log -> ((ObjectNode) log).put("removed", true))
                 .collect(Collectors.toCollection(ArrayList::new));
         int maxSize = changes.size() + MAX_ITEMS;
+        int bytes = size.bytes();
         Optional<RpcError> gap = Optional.empty();
         // A poll reports either results or a gap, and leaves the other to the next.
         for (int i = 0; i < headers.size() && changes.size() < maxSize && (i == 0 || !size.isLarge()); i++) {
@@ -181,6 +182,7 @@ public final class Filter {
                     break;
                 }
                 kept.add(new Delivered(headers.get(i).block(), changes.addAll(made) ? items.get(i) : NONE));
+                bytes = size.bytes();
             } catch (RpcError e) {
                 if (!changes.isEmpty()) {
                     break;
@@ -189,7 +191,7 @@ public final class Filter {
                 kept.add(new Delivered(headers.get(i).block(), NONE));
             }
         }
-        if (!changes.isEmpty() && !tryReserve.test(size.bytes())) {
+        if (!changes.isEmpty() && !tryReserve.test(bytes)) {
             throw RpcError.tooManyLargeAnswers();
         }
         delivered = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));

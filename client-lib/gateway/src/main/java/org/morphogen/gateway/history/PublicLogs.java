@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -44,6 +45,8 @@ public final class PublicLogs {
     private final HeaderChain chain;
     private final HistoryLimits limits;
     private final LogCache cache = new LogCache();
+    /** Each search can hold as many logs as the cache. */
+    private final Semaphore searches = new Semaphore(2, true);
     /**
      * Serializes eth_getLogs calls to the upstream. If two requests need the same logs, the second finds the logs in
      * the cache.
@@ -89,8 +92,13 @@ public final class PublicLogs {
             throws InterruptedException {
         cache.forgetIfBeyond(latest.number());
         Search search = new Search(latest);
-        for (LogContract contract : contractsOf(filter)) {
-            search.collect(contract, range);
+        searches.acquire();
+        try {
+            for (LogContract contract : contractsOf(filter)) {
+                search.collect(contract, range);
+            }
+        } finally {
+            searches.release();
         }
         // Verified blocks overrule the upstream, which could mark a user of a shielded pool by hiding the newest
         // deposits. Only cached ones are taken, since a fetch would show the parties that the pool is used.

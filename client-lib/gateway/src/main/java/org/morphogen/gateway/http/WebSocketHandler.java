@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
@@ -28,6 +30,10 @@ import org.morphogen.gateway.rpc.JsonRpc;
 public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final int MAX_CONCURRENT = 100;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
+    /** A reader that stalls must not keep the memory for answers from the others. */
+    private static final Duration MAX_SEND_TIME = Duration.ofMinutes(1);
+    /** The notifications of further subscriptions count however small they are, since a connection may have hundreds. */
+    private static final int MAX_UNCOUNTED_SENDERS = 4;
 
     private final JsonRpc rpc;
     private final RequestMemory memory;
@@ -35,6 +41,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final Subscriptions subscriptions;
     private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
+    private final AtomicInteger senders = new AtomicInteger();
     private final AtomicReference<Optional<Arriving>> arriving = new AtomicReference<>(Optional.empty());
 
     private volatile Optional<Session> session = Optional.empty();
@@ -181,8 +188,15 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
 
     private void sendNext(Subscriptions.Changes messages) throws InterruptedException {
         try (RequestMemory.Reservation reservation = memory.open(0)) {
-            for (JsonNode message : messages.next(reservation::tryReserveAnswer)) {
-                send(message.toString().getBytes(StandardCharsets.UTF_8));
+            List<JsonNode> next = messages.next(bytes -> reservation.tryReserveAnswer(
+                    senders.get() < MAX_UNCOUNTED_SENDERS ? bytes : bytes + RequestMemory.SMALL_BYTES));
+            Scheduler.Task timer = scheduler.schedule(() -> session.ifPresent(Session::disconnect), MAX_SEND_TIME);
+            senders.incrementAndGet();
+            try {
+                next.forEach(message -> send(message.toString().getBytes(StandardCharsets.UTF_8)));
+            } finally {
+                senders.decrementAndGet();
+                timer.cancel();
             }
         }
     }

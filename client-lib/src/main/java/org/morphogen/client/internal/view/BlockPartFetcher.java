@@ -27,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.zip.GZIPInputStream;
 import org.morphogen.client.proof.BlockHeader;
@@ -60,7 +61,6 @@ public final class BlockPartFetcher {
     /** A block with more gas can have megabytes, of which verifying it makes several copies. */
     private static final long LARGE_BLOCK_GAS = 32_000_000;
 
-    private static final int BLOCKS_AT_ONCE = 4;
     private static final int MAX_BLOCK_BYTES = 64 << 20;
     /** For a block's header and withdrawals, which use no gas. */
     private static final int EMPTY_BLOCK_BYTES = 1 << 20;
@@ -72,11 +72,8 @@ public final class BlockPartFetcher {
 
     private final List<Coordinators> parties;
     private final Semaphore largeBlocks = new Semaphore(2, true);
-    /**
-     * Without these, every new head and retry would add a download to a line that is too slow, until none ends in time. Each party and each
-     * separate connection has its own, so that a party cannot link connections by delaying one.
-     */
-    private final Map<Coordinators, Semaphore> downloads = new ConcurrentHashMap<>();
+    /** Each party and each separate connection has its own, so that a party cannot link connections by delaying one. */
+    private final Map<Coordinators, DownloadTurns> downloads = new ConcurrentHashMap<>();
     /** The source that was of use last, so that a silent one costs its deadline once. Each kind of connection has its own, so that a party cannot link them by steering both. */
     private final Map<Connection, Source> preferred = new ConcurrentHashMap<>();
     /** The same for blocks, which a party may lack although it has headers and lists. */
@@ -228,23 +225,21 @@ public final class BlockPartFetcher {
                 return;
             }
             Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
-            Semaphore turns = connection == Connection.SHARED
-                    ? downloads.computeIfAbsent(source.party(), _ -> new Semaphore(BLOCKS_AT_ONCE, true))
-                    : new Semaphore(BLOCKS_AT_ONCE);
+            DownloadTurns turns = connection == Connection.SHARED
+                    ? downloads.computeIfAbsent(source.party(), _ -> new DownloadTurns())
+                    : new DownloadTurns();
             ask(source, connection, channel -> {
+                Predicate<BlockHeader> fetch = header -> turns.run(
+                        header.block().number(),
+                        () -> tryFetchBlock(source.stub(channel, deadlineOf(header)), header, accepts));
                 Runnable worker = () -> {
                     for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
-                        turns.acquireUninterruptibly();
-                        try {
-                            if (tryFetchBlock(source.stub(channel, deadlineOf(header)), header, accepts)) {
-                                lacking.remove(header);
-                            }
-                        } finally {
-                            turns.release();
+                        if (fetch.test(header)) {
+                            lacking.remove(header);
                         }
                     }
                 };
-                sideBySide(Math.min(BLOCKS_AT_ONCE, lacking.size()), worker);
+                sideBySide(Math.min(DownloadTurns.AT_ONCE, lacking.size()), worker);
                 return lacking;
             });
             if (lacking.isEmpty()) {
