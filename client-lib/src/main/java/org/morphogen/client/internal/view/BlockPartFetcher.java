@@ -226,7 +226,7 @@ public final class BlockPartFetcher {
             }
             Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
             DownloadTurns turns = connection == Connection.SHARED
-                    ? downloads.computeIfAbsent(source.party(), _ -> new DownloadTurns())
+                    ? downloads.computeIfAbsent(source.party(), party -> new DownloadTurns())
                     : new DownloadTurns();
             ask(source, connection, channel -> {
                 Predicate<BlockHeader> fetch = header -> turns.run(
