@@ -6,7 +6,7 @@ const LOG_BYTES = 1024;
 /** An answer of this size is built however busy the provider is, and takes no room from others. */
 const SMALL_BYTES = 256 << 10;
 const MAX_SHARED_BYTES = 100 << 20;
-/** What each answer that is being built counts towards that. */
+/** The bytes that each unfinished answer takes of the shared memory, in all providers of this thread. */
 const held = new Map<AnswerSize, number>();
 
 /** Bounds the memory of the logs in one answer. A block can have 25 MB of logs, or half a million empty ones. */

@@ -29,9 +29,7 @@ final class Joining implements AutoCloseable {
     private final SnapshotLibrary library;
     private final Maintenance maintenance;
     private final BlockArchiving archiving;
-    /** Whether the caller should turn to another coordinator. */
     private final JoinSnapshots snapshots;
-
     private final ClosingStack tasks = new ClosingStack(_ -> {});
 
     Joining(
@@ -41,7 +39,6 @@ final class Joining implements AutoCloseable {
             Maintenance maintenance,
             BlockArchiving archiving,
             BooleanSupplier isCutOff) {
-
         this.settings = settings;
         this.state = state;
         this.library = library;

@@ -28,7 +28,7 @@ public final class RequestMemory {
     private final Semaphore small;
     private final Semaphore large;
     private final Semaphore answers;
-    /** One response counts for no more, so that the largest can be sent, and ordinary ones beside it. */
+    /** The most that one response is charged, so that the largest can be sent, and ordinary ones beside it. */
     private final int maxAnswerBytes;
 
     private final Duration maxWait;

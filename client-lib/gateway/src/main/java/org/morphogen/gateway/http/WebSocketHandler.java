@@ -32,7 +32,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
     /** A reader that stalls must not keep the memory for answers from the others. */
     private static final Duration MAX_SEND_TIME = Duration.ofMinutes(1);
-    /** The notifications of further subscriptions count however small they are, since a connection may have hundreds. */
+    /** While this many subscriptions are sending, even small notifications are charged, since a connection may have hundreds. */
     private static final int MAX_UNCOUNTED_SENDERS = 4;
 
     private final JsonRpc rpc;

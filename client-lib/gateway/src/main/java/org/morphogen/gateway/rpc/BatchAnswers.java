@@ -16,7 +16,6 @@ final class BatchAnswers {
     }
 
     synchronized boolean tryKeep(int bytes) {
-
         if (left == 0 || !tryReserve.test(bytes)) {
             return false;
         }

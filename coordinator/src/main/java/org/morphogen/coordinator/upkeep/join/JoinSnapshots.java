@@ -60,6 +60,7 @@ public final class JoinSnapshots implements AutoCloseable {
      * Creates an object that saves and deletes only in {@link #step}.
      *
      * @param rules returns those of the moment; empty while the party serves nothing
+     * @param isCutOff whether a new caller should turn to another coordinator
      */
     public JoinSnapshots(
             Supplier<Optional<JoinRules>> rules,
