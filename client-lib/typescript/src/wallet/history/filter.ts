@@ -3,30 +3,17 @@ import { randomBytes } from '@noble/hashes/utils.js';
 import type { Block } from '../../read/account.js';
 import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
-import { AnswerSize } from '../blocks/answer-size.js';
-import { ALIGNED, piecesOf } from '../blocks/block-range.js';
-import type { Json } from '../blocks/rlp-shape.js';
-import type { NamedBlocks } from '../head/named-blocks.js';
+import { piecesOf } from '../blocks/block-range.js';
 import { quantity } from '../rpc/parameters.js';
-import { failed, invalid, TooLarge } from '../rpc/rpc-error.js';
+import { failed, invalid } from '../rpc/rpc-error.js';
+import { FilterBacklog, type Items, MAX_POLLED_BLOCKS, skippedError } from './filter-backlog.js';
 import type { History } from './history.js';
 import type { LogFilter } from './log-filter.js';
-
-/** Maximum number of blocks per filter poll, and the deepest reorg for which logs are reported as removed. */
-const MAX_BLOCKS = 2 * ALIGNED;
-
-/** A filter poll stops after the block that brings its result to this many logs or headers. */
-const MAX_ITEMS = 10_000;
-
-/** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
-type Items = (size: AnswerSize) => unknown[];
 
 /**
  * Returns the filter's results for each of these consecutive blocks, which must lie within one aligned 64-block range.
  */
 type Content = (latest: Block, headers: readonly BlockHeader[]) => Promise<Items[]>;
-
-const NONE: Items = () => [];
 
 /**
  * The state of a JSON-RPC filter or subscription, which yields the blocks or logs that are new since its last poll.
@@ -34,7 +21,9 @@ const NONE: Items = () => [];
  */
 export class Filter {
   private readonly polling = new Turns(1);
-  private delivered: readonly { readonly block: Block; readonly logs: Items }[];
+  /** The last blocks that were fetched, oldest first. They never depend on what matched. */
+  private fetched!: readonly Block[];
+  private backlog!: FilterBacklog;
 
   private constructor(
     private readonly history: History,
@@ -42,11 +31,7 @@ export class Filter {
     private readonly content: Content,
     readonly logs?: LogFilter,
   ) {
-    this.delivered = [{ block: start, logs: NONE }];
-  }
-
-  private get names(): NamedBlocks {
-    return this.history.blocks.names;
+    this.restartAt(start);
   }
 
   /** Returns an id for a filter or a subscription that no other caller can guess. */
@@ -71,7 +56,7 @@ export class Filter {
     history.keepFollowing(start);
     const content: Content = async (latest, headers) => {
       history.keepFollowing(latest);
-      const range = { first: headers[0].number, last: headers[headers.length - 1].number };
+      const range = { first: headers[0].number, last: headers.at(-1)!.number };
       const found = await blocks.store.withReceipts(latest, range);
       return found.map((block) => (size) => (filter.covers(block.header.number) ? filter.select(block, size) : []));
     };
@@ -84,81 +69,51 @@ export class Filter {
    */
   changes(): Promise<unknown[]> {
     return this.polling.run(async () => {
-      const latest = await this.names.head.latest();
-      if (!this.history.canResumeAfter(latest, this.delivered[this.delivered.length - 1].block.number)) {
-        this.delivered = [{ block: latest, logs: NONE }];
+      const latest = await this.history.blocks.names.head.latest();
+      if (!this.history.canResumeAfter(latest, this.fetched.at(-1)!.number)) {
+        this.restartAt(latest);
         throw failed('filter not found: it has missed more blocks than are available without an upstream.');
       }
       try {
-        return await this.changesUpTo(latest);
+        await this.fetchUpTo(latest);
       } catch (error) {
-        if (!(error instanceof TooLarge)) {
-          throw error;
-        }
+        const skipped = skippedError(error);
         // Every later poll would fail at the same block.
-        this.delivered = [{ block: latest, logs: NONE }];
-        throw skippedError(error);
+        this.restartAt(latest);
+        throw skipped;
       }
+      return this.backlog.take();
     });
   }
 
-  private async changesUpTo(latest: Block): Promise<unknown[]> {
-    const kept = [...this.delivered];
-    const removed: Items[] = [];
-    while (kept.length > 0 && !(await this.verifyCanonical(kept[kept.length - 1].block, latest))) {
-      removed.unshift(kept.pop()!.logs);
+  /** Takes the next results that earlier polls have fetched, and had no room for. Causes no traffic. */
+  async takeBacklog(): Promise<unknown[]> {
+    return this.backlog.take();
+  }
+
+  private restartAt(latest: Block): void {
+    this.fetched = [latest];
+    this.backlog = new FilterBacklog();
+  }
+
+  private async fetchUpTo(latest: Block): Promise<void> {
+    const kept = [...this.fetched];
+    while (kept.length > 0 && !(await this.verifyCanonical(kept.at(-1)!, latest))) {
+      kept.pop();
     }
-    const first =
-      kept.length > 0 ? kept.at(-1)!.block.number + 1 : Math.min(this.delivered[0].block.number, latest.number);
-    // All blocks are fetched first, since too many matches must not change the traffic.
-    const headers: BlockHeader[] = [];
+    const first = kept.length > 0 ? kept.at(-1)!.number + 1 : Math.min(this.fetched[0].number, latest.number);
     const items: Items[] = [];
-    for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MAX_BLOCKS - 1) })) {
-      const some = await this.names.chain.headers(latest, piece);
-      headers.push(...some);
-      items.push(...(await this.content(latest, some)));
+    for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MAX_POLLED_BLOCKS - 1) })) {
+      const headers = await this.history.blocks.names.chain.headers(latest, piece);
+      kept.push(...headers);
+      items.push(...(await this.content(latest, headers)));
     }
-    const size = new AnswerSize();
-    let changes: unknown[] = removed
-      .flatMap((logs) => logs(size))
-      .map((log) => Object.assign(log as Json, { removed: true }));
-    const maxLength = changes.length + MAX_ITEMS;
-    let gap: TooLarge | undefined;
-    for (let i = 0; i < headers.length && changes.length < maxLength && (i === 0 || !size.isLarge); i++) {
-      const made = orTooLarge(() => items[i](size));
-      // A poll reports either results or a gap, and leaves the other to the next.
-      if (made instanceof TooLarge ? changes.length > 0 : gap !== undefined) {
-        break;
-      }
-      gap = made instanceof TooLarge ? made : undefined;
-      const logs = made instanceof TooLarge ? [] : made;
-      changes = changes.concat(logs);
-      kept.push({ block: headers[i], logs: this.logs && logs.length > 0 ? items[i] : NONE });
-    }
-    this.delivered = kept.slice(-MAX_BLOCKS);
-    if (gap !== undefined) {
-      throw skippedError(gap);
-    }
-    return changes;
+    this.fetched = kept.slice(-MAX_POLLED_BLOCKS);
+    this.backlog.replaceFrom(first, items);
   }
 
   private async verifyCanonical({ number, hash }: Block, latest: Block): Promise<boolean> {
-    const next = number < latest.number ? await this.names.chain.header(latest, number + 1) : undefined;
+    const next = number < latest.number ? await this.history.blocks.names.chain.header(latest, number + 1) : undefined;
     return hash === (next?.parentHash ?? latest.hash);
   }
-}
-
-function orTooLarge(make: () => unknown[]): unknown[] | TooLarge {
-  try {
-    return make();
-  } catch (error) {
-    if (error instanceof TooLarge) {
-      return error;
-    }
-    throw error;
-  }
-}
-
-function skippedError({ message }: TooLarge): Error {
-  return failed(`filter not found: it has skipped blocks. ${message}`);
 }

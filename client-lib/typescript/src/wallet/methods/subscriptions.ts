@@ -1,3 +1,4 @@
+import { yieldIfDue } from '../../yielding.js';
 import { Filter } from '../history/filter.js';
 import type { Method } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
@@ -33,10 +34,16 @@ export class Subscriptions {
   /** Sends each subscription its new events. A failed poll loses only blocks that can no longer be had. */
   async notify(): Promise<void> {
     for (const [subscription, filter] of this.running) {
-      for (const result of await filter.changes().catch(() => [])) {
-        if (this.running.has(subscription)) {
-          this.send({ subscription, result });
+      // All that a poll has fetched is sent, so that a subscription with many matches loses none after sleep.
+      let results = await filter.changes().catch(() => []);
+      while (results.length > 0) {
+        for (const result of results) {
+          if (this.running.has(subscription)) {
+            this.send({ subscription, result });
+          }
         }
+        await yieldIfDue();
+        results = await filter.takeBacklog().catch(() => []);
       }
     }
   }

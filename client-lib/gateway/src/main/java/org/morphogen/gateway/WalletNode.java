@@ -39,6 +39,7 @@ import org.morphogen.gateway.methods.FillMethod;
 import org.morphogen.gateway.methods.FilterMethods;
 import org.morphogen.gateway.methods.NodeMethods;
 import org.morphogen.gateway.methods.StateMethods;
+import org.morphogen.gateway.methods.SubscriptionFeed;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.methods.SyncSendMethod;
 import org.morphogen.gateway.rpc.Parameters;
@@ -76,6 +77,7 @@ final class WalletNode implements AutoCloseable {
     private final FilterMethods filters;
     private final HoldingsMethod methods;
     private final boolean trustsChangeLists;
+    private final MonotonicClock clock;
 
     /**
      * The wallet's external dependencies: the two parties, the user's own execution client ({@code sources}), the light
@@ -99,6 +101,7 @@ final class WalletNode implements AutoCloseable {
     }
 
     WalletNode(Peers peers, WalletSettings settings, Records records, MonotonicClock clock, InstantSource wallClock) {
+        this.clock = clock;
         this.chainId = settings.chainId();
         this.upstream =
                 peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), chainId.value(), clock));
@@ -308,12 +311,13 @@ final class WalletNode implements AutoCloseable {
         requireSameChain();
         Filter filter = fromParties(() -> filters.ofSubscription(parameters));
         HeadChanges changes = new HeadChanges(head, ChainHead::last);
-        return tryReserve -> {
+        Subscriptions.Changes poll = tryReserve -> {
             usage.note();
             return changes.await().isEmpty() || chainId.problem().isPresent()
                     ? List.of()
                     : filter.changes(head, tryReserve);
         };
+        return new SubscriptionFeed(poll, filter::backlog, clock);
     }
 
     @Override

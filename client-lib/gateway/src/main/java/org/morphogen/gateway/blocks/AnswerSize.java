@@ -47,7 +47,7 @@ public final class AnswerSize implements AutoCloseable {
     }
 
     /** Counts objects of about a log's size, and throws only if other answers leave no room for them. */
-    void reserve(int objects, long rlpBytes) {
+    public void reserve(int objects, long rlpBytes) {
         long before = sharedBytes();
         bytes = Math.min(bytes + estimate(objects, rlpBytes), MAX_BYTES);
         if (SHARED_BYTES.addAndGet(sharedBytes() - before) > MAX_SHARED_BYTES && bytes > SMALL_BYTES) {

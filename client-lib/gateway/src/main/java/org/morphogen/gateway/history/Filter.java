@@ -1,7 +1,6 @@
 package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -11,13 +10,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 import org.morphogen.client.proof.BlockHeader;
-import org.morphogen.gateway.blocks.AnswerSize;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.NamedBlocks;
+import org.morphogen.gateway.history.FilterBacklog.Items;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
@@ -27,22 +25,19 @@ import org.morphogen.snapshot.BlockInfo;
  * Holds data that could identify the user. Thread-safe.
  */
 public final class Filter {
-    /** Maximum number of blocks per filter poll, and the deepest reorg for which logs are reported as removed. */
-    private static final int MAX_BLOCKS = 2 * BlockRange.ALIGNED;
-
-    /** A filter poll stops after the block that brings its result to this many logs or headers. */
-    private static final int MAX_ITEMS = 10_000;
-
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int ID_BITS = 127;
-    private static final Items NONE = _ -> List.of();
+    private static final int HEADER_BYTES = 700;
 
     private final HeaderChain chain;
     private final Optional<LogFilter> logs;
     private final Content content;
     private final BiPredicate<BlockInfo, Long> canResumeAfter;
     private final ReentrantLock polling = new ReentrantLock();
-    private List<Delivered> delivered;
+    /** The last blocks that were fetched, oldest first. They never depend on what matched. */
+    private List<BlockInfo> fetched;
+
+    private FilterBacklog backlog = new FilterBacklog();
 
     /** Produces what a filter reports for new blocks: their hashes, headers or matching logs. */
     interface Content {
@@ -52,13 +47,6 @@ public final class Filter {
          */
         List<Items> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
     }
-
-    /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
-    interface Items {
-        List<JsonNode> make(AnswerSize size);
-    }
-
-    private record Delivered(BlockInfo block, Items items) {}
 
     /**
      * @param canResumeAfter takes the latest block and a block number, and returns whether all blocks after that number
@@ -74,7 +62,7 @@ public final class Filter {
         this.logs = logs;
         this.chain = chain;
         this.content = content;
-        this.delivered = List.of(new Delivered(start, NONE));
+        this.fetched = List.of(start);
     }
 
     /** Returns an id for a filter or a subscription that no other caller can guess. */
@@ -85,7 +73,10 @@ public final class Filter {
     /** Creates a filter for new blocks, which reports each as {@code item(header)}. */
     public static Filter ofHeaders(History history, Function<BlockHeader, JsonNode> item) throws InterruptedException {
         Content content = (_, headers) -> headers.stream()
-                .<Items>map(header -> _ -> List.of(item.apply(header)))
+                .<Items>map(header -> size -> {
+                    size.reserve(1, HEADER_BYTES);
+                    return List.of(item.apply(header));
+                })
                 .toList();
         NamedBlocks names = history.blocks().names();
         return new Filter(names.chain(), names.head().latest(), Optional.empty(), history::canResumeAfter, content);
@@ -126,8 +117,8 @@ public final class Filter {
         polling.lockInterruptibly();
         try {
             BlockInfo latest = head.latest();
-            if (!canResumeAfter.test(latest, delivered.getLast().block().number())) {
-                delivered = List.of(new Delivered(latest, NONE));
+            if (!canResumeAfter.test(latest, fetched.getLast().number())) {
+                restartAt(latest);
                 throw RpcError.failed(
                         "filter not found: it has missed more blocks than are available without --upstream.");
             }
@@ -137,76 +128,50 @@ public final class Filter {
         }
     }
 
+    /** Returns the next results that earlier polls have fetched, and had no room for. Causes no traffic. */
+    public List<JsonNode> backlog(IntPredicate tryReserve) throws InterruptedException {
+        polling.lockInterruptibly();
+        try {
+            return backlog.take(tryReserve);
+        } finally {
+            polling.unlock();
+        }
+    }
+
     List<JsonNode> changes(BlockInfo latest, IntPredicate tryReserve) throws InterruptedException {
-        try (AnswerSize size = new AnswerSize()) {
-            return changesUpTo(latest, size, tryReserve);
+        try {
+            fetchUpTo(latest);
         } catch (RpcError e) {
-            RpcError skipped = skippedError(e);
+            RpcError skipped = FilterBacklog.skippedError(e);
             // Every later poll would fail at the same block.
-            delivered = List.of(new Delivered(latest, NONE));
+            restartAt(latest);
             throw skipped;
         }
+        return backlog.take(tryReserve);
     }
 
-    private List<JsonNode> changesUpTo(BlockInfo latest, AnswerSize size, IntPredicate tryReserve)
-            throws InterruptedException {
-        List<Delivered> kept = new ArrayList<>(delivered);
-        List<Items> removed = new ArrayList<>();
-        while (!kept.isEmpty() && !verifyCanonical(kept.getLast().block(), latest)) {
-            removed.addFirst(kept.removeLast().items());
+    private void restartAt(BlockInfo latest) {
+        fetched = List.of(latest);
+        backlog = new FilterBacklog();
+    }
+
+    private void fetchUpTo(BlockInfo latest) throws InterruptedException {
+        List<BlockInfo> kept = new ArrayList<>(fetched);
+        while (!kept.isEmpty() && !verifyCanonical(kept.getLast(), latest)) {
+            kept.removeLast();
         }
         long first = kept.isEmpty()
-                ? Math.min(delivered.getFirst().block().number(), latest.number())
-                : kept.getLast().block().number() + 1;
-        // All blocks are fetched first, since too many matches must not change the traffic.
-        List<BlockHeader> headers = new ArrayList<>();
+                ? Math.min(fetched.getFirst().number(), latest.number())
+                : kept.getLast().number() + 1;
+        long last = Math.min(latest.number(), first + FilterBacklog.MAX_POLLED_BLOCKS - 1);
         List<Items> items = new ArrayList<>();
-        for (BlockRange piece : new BlockRange(first, Math.min(latest.number(), first + MAX_BLOCKS - 1)).pieces()) {
-            List<BlockHeader> some = chain.headers(latest, piece);
-            headers.addAll(some);
-            items.addAll(content.of(latest, some));
+        for (BlockRange piece : new BlockRange(first, last).pieces()) {
+            List<BlockHeader> headers = chain.headers(latest, piece);
+            headers.forEach(header -> kept.add(header.block()));
+            items.addAll(content.of(latest, headers));
         }
-        List<JsonNode> changes = removed.stream()
-                .flatMap(one -> one.make(size).stream())
-                .filter(item -> item.has("removed"))
-                .map(log -> ((ObjectNode) log).put("removed", true))
-                .collect(Collectors.toCollection(ArrayList::new));
-        int maxSize = changes.size() + MAX_ITEMS;
-        int bytes = size.bytes();
-        Optional<RpcError> gap = Optional.empty();
-        // A poll reports either results or a gap, and leaves the other to the next.
-        for (int i = 0; i < headers.size() && changes.size() < maxSize && (i == 0 || !size.isLarge()); i++) {
-            try {
-                List<JsonNode> made = items.get(i).make(size);
-                if (gap.isPresent()) {
-                    break;
-                }
-                kept.add(new Delivered(headers.get(i).block(), changes.addAll(made) ? items.get(i) : NONE));
-                bytes = size.bytes();
-            } catch (RpcError e) {
-                if (!changes.isEmpty()) {
-                    break;
-                }
-                gap = Optional.of(skippedError(e));
-                kept.add(new Delivered(headers.get(i).block(), NONE));
-            }
-        }
-        if (!changes.isEmpty() && !tryReserve.test(bytes)) {
-            throw RpcError.tooManyLargeAnswers();
-        }
-        delivered = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));
-        if (gap.isPresent()) {
-            throw gap.get();
-        }
-        return changes;
-    }
-
-    /** Returns the error for blocks that are skipped for their size. Throws any other cause, after which the poll can be repeated. */
-    private static RpcError skippedError(RpcError cause) {
-        if (!cause.isTooLarge()) {
-            throw cause;
-        }
-        return RpcError.failed("filter not found: it has skipped blocks. " + cause.text());
+        fetched = List.copyOf(kept.subList(Math.max(0, kept.size() - FilterBacklog.MAX_POLLED_BLOCKS), kept.size()));
+        backlog.replaceFrom(first, items);
     }
 
     private boolean verifyCanonical(BlockInfo block, BlockInfo latest) throws InterruptedException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ class FilterTest {
     private final FakeChain node = new FakeChain(12);
     private final HeaderChain chain =
             new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO, 1)), _ -> Optional.empty());
+    private final List<Long> fetched = new ArrayList<>();
 
     /** Returns a filter from block 9 on, in which each block has the given number of logs. */
     private Filter filter(int logs) {
@@ -27,7 +29,8 @@ class FilterTest {
                 Optional.empty(),
                 (_, _) -> true,
                 (_, blocks) -> blocks.stream()
-                        .<Filter.Items>map(header -> _ -> Collections.nCopies(
+                        .peek(header -> fetched.add(header.block().number()))
+                        .<FilterBacklog.Items>map(header -> _ -> Collections.nCopies(
                                 logs,
                                 JsonNodeFactory.instance
                                         .objectNode()
@@ -68,5 +71,29 @@ class FilterTest {
                         RpcError.class, e -> assertThat(e.text()).contains("Too many large answers"));
 
         assertThat(told(filter, 11)).containsExactly("+10", "+11");
+    }
+
+    @Test
+    void aPollWithoutMemoryKeepsItsRemovedLogs() throws InterruptedException {
+        Filter filter = filter(1);
+        assertThat(told(filter, 11)).containsExactly("+10", "+11");
+
+        assertThatThrownBy(() -> filter.changes(node.header(10).block(), _ -> false))
+                .isInstanceOf(RpcError.class);
+
+        assertThat(told(filter, 12)).containsExactly("-11", "+11", "+12");
+    }
+
+    @Test
+    void neitherMatchesNorRefusalsChangeWhatIsFetched() throws InterruptedException {
+        Filter filter = filter(10_000);
+
+        assertThatThrownBy(() -> filter.changes(node.header(11).block(), _ -> false))
+                .isInstanceOf(RpcError.class);
+        assertThat(told(filter, 12)).containsOnly("+10");
+        assertThat(filter.backlog(_ -> true)).hasSize(10_000);
+        assertThat(told(filter, 12)).containsOnly("+12");
+
+        assertThat(fetched).containsExactly(10L, 11L, 12L);
     }
 }
