@@ -30,6 +30,8 @@ import org.morphogen.gateway.rpc.JsonRpc;
 public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final int MAX_CONCURRENT = 100;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
+    /** As at geth. Without pings, a subscription would end, and with it the wallet's use, just when nothing matches. */
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
     /** A reader that stalls must not keep the memory for answers from the others. */
     private static final Duration MAX_SEND_TIME = Duration.ofMinutes(1);
     /** While this many subscriptions are sending, even small notifications are charged, since a connection may have hundreds. */
@@ -45,6 +47,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final AtomicReference<Optional<Arriving>> arriving = new AtomicReference<>(Optional.empty());
 
     private volatile Optional<Session> session = Optional.empty();
+    private volatile Optional<Scheduler.Task> nextPing = Optional.empty();
     private volatile boolean hasEnded;
 
     /**
@@ -55,7 +58,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
      */
     private record Arriving(RequestMemory.Reservation reservation, long deadline, Scheduler.Task timer) {}
 
-    private WebSocketHandler(JsonRpc rpc, RequestMemory memory, Scheduler scheduler, Subscriptions.Source feeds) {
+    WebSocketHandler(JsonRpc rpc, RequestMemory memory, Scheduler scheduler, Subscriptions.Source feeds) {
         this.scheduler = scheduler;
         this.rpc = rpc;
         this.memory = memory;
@@ -76,6 +79,21 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     @Override
     public void onWebSocketOpen(Session opened) {
         session = Optional.of(opened);
+        schedulePing();
+    }
+
+    private void schedulePing() {
+        nextPing = Optional.of(scheduler.schedule(this::ping, PING_INTERVAL));
+    }
+
+    private void ping() {
+        if (hasEnded) {
+            return;
+        }
+        if (subscriptions.areOpen()) {
+            session.ifPresent(open -> open.sendPing(BufferUtil.EMPTY_BUFFER, Callback.NOOP));
+        }
+        schedulePing();
     }
 
     @Override
@@ -91,6 +109,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
 
     private void end() {
         hasEnded = true;
+        nextPing.ifPresent(Scheduler.Task::cancel);
         cancellation.cancel();
         subscriptions.close();
         dropArriving();

@@ -82,6 +82,10 @@ public final class Subscriptions implements AutoCloseable {
         return thread.isPresent();
     }
 
+    public synchronized boolean areOpen() {
+        return !running.isEmpty();
+    }
+
     private synchronized boolean isRunning(String id) {
         return running.containsKey(id);
     }
