@@ -23,7 +23,7 @@ export type ContractSource =
 export type PublicContracts = ContractSource | readonly ContractSource[];
 
 /** The default public contracts of mainnet, as checksummed addresses. */
-export const MAINNET_CONTRACTS: readonly string[] = mainnet.groups.flatMap(({ contracts }) => contracts);
+export const MAINNET_CONTRACTS: readonly string[] = mainnet;
 
 const SETTING = 'publicContracts';
 const MAINNET = 1;

@@ -21,9 +21,7 @@ final class MainnetContracts {
         try (InputStream in = Objects.requireNonNull(MainnetContracts.class.getResourceAsStream(RESOURCE))) {
             return new ObjectMapper()
                     .readTree(in)
-                    .path("groups")
                     .valueStream()
-                    .flatMap(group -> group.path("contracts").valueStream())
                     .map(contract -> Address.parseStrict(contract.asText()))
                     .toList();
         } catch (IOException e) {
