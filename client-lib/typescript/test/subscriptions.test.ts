@@ -2,16 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FilterBacklog } from '../src/wallet/history/filter-backlog.js';
 import { Subscriptions } from '../src/wallet/methods/subscriptions.js';
+import { TooLarge } from '../src/wallet/rpc/rpc-error.js';
 
-/** Subscribes to a filter whose first poll fetches three blocks, each with as many logs as an answer takes. */
+const evicted = () => {
+  throw new TooLarge('evicted');
+};
+
+/** Subscribes to a filter whose first poll fetches three blocks with as many logs as an answer takes, among evicted ones. */
 async function subscribed(send: (result: unknown) => void) {
   const backlog = new FilterBacklog();
   backlog.replaceFrom(
     1,
-    [1, 2, 3].map((block) => () => Array.from({ length: 10_000 }, () => block)),
+    [1, 2, 3].flatMap((block) => [evicted, () => Array.from({ length: 10_000 }, () => block)]),
   );
-  const take = async () => backlog.take();
-  const filters: any = { ofSubscription: async () => ({ changes: take, takeBacklog: take }) };
+  const take = () => backlog.take();
+  const filters: any = { ofSubscription: async () => ({ changes: async () => take(), takeBacklog: take }) };
   const subscriptions = new Subscriptions(filters, ({ result }) => send(result));
   const methods: any = subscriptions.methods();
   const id = await methods.eth_subscribe(['logs']);

@@ -251,8 +251,8 @@ export class WalletNode {
       // Follow the real chain head. The wallet holds its "latest" block during a burst, so following "latest" would
       // pause block fetches. The upstream would learn from the pause when the wallet reads state.
       await this.history.follow(unheld).catch(() => {});
-      await this.subscriptions.notify();
       this.isFollowingBlocks = false;
+      await this.subscriptions.notify();
     }
   }
 

@@ -1,7 +1,7 @@
 import { AnswerSize } from '../blocks/answer-size.js';
 import { ALIGNED } from '../blocks/block-range.js';
 import type { Json } from '../blocks/rlp-shape.js';
-import { failed, TooLarge } from '../rpc/rpc-error.js';
+import { TooLarge } from '../rpc/rpc-error.js';
 
 /** Maximum number of blocks per filter poll, and the deepest reorg for which logs are reported as removed. */
 export const MAX_POLLED_BLOCKS: number = 2 * ALIGNED;
@@ -43,7 +43,8 @@ export class FilterBacklog {
   /** Returns the logs removed by a reorg, then as many new results as fit an answer. Throws where it skips blocks. */
   take(): unknown[] {
     if (this.waiting.length > MAX_WAITING_BLOCKS) {
-      this.waiting = this.waiting.slice(-MAX_WAITING_BLOCKS);
+      // This leaves room for the next poll's blocks, which would otherwise fail it too.
+      this.waiting = this.waiting.slice(-MAX_POLLED_BLOCKS);
       throw skippedError(new TooLarge(`It fell ${MAX_WAITING_BLOCKS} blocks behind. Poll more often.`));
     }
     const size = new AnswerSize();
@@ -92,5 +93,5 @@ export function skippedError(error: unknown): Error {
   if (!(error instanceof TooLarge)) {
     throw error;
   }
-  return failed(`filter not found: it has skipped blocks. ${error.message}`);
+  return new TooLarge(`filter not found: it has skipped blocks. ${error.message}`);
 }

@@ -87,7 +87,7 @@ export class Filter {
   }
 
   /** Takes the next results that earlier polls have fetched, and had no room for. Causes no traffic. */
-  async takeBacklog(): Promise<unknown[]> {
+  takeBacklog(): unknown[] {
     return this.backlog.take();
   }
 

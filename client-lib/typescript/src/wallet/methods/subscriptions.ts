@@ -1,7 +1,7 @@
 import { yieldIfDue } from '../../yielding.js';
 import { Filter } from '../history/filter.js';
 import type { Method } from '../rpc/parameters.js';
-import { failed } from '../rpc/rpc-error.js';
+import { failed, TooLarge } from '../rpc/rpc-error.js';
 import type { FilterMethods } from './filter-methods.js';
 
 const MAX_SUBSCRIPTIONS = 256;
@@ -14,6 +14,7 @@ export interface Notification {
 /** Handles eth_subscribe and eth_unsubscribe for one provider. */
 export class Subscriptions {
   private readonly running = new Map<unknown, Filter>();
+  private isNotifying = false;
 
   constructor(
     private readonly filters: FilterMethods,
@@ -33,18 +34,31 @@ export class Subscriptions {
 
   /** Sends each subscription its new events. A failed poll loses only blocks that can no longer be had. */
   async notify(): Promise<void> {
-    for (const [subscription, filter] of this.running) {
-      // All that a poll has fetched is sent, so that a subscription with many matches loses none after sleep.
-      let results = await filter.changes().catch(() => []);
-      while (results.length > 0) {
-        for (const result of results) {
-          if (this.running.has(subscription)) {
-            this.send({ subscription, result });
-          }
-        }
-        await yieldIfDue();
-        results = await filter.takeBacklog().catch(() => []);
+    if (!this.isNotifying) {
+      this.isNotifying = true;
+      for (const [subscription, filter] of this.running) {
+        await this.drain(subscription, filter);
       }
+      this.isNotifying = false;
+    }
+  }
+
+  /** Sends all that one poll fetches, so that a subscription with many matches loses none after sleep. */
+  private async drain(subscription: unknown, filter: Filter): Promise<void> {
+    for (let isPolled = false; this.running.has(subscription); isPolled = true) {
+      try {
+        const results = isPolled ? filter.takeBacklog() : await filter.changes();
+        if (results.length === 0) {
+          return;
+        }
+        results.forEach((result) => this.running.has(subscription) && this.send({ subscription, result }));
+      } catch (error) {
+        // Skipped blocks are progress.
+        if (!(error instanceof TooLarge)) {
+          return;
+        }
+      }
+      await yieldIfDue();
     }
   }
 

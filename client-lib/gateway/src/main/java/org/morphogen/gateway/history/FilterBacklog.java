@@ -55,7 +55,8 @@ final class FilterBacklog {
      */
     List<JsonNode> take(IntPredicate tryReserve) {
         if (waiting.size() > MAX_WAITING_BLOCKS) {
-            waiting.subList(0, waiting.size() - MAX_WAITING_BLOCKS).clear();
+            // This leaves room for the next poll's blocks, which would otherwise fail it too.
+            waiting.subList(0, waiting.size() - MAX_POLLED_BLOCKS).clear();
             throw skippedError(RpcError.tooLarge("It fell " + MAX_WAITING_BLOCKS + " blocks behind. Poll more often."));
         }
         try (AnswerSize size = new AnswerSize()) {
@@ -121,6 +122,6 @@ final class FilterBacklog {
         if (!cause.isTooLarge()) {
             throw cause;
         }
-        return RpcError.failed("filter not found: it has skipped blocks. " + cause.text());
+        return RpcError.tooLarge("filter not found: it has skipped blocks. " + cause.text());
     }
 }
