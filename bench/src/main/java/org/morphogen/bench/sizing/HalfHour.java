@@ -11,7 +11,7 @@ import org.morphogen.client.proof.WaveShape;
  *
  * @param unlistedCall a first call of a token that is not listed
  * @param estimate one burst that stands for the real transactions of {@code docs/performance.md}, other than transfers
- *     and approvals. Their mean number of waves of each shape is rounded up.
+ *     and approvals
  */
 public record HalfHour(List<WaveShape> unlistedCall, List<WaveShape> estimate) {
     static final long NANOS = Duration.ofMinutes(30).toNanos();
