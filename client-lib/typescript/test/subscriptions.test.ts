@@ -34,7 +34,7 @@ test('a subscription gets all that a poll has fetched before the next poll', asy
 
 test('a cancelled subscription gets no more of its backlog', async () => {
   let sent = 0;
-  const { subscriptions, unsubscribe } = await subscribed(() => void (++sent === 10_001 && unsubscribe()));
+  const { subscriptions, unsubscribe } = await subscribed(() => ++sent === 10_001 && unsubscribe());
 
   await subscriptions.notify();
 

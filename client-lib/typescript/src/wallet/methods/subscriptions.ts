@@ -32,7 +32,7 @@ export class Subscriptions {
     };
   }
 
-  /** Sends each subscription its new events. A failed poll loses only blocks that can no longer be had. */
+  /** Sends each subscription its new events. Blocks that the filter skips go unreported. */
   async notify(): Promise<void> {
     if (!this.isNotifying) {
       this.isNotifying = true;

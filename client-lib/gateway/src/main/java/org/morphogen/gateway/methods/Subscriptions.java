@@ -109,7 +109,7 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     /**
-     * Returns the next notifications, or none on failure. A failed poll loses only blocks that can no longer be had.
+     * Returns the next notifications, or none on failure. Blocks that the filter skips go unreported.
      */
     private static List<JsonNode> next(Changes changes, IntPredicate tryReserve) throws InterruptedException {
         try {
