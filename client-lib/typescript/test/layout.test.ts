@@ -7,7 +7,7 @@ const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
 
 /** What one half has from a library or its platform, or keeps inside another file. */
 const ONLY_JAVA =
-  'head-changes head-settings signed-heads trusted-source state-files code-folder hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file pending-transaction sent-folder block-values remembered misses'.split(
+  'head-changes head-settings signed-heads trusted-source state-files code-folder hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file pending-transaction sent-folder block-values remembered misses subscription-feed'.split(
     ' ',
   );
 const ONLY_TYPESCRIPT = [
