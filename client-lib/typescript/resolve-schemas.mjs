@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { createFileRegistry, fromBinary } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 
-/** The plain properties of a field that the binary codec does not need. */
-const OMITTED = ['kind', 'jsonName', 'deprecated'];
+/** The plain properties of a field that the binary codec does not need, or that src/message-schema.ts supplies. */
+const OMITTED = ['kind', 'jsonName', 'deprecated', 'name', 'utf8Validation'];
 
 /** @param {import('@bufbuild/protobuf').DescField} field */
 function fieldSource(field) {

@@ -6,6 +6,7 @@ const EDITION_PROTO3 = 999;
 /** The plain properties of a `DescField`, as resolve-schemas.mjs writes them. Those that are false are left out. */
 interface ResolvedField {
   readonly [property: string]: unknown;
+  readonly localName: string;
   readonly oneofName?: string;
   /** Returns the field's message type, which may be declared further down. */
   readonly schema?: () => DescMessage;
@@ -24,7 +25,16 @@ export function messageSchema<T extends Message>(typeName: string, resolved: rea
   }));
   const fields = resolved.map(({ oneofName, schema, ...properties }) => {
     const oneof = oneofs.find(({ localName }) => localName === oneofName);
-    const field = { ...properties, kind: 'field', parent, oneof, getDefaultValue: () => undefined };
+    const name = properties.localName.replace(/[A-Z]/g, '_$&').toLowerCase();
+    const field = {
+      ...properties,
+      name,
+      utf8Validation: true,
+      kind: 'field',
+      parent,
+      oneof,
+      getDefaultValue: () => undefined,
+    };
     // A transpiler of the spread syntax may call a getter of the same literal at once.
     return Object.defineProperty(field, 'message', { get: () => schema?.() });
   });

@@ -24,5 +24,5 @@ export type BlockPart = Message<'morphogen.v1.BlockPart'> & {
 export const BlockPartSchema: GenMessage<BlockPart> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.BlockPart', [
-    { name: 'data', number: 1, scalar: 12, presence: 2, utf8Validation: true, localName: 'data', fieldKind: 'scalar' },
+    { number: 1, scalar: 12, presence: 2, localName: 'data', fieldKind: 'scalar' },
   ]);

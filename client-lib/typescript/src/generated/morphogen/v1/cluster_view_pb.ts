@@ -26,15 +26,7 @@ export type WatchViewRequest = Message<'morphogen.v1.WatchViewRequest'> & {
 export const WatchViewRequestSchema: GenMessage<WatchViewRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.WatchViewRequest', [
-    {
-      name: 'differences',
-      number: 1,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'differences',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 8, presence: 2, localName: 'differences', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -55,11 +47,9 @@ export const GetHeadersRequestSchema: GenMessage<GetHeadersRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.GetHeadersRequest', [
     {
-      name: 'block_numbers',
       number: 1,
       scalar: 4,
       presence: 2,
-      utf8Validation: true,
       listKind: 'scalar',
       packed: true,
       localName: 'blockNumbers',
@@ -84,16 +74,7 @@ export type BlockHeaders = Message<'morphogen.v1.BlockHeaders'> & {
 export const BlockHeadersSchema: GenMessage<BlockHeaders> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.BlockHeaders', [
-    {
-      name: 'headers',
-      number: 1,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'scalar',
-      localName: 'headers',
-      fieldKind: 'list',
-    },
+    { number: 1, scalar: 12, presence: 2, listKind: 'scalar', localName: 'headers', fieldKind: 'list' },
   ]);
 
 /**
@@ -113,15 +94,7 @@ export type GetAccessListRequest = Message<'morphogen.v1.GetAccessListRequest'> 
 export const GetAccessListRequestSchema: GenMessage<GetAccessListRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.GetAccessListRequest', [
-    {
-      name: 'block_hash',
-      number: 1,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'blockHash',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 12, presence: 2, localName: 'blockHash', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -141,7 +114,7 @@ export type PackedAccessList = Message<'morphogen.v1.PackedAccessList'> & {
 export const PackedAccessListSchema: GenMessage<PackedAccessList> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.PackedAccessList', [
-    { name: 'gzip', number: 1, scalar: 12, presence: 2, utf8Validation: true, localName: 'gzip', fieldKind: 'scalar' },
+    { number: 1, scalar: 12, presence: 2, localName: 'gzip', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -161,15 +134,7 @@ export type GetChangeListRequest = Message<'morphogen.v1.GetChangeListRequest'> 
 export const GetChangeListRequestSchema: GenMessage<GetChangeListRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.GetChangeListRequest', [
-    {
-      name: 'block_hash',
-      number: 1,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'blockHash',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 12, presence: 2, localName: 'blockHash', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -194,24 +159,8 @@ export type GetBlockRequest = Message<'morphogen.v1.GetBlockRequest'> & {
 export const GetBlockRequestSchema: GenMessage<GetBlockRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.GetBlockRequest', [
-    {
-      name: 'block_number',
-      number: 1,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'blockNumber',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'block_hash',
-      number: 2,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'blockHash',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 4, presence: 2, localName: 'blockNumber', fieldKind: 'scalar' },
+    { number: 2, scalar: 12, presence: 2, localName: 'blockHash', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -306,153 +255,29 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
 export const ClusterViewSchema: GenMessage<ClusterView> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.ClusterView', [
+    { number: 1, scalar: 13, presence: 2, localName: 'party', fieldKind: 'scalar' },
+    { number: 2, scalar: 4, presence: 2, localName: 'version', fieldKind: 'scalar' },
+    { number: 3, presence: 1, localName: 'serving', fieldKind: 'message', schema: () => ServedGenerationSchema },
     {
-      name: 'party',
-      number: 1,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'party',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'version',
-      number: 2,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'version',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'serving',
-      number: 3,
-      presence: 1,
-      utf8Validation: true,
-      localName: 'serving',
-      fieldKind: 'message',
-      schema: () => ServedGenerationSchema,
-    },
-    {
-      name: 'earlier',
       number: 4,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'earlier',
       fieldKind: 'list',
       schema: () => ServedGenerationSchema,
     },
-    {
-      name: 'cluster_id',
-      number: 5,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'clusterId',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'paused',
-      number: 6,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'paused',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'max_code_bytes',
-      number: 7,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'maxCodeBytes',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'safe_block',
-      number: 8,
-      scalar: 4,
-      presence: 1,
-      utf8Validation: true,
-      localName: 'safeBlock',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'finalized_block',
-      number: 9,
-      scalar: 4,
-      presence: 1,
-      utf8Validation: true,
-      localName: 'finalizedBlock',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'blob_schedule',
-      number: 10,
-      presence: 1,
-      utf8Validation: true,
-      localName: 'blobSchedule',
-      fieldKind: 'message',
-      schema: () => BlobScheduleSchema,
-    },
-    {
-      name: 'serves_blocks',
-      number: 11,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'servesBlocks',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'chain_id',
-      number: 12,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'chainId',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'past_amsterdam',
-      number: 13,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'pastAmsterdam',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'coordinators',
-      number: 14,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'scalar',
-      localName: 'coordinators',
-      fieldKind: 'list',
-    },
-    {
-      name: 'web_coordinators',
-      number: 15,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'scalar',
-      localName: 'webCoordinators',
-      fieldKind: 'list',
-    },
-    {
-      name: 'zookeeper_away',
-      number: 16,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'zookeeperAway',
-      fieldKind: 'scalar',
-    },
+    { number: 5, scalar: 9, presence: 2, localName: 'clusterId', fieldKind: 'scalar' },
+    { number: 6, scalar: 9, presence: 2, localName: 'paused', fieldKind: 'scalar' },
+    { number: 7, scalar: 13, presence: 2, localName: 'maxCodeBytes', fieldKind: 'scalar' },
+    { number: 8, scalar: 4, presence: 1, localName: 'safeBlock', fieldKind: 'scalar' },
+    { number: 9, scalar: 4, presence: 1, localName: 'finalizedBlock', fieldKind: 'scalar' },
+    { number: 10, presence: 1, localName: 'blobSchedule', fieldKind: 'message', schema: () => BlobScheduleSchema },
+    { number: 11, scalar: 8, presence: 2, localName: 'servesBlocks', fieldKind: 'scalar' },
+    { number: 12, scalar: 4, presence: 2, localName: 'chainId', fieldKind: 'scalar' },
+    { number: 13, scalar: 8, presence: 2, localName: 'pastAmsterdam', fieldKind: 'scalar' },
+    { number: 14, scalar: 9, presence: 2, listKind: 'scalar', localName: 'coordinators', fieldKind: 'list' },
+    { number: 15, scalar: 9, presence: 2, listKind: 'scalar', localName: 'webCoordinators', fieldKind: 'list' },
+    { number: 16, scalar: 8, presence: 2, localName: 'zookeeperAway', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -487,26 +312,10 @@ export type BlobSchedule = Message<'morphogen.v1.BlobSchedule'> & {
 export const BlobScheduleSchema: GenMessage<BlobSchedule> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.BlobSchedule', [
-    { name: 'since', number: 1, scalar: 4, presence: 2, utf8Validation: true, localName: 'since', fieldKind: 'scalar' },
-    {
-      name: 'target',
-      number: 2,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'target',
-      fieldKind: 'scalar',
-    },
-    { name: 'max', number: 3, scalar: 13, presence: 2, utf8Validation: true, localName: 'max', fieldKind: 'scalar' },
-    {
-      name: 'base_fee_update_fraction',
-      number: 4,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'baseFeeUpdateFraction',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 4, presence: 2, localName: 'since', fieldKind: 'scalar' },
+    { number: 2, scalar: 13, presence: 2, localName: 'target', fieldKind: 'scalar' },
+    { number: 3, scalar: 13, presence: 2, localName: 'max', fieldKind: 'scalar' },
+    { number: 4, scalar: 4, presence: 2, localName: 'baseFeeUpdateFraction', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -586,126 +395,26 @@ export type ServedGeneration = Message<'morphogen.v1.ServedGeneration'> & {
 export const ServedGenerationSchema: GenMessage<ServedGeneration> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.ServedGeneration', [
+    { number: 1, scalar: 4, presence: 2, localName: 'generation', fieldKind: 'scalar' },
+    { number: 2, scalar: 12, presence: 2, localName: 'snapshotDigest', fieldKind: 'scalar' },
+    { number: 3, presence: 1, localName: 'baseEpoch', fieldKind: 'message', schema: () => EpochBindingSchema },
+    { number: 4, presence: 1, localName: 'head', fieldKind: 'message', schema: () => EpochBindingSchema },
+    { number: 5, scalar: 4, presence: 2, localName: 'assignmentVersion', fieldKind: 'scalar' },
+    { number: 6, presence: 2, listKind: 'message', localName: 'shards', fieldKind: 'list', schema: () => ShardSchema },
     {
-      name: 'generation',
-      number: 1,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'generation',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'snapshot_digest',
-      number: 2,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'snapshotDigest',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'base_epoch',
-      number: 3,
-      presence: 1,
-      utf8Validation: true,
-      localName: 'baseEpoch',
-      fieldKind: 'message',
-      schema: () => EpochBindingSchema,
-    },
-    {
-      name: 'head',
-      number: 4,
-      presence: 1,
-      utf8Validation: true,
-      localName: 'head',
-      fieldKind: 'message',
-      schema: () => EpochBindingSchema,
-    },
-    {
-      name: 'assignment_version',
-      number: 5,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'assignmentVersion',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'shards',
-      number: 6,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'message',
-      localName: 'shards',
-      fieldKind: 'list',
-      schema: () => ShardSchema,
-    },
-    {
-      name: 'window',
       number: 7,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'window',
       fieldKind: 'list',
       schema: () => EpochBindingSchema,
     },
-    {
-      name: 'stalled',
-      number: 8,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'stalled',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'head_since',
-      number: 9,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'headSince',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'change_lists',
-      number: 10,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'scalar',
-      localName: 'changeLists',
-      fieldKind: 'list',
-    },
-    {
-      name: 'kept_from',
-      number: 11,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'keptFrom',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'kept_epochs',
-      number: 12,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'keptEpochs',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'stall_code',
-      number: 13,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'stallCode',
-      fieldKind: 'scalar',
-    },
+    { number: 8, scalar: 9, presence: 2, localName: 'stalled', fieldKind: 'scalar' },
+    { number: 9, scalar: 4, presence: 2, localName: 'headSince', fieldKind: 'scalar' },
+    { number: 10, scalar: 12, presence: 2, listKind: 'scalar', localName: 'changeLists', fieldKind: 'list' },
+    { number: 11, scalar: 4, presence: 2, localName: 'keptFrom', fieldKind: 'scalar' },
+    { number: 12, scalar: 13, presence: 2, localName: 'keptEpochs', fieldKind: 'scalar' },
+    { number: 13, scalar: 9, presence: 2, localName: 'stallCode', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -750,52 +459,12 @@ export type EpochBinding = Message<'morphogen.v1.EpochBinding'> & {
 export const EpochBindingSchema: GenMessage<EpochBinding> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.EpochBinding', [
-    { name: 'epoch', number: 1, scalar: 4, presence: 2, utf8Validation: true, localName: 'epoch', fieldKind: 'scalar' },
-    {
-      name: 'block_number',
-      number: 2,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'blockNumber',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'block_hash',
-      number: 3,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'blockHash',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'state_root',
-      number: 4,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'stateRoot',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'digest',
-      number: 5,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'digest',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'overflow',
-      number: 6,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'overflow',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 4, presence: 2, localName: 'epoch', fieldKind: 'scalar' },
+    { number: 2, scalar: 4, presence: 2, localName: 'blockNumber', fieldKind: 'scalar' },
+    { number: 3, scalar: 12, presence: 2, localName: 'blockHash', fieldKind: 'scalar' },
+    { number: 4, scalar: 12, presence: 2, localName: 'stateRoot', fieldKind: 'scalar' },
+    { number: 5, scalar: 12, presence: 2, localName: 'digest', fieldKind: 'scalar' },
+    { number: 6, scalar: 12, presence: 2, localName: 'overflow', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -825,22 +494,18 @@ export type Shard = Message<'morphogen.v1.Shard'> & {
 export const ShardSchema: GenMessage<Shard> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.Shard', [
-    { name: 'id', number: 1, scalar: 13, presence: 2, utf8Validation: true, localName: 'id', fieldKind: 'scalar' },
+    { number: 1, scalar: 13, presence: 2, localName: 'id', fieldKind: 'scalar' },
     {
-      name: 'chunks',
       number: 2,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'chunks',
       fieldKind: 'list',
       schema: () => WayChunksSchema,
     },
     {
-      name: 'replicas',
       number: 3,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'replicas',
       fieldKind: 'list',
@@ -875,13 +540,11 @@ export type WayChunks = Message<'morphogen.v1.WayChunks'> & {
 export const WayChunksSchema: GenMessage<WayChunks> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.WayChunks', [
-    { name: 'table', number: 1, scalar: 9, presence: 2, utf8Validation: true, localName: 'table', fieldKind: 'scalar' },
-    { name: 'way', number: 2, scalar: 13, presence: 2, utf8Validation: true, localName: 'way', fieldKind: 'scalar' },
+    { number: 1, scalar: 9, presence: 2, localName: 'table', fieldKind: 'scalar' },
+    { number: 2, scalar: 13, presence: 2, localName: 'way', fieldKind: 'scalar' },
     {
-      name: 'ranges',
       number: 3,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'ranges',
       fieldKind: 'list',
@@ -931,34 +594,10 @@ export type Replica = Message<'morphogen.v1.Replica'> & {
 export const ReplicaSchema: GenMessage<Replica> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.Replica', [
-    {
-      name: 'node_id',
-      number: 1,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'nodeId',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'endpoint',
-      number: 2,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'endpoint',
-      fieldKind: 'scalar',
-    },
-    { name: 'ready', number: 3, scalar: 8, presence: 2, utf8Validation: true, localName: 'ready', fieldKind: 'scalar' },
-    {
-      name: 'web_endpoint',
-      number: 4,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'webEndpoint',
-      fieldKind: 'scalar',
-    },
-    { name: 'lanes', number: 5, scalar: 8, presence: 2, utf8Validation: true, localName: 'lanes', fieldKind: 'scalar' },
-    { name: 'folds', number: 6, scalar: 8, presence: 2, utf8Validation: true, localName: 'folds', fieldKind: 'scalar' },
+    { number: 1, scalar: 9, presence: 2, localName: 'nodeId', fieldKind: 'scalar' },
+    { number: 2, scalar: 9, presence: 2, localName: 'endpoint', fieldKind: 'scalar' },
+    { number: 3, scalar: 8, presence: 2, localName: 'ready', fieldKind: 'scalar' },
+    { number: 4, scalar: 9, presence: 2, localName: 'webEndpoint', fieldKind: 'scalar' },
+    { number: 5, scalar: 8, presence: 2, localName: 'lanes', fieldKind: 'scalar' },
+    { number: 6, scalar: 8, presence: 2, localName: 'folds', fieldKind: 'scalar' },
   ]);

@@ -44,31 +44,13 @@ export type PlainRequest = Message<'morphogen.v1.PlainRequest'> & {
 export const PlainRequestSchema: GenMessage<PlainRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.PlainRequest', [
+    { number: 1, scalar: 4, presence: 2, localName: 'generation', fieldKind: 'scalar' },
+    { number: 2, scalar: 4, presence: 2, localName: 'epoch', fieldKind: 'scalar' },
+    { number: 3, scalar: 12, presence: 2, localName: 'epochMark', fieldKind: 'scalar' },
+    { number: 4, scalar: 9, presence: 2, localName: 'table', fieldKind: 'scalar' },
     {
-      name: 'generation',
-      number: 1,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'generation',
-      fieldKind: 'scalar',
-    },
-    { name: 'epoch', number: 2, scalar: 4, presence: 2, utf8Validation: true, localName: 'epoch', fieldKind: 'scalar' },
-    {
-      name: 'epoch_mark',
-      number: 3,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'epochMark',
-      fieldKind: 'scalar',
-    },
-    { name: 'table', number: 4, scalar: 9, presence: 2, utf8Validation: true, localName: 'table', fieldKind: 'scalar' },
-    {
-      name: 'keys',
       number: 5,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'keys',
       fieldKind: 'list',
@@ -103,25 +85,9 @@ export type PlainEntry = Message<'morphogen.v1.PlainEntry'> & {
 export const PlainEntrySchema: GenMessage<PlainEntry> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.PlainEntry', [
-    {
-      name: 'shared',
-      number: 1,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'shared',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'suffix',
-      number: 2,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'suffix',
-      fieldKind: 'scalar',
-    },
-    { name: 'ways', number: 3, scalar: 13, presence: 2, utf8Validation: true, localName: 'ways', fieldKind: 'scalar' },
+    { number: 1, scalar: 13, presence: 2, localName: 'shared', fieldKind: 'scalar' },
+    { number: 2, scalar: 12, presence: 2, localName: 'suffix', fieldKind: 'scalar' },
+    { number: 3, scalar: 13, presence: 2, localName: 'ways', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -142,10 +108,8 @@ export const PlainResponseSchema: GenMessage<PlainResponse> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.PlainResponse', [
     {
-      name: 'keys',
       number: 1,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'keys',
       fieldKind: 'list',
@@ -170,14 +134,5 @@ export type PlainItems = Message<'morphogen.v1.PlainItems'> & {
 export const PlainItemsSchema: GenMessage<PlainItems> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.PlainItems', [
-    {
-      name: 'items',
-      number: 1,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'scalar',
-      localName: 'items',
-      fieldKind: 'list',
-    },
+    { number: 1, scalar: 12, presence: 2, listKind: 'scalar', localName: 'items', fieldKind: 'list' },
   ]);

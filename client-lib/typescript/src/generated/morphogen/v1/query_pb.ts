@@ -64,72 +64,15 @@ export type QueryRequest = Message<'morphogen.v1.QueryRequest'> & {
 export const QueryRequestSchema: GenMessage<QueryRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.QueryRequest', [
-    {
-      name: 'query_id',
-      number: 1,
-      scalar: 6,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'queryId',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'generation',
-      number: 2,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'generation',
-      fieldKind: 'scalar',
-    },
-    { name: 'epoch', number: 3, scalar: 6, presence: 1, utf8Validation: true, localName: 'epoch', fieldKind: 'scalar' },
-    { name: 'table', number: 4, scalar: 9, presence: 2, utf8Validation: true, localName: 'table', fieldKind: 'scalar' },
-    {
-      name: 'ways',
-      number: 5,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'message',
-      localName: 'ways',
-      fieldKind: 'list',
-      schema: () => WayKeysSchema,
-    },
-    {
-      name: 'deadline_millis',
-      number: 6,
-      scalar: 7,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'deadlineMillis',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'cancel',
-      number: 7,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'cancel',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'epoch_mark',
-      number: 8,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'epochMark',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'round',
-      number: 9,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'round',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 6, presence: 2, localName: 'queryId', fieldKind: 'scalar' },
+    { number: 2, scalar: 4, presence: 2, localName: 'generation', fieldKind: 'scalar' },
+    { number: 3, scalar: 6, presence: 1, localName: 'epoch', fieldKind: 'scalar' },
+    { number: 4, scalar: 9, presence: 2, localName: 'table', fieldKind: 'scalar' },
+    { number: 5, presence: 2, listKind: 'message', localName: 'ways', fieldKind: 'list', schema: () => WayKeysSchema },
+    { number: 6, scalar: 7, presence: 2, localName: 'deadlineMillis', fieldKind: 'scalar' },
+    { number: 7, scalar: 8, presence: 2, localName: 'cancel', fieldKind: 'scalar' },
+    { number: 8, scalar: 12, presence: 2, localName: 'epochMark', fieldKind: 'scalar' },
+    { number: 9, scalar: 12, presence: 2, localName: 'round', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -169,45 +112,18 @@ export type WayKeys = Message<'morphogen.v1.WayKeys'> & {
 export const WayKeysSchema: GenMessage<WayKeys> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.WayKeys', [
-    { name: 'way', number: 1, scalar: 13, presence: 2, utf8Validation: true, localName: 'way', fieldKind: 'scalar' },
+    { number: 1, scalar: 13, presence: 2, localName: 'way', fieldKind: 'scalar' },
     {
-      name: 'chunks',
       number: 2,
       presence: 2,
-      utf8Validation: true,
       listKind: 'message',
       localName: 'chunks',
       fieldKind: 'list',
       schema: () => ChunkRangeSchema,
     },
-    {
-      name: 'keys',
-      number: 3,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'scalar',
-      localName: 'keys',
-      fieldKind: 'list',
-    },
-    {
-      name: 'lanes',
-      number: 4,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'lanes',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'folds',
-      number: 5,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'folds',
-      fieldKind: 'scalar',
-    },
+    { number: 3, scalar: 12, presence: 2, listKind: 'scalar', localName: 'keys', fieldKind: 'list' },
+    { number: 4, scalar: 13, presence: 2, localName: 'lanes', fieldKind: 'scalar' },
+    { number: 5, scalar: 13, presence: 2, localName: 'folds', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -232,24 +148,8 @@ export type ChunkRange = Message<'morphogen.v1.ChunkRange'> & {
 export const ChunkRangeSchema: GenMessage<ChunkRange> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.ChunkRange', [
-    {
-      name: 'first',
-      number: 1,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'first',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'count',
-      number: 2,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'count',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 13, presence: 2, localName: 'first', fieldKind: 'scalar' },
+    { number: 2, scalar: 13, presence: 2, localName: 'count', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -289,30 +189,18 @@ export type QueryAnswer = Message<'morphogen.v1.QueryAnswer'> & {
 export const QueryAnswerSchema: GenMessage<QueryAnswer> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.QueryAnswer', [
+    { number: 1, scalar: 6, presence: 2, localName: 'queryId', fieldKind: 'scalar' },
     {
-      name: 'query_id',
-      number: 1,
-      scalar: 6,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'queryId',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'rows',
       number: 2,
       presence: 1,
-      utf8Validation: true,
       localName: 'rows',
       fieldKind: 'message',
       oneofName: 'outcome',
       schema: () => AnswerRowsSchema,
     },
     {
-      name: 'failure',
       number: 3,
       presence: 1,
-      utf8Validation: true,
       localName: 'failure',
       fieldKind: 'message',
       oneofName: 'outcome',
@@ -337,16 +225,7 @@ export type AnswerRows = Message<'morphogen.v1.AnswerRows'> & {
 export const AnswerRowsSchema: GenMessage<AnswerRows> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.AnswerRows', [
-    {
-      name: 'ways',
-      number: 1,
-      presence: 2,
-      utf8Validation: true,
-      listKind: 'message',
-      localName: 'ways',
-      fieldKind: 'list',
-      schema: () => WayRowsSchema,
-    },
+    { number: 1, presence: 2, listKind: 'message', localName: 'ways', fieldKind: 'list', schema: () => WayRowsSchema },
   ]);
 
 /**
@@ -381,26 +260,10 @@ export type WayRows = Message<'morphogen.v1.WayRows'> & {
 export const WayRowsSchema: GenMessage<WayRows> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.WayRows', [
-    { name: 'way', number: 1, scalar: 13, presence: 2, utf8Validation: true, localName: 'way', fieldKind: 'scalar' },
-    { name: 'rows', number: 2, scalar: 12, presence: 2, utf8Validation: true, localName: 'rows', fieldKind: 'scalar' },
-    {
-      name: 'lanes',
-      number: 3,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'lanes',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'folds',
-      number: 4,
-      scalar: 13,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'folds',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 13, presence: 2, localName: 'way', fieldKind: 'scalar' },
+    { number: 2, scalar: 12, presence: 2, localName: 'rows', fieldKind: 'scalar' },
+    { number: 3, scalar: 13, presence: 2, localName: 'lanes', fieldKind: 'scalar' },
+    { number: 4, scalar: 13, presence: 2, localName: 'folds', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -430,25 +293,9 @@ export type OverflowRequest = Message<'morphogen.v1.OverflowRequest'> & {
 export const OverflowRequestSchema: GenMessage<OverflowRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.OverflowRequest', [
-    {
-      name: 'generation',
-      number: 1,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'generation',
-      fieldKind: 'scalar',
-    },
-    { name: 'epoch', number: 2, scalar: 4, presence: 2, utf8Validation: true, localName: 'epoch', fieldKind: 'scalar' },
-    {
-      name: 'epoch_mark',
-      number: 3,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'epochMark',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 4, presence: 2, localName: 'generation', fieldKind: 'scalar' },
+    { number: 2, scalar: 4, presence: 2, localName: 'epoch', fieldKind: 'scalar' },
+    { number: 3, scalar: 12, presence: 2, localName: 'epochMark', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -468,15 +315,7 @@ export type OverflowResponse = Message<'morphogen.v1.OverflowResponse'> & {
 export const OverflowResponseSchema: GenMessage<OverflowResponse> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.OverflowResponse', [
-    {
-      name: 'entries',
-      number: 1,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'entries',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 12, presence: 2, localName: 'entries', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -506,33 +345,7 @@ export type Failure = Message<'morphogen.v1.Failure'> & {
 export const FailureSchema: GenMessage<Failure> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.Failure', [
-    {
-      name: 'reason',
-      number: 1,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'reason',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'message',
-      number: 2,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'message',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'facts',
-      number: 3,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      mapKind: 'scalar',
-      mapKey: 9,
-      localName: 'facts',
-      fieldKind: 'map',
-    },
+    { number: 1, scalar: 9, presence: 2, localName: 'reason', fieldKind: 'scalar' },
+    { number: 2, scalar: 9, presence: 2, localName: 'message', fieldKind: 'scalar' },
+    { number: 3, scalar: 9, presence: 2, mapKind: 'scalar', mapKey: 9, localName: 'facts', fieldKind: 'map' },
   ]);

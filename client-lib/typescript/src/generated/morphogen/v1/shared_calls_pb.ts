@@ -41,42 +41,10 @@ export type SharedRequest = Message<'morphogen.v1.SharedRequest'> & {
 export const SharedRequestSchema: GenMessage<SharedRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.SharedRequest', [
-    {
-      name: 'call_id',
-      number: 1,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'callId',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'method',
-      number: 2,
-      scalar: 9,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'method',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'request',
-      number: 3,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'request',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'cancel',
-      number: 4,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'cancel',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 4, presence: 2, localName: 'callId', fieldKind: 'scalar' },
+    { number: 2, scalar: 9, presence: 2, localName: 'method', fieldKind: 'scalar' },
+    { number: 3, scalar: 12, presence: 2, localName: 'request', fieldKind: 'scalar' },
+    { number: 4, scalar: 8, presence: 2, localName: 'cancel', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -116,49 +84,9 @@ export type SharedReply = Message<'morphogen.v1.SharedReply'> & {
 export const SharedReplySchema: GenMessage<SharedReply> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.SharedReply', [
-    {
-      name: 'call_id',
-      number: 1,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'callId',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'piece',
-      number: 2,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'piece',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'ends_message',
-      number: 3,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'endsMessage',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'ends_call',
-      number: 4,
-      scalar: 8,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'endsCall',
-      fieldKind: 'scalar',
-    },
-    {
-      name: 'failure',
-      number: 5,
-      presence: 1,
-      utf8Validation: true,
-      localName: 'failure',
-      fieldKind: 'message',
-      schema: () => FailureSchema,
-    },
+    { number: 1, scalar: 4, presence: 2, localName: 'callId', fieldKind: 'scalar' },
+    { number: 2, scalar: 12, presence: 2, localName: 'piece', fieldKind: 'scalar' },
+    { number: 3, scalar: 8, presence: 2, localName: 'endsMessage', fieldKind: 'scalar' },
+    { number: 4, scalar: 8, presence: 2, localName: 'endsCall', fieldKind: 'scalar' },
+    { number: 5, presence: 1, localName: 'failure', fieldKind: 'message', schema: () => FailureSchema },
   ]);

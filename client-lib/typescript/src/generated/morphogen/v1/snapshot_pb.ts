@@ -34,25 +34,9 @@ export type FetchRequest = Message<'morphogen.v1.FetchRequest'> & {
 export const FetchRequestSchema: GenMessage<FetchRequest> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.FetchRequest', [
-    {
-      name: 'snapshot_digest',
-      number: 1,
-      scalar: 12,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'snapshotDigest',
-      fieldKind: 'scalar',
-    },
-    { name: 'file', number: 2, scalar: 9, presence: 2, utf8Validation: true, localName: 'file', fieldKind: 'scalar' },
-    {
-      name: 'offset',
-      number: 3,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'offset',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 12, presence: 2, localName: 'snapshotDigest', fieldKind: 'scalar' },
+    { number: 2, scalar: 9, presence: 2, localName: 'file', fieldKind: 'scalar' },
+    { number: 3, scalar: 4, presence: 2, localName: 'offset', fieldKind: 'scalar' },
   ]);
 
 /**
@@ -82,23 +66,7 @@ export type FilePiece = Message<'morphogen.v1.FilePiece'> & {
 export const FilePieceSchema: GenMessage<FilePiece> =
   /*@__PURE__*/
   messageSchema('morphogen.v1.FilePiece', [
-    {
-      name: 'offset',
-      number: 1,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'offset',
-      fieldKind: 'scalar',
-    },
-    { name: 'data', number: 2, scalar: 12, presence: 2, utf8Validation: true, localName: 'data', fieldKind: 'scalar' },
-    {
-      name: 'total_bytes',
-      number: 3,
-      scalar: 4,
-      presence: 2,
-      utf8Validation: true,
-      localName: 'totalBytes',
-      fieldKind: 'scalar',
-    },
+    { number: 1, scalar: 4, presence: 2, localName: 'offset', fieldKind: 'scalar' },
+    { number: 2, scalar: 12, presence: 2, localName: 'data', fieldKind: 'scalar' },
+    { number: 3, scalar: 4, presence: 2, localName: 'totalBytes', fieldKind: 'scalar' },
   ]);
