@@ -32,6 +32,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
     /** As at geth. Without pings, a subscription would end, and with it the wallet's use, just when nothing matches. */
     private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
+    /** Pings reset Jetty's idle timer, so a frozen client would otherwise keep the wallet in use for ever. */
+    private static final long MAX_UNANSWERED_PINGS = IDLE_TIMEOUT.dividedBy(PING_INTERVAL);
     /** A reader that stalls must not keep the memory for answers from the others. */
     private static final Duration MAX_SEND_TIME = Duration.ofMinutes(1);
     /** While this many subscriptions are sending, even small notifications are charged, since a connection may have hundreds. */
@@ -44,6 +46,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
     private final AtomicInteger senders = new AtomicInteger();
+    private final AtomicInteger unansweredPings = new AtomicInteger();
     private final AtomicReference<Optional<Arriving>> arriving = new AtomicReference<>(Optional.empty());
 
     private volatile Optional<Session> session = Optional.empty();
@@ -91,9 +94,18 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
             return;
         }
         if (subscriptions.areOpen()) {
+            if (unansweredPings.getAndIncrement() >= MAX_UNANSWERED_PINGS) {
+                session.ifPresent(Session::disconnect);
+                return;
+            }
             session.ifPresent(open -> open.sendPing(BufferUtil.EMPTY_BUFFER, Callback.NOOP));
         }
         schedulePing();
+    }
+
+    @Override
+    public void onWebSocketPong(ByteBuffer payload) {
+        unansweredPings.set(0);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -94,6 +95,22 @@ class WebSocketHandlerTest {
         scheduler.fire(PING_INTERVAL);
 
         assertThat(calls).containsExactly("sendPing", "sendPing");
+    }
+
+    @Test
+    void disconnectsASubscriberThatAnswersNoPingForTenMinutes() throws InterruptedException {
+        subscribe();
+        scheduler.fire(PING_INTERVAL);
+        handler.onWebSocketPong(ByteBuffer.allocate(0));
+        for (int i = 0; i < 20; i++) {
+            scheduler.fire(PING_INTERVAL);
+        }
+        assertThat(calls).hasSize(21).containsOnly("sendPing");
+        calls.clear();
+
+        scheduler.fire(PING_INTERVAL);
+
+        assertThat(calls).containsExactly("disconnect");
     }
 
     @Test
