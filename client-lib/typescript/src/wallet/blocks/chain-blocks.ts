@@ -114,6 +114,11 @@ export class ChainBlocks {
       : this.store().withReceipts(latest, wanted);
   }
 
+  /** Keeps a block for a filter. Without an upstream, every block is recent. */
+  hold(block: BlockReceipts): () => BlockReceipts {
+    return this.upstream?.hold(block) ?? (() => block);
+  }
+
   /**
    * Returns all recent blocks that the wallet may download from the parties, oldest first. A search by block or
    * transaction hash fetches this whole range, so the parties cannot tell which block matched.

@@ -45,7 +45,9 @@ export class FilterBacklog {
     if (this.waiting.length > MAX_WAITING_BLOCKS) {
       // This leaves room for the next poll's blocks, which would otherwise fail it too.
       this.waiting = this.waiting.slice(-MAX_POLLED_BLOCKS);
-      throw skippedError(new TooLarge(`It fell ${MAX_WAITING_BLOCKS} blocks behind. Poll more often.`));
+      throw skippedError(
+        new TooLarge(`It fell ${MAX_WAITING_BLOCKS} blocks behind. Poll more often, or ask for fewer logs.`),
+      );
     }
     const size = new AnswerSize();
     let changes = asRemoved(this.removed.splice(0), size);

@@ -4,6 +4,7 @@ import type { Block } from '../../read/account.js';
 import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { piecesOf } from '../blocks/block-range.js';
+import type { BlockReceipts } from '../blocks/block-receipts.js';
 import { quantity } from '../rpc/parameters.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
 import { FilterBacklog, type Items, MAX_POLLED_BLOCKS, skippedError } from './filter-backlog.js';
@@ -58,7 +59,7 @@ export class Filter {
       history.keepFollowing(latest);
       const range = { first: headers[0].number, last: headers.at(-1)!.number };
       const found = await blocks.store.withReceipts(latest, range);
-      return found.map((block) => (size) => (filter.covers(block.header.number) ? filter.select(block, size) : []));
+      return found.map((block) => itemsOf(filter, block.header.number, blocks.store.hold(block)));
     };
     return new Filter(history, start, content, filter);
   }
@@ -116,4 +117,8 @@ export class Filter {
     const next = number < latest.number ? await this.history.blocks.names.chain.header(latest, number + 1) : undefined;
     return hash === (next?.parentHash ?? latest.hash);
   }
+}
+
+function itemsOf(filter: LogFilter, number: number, block: () => BlockReceipts): Items {
+  return (size) => (filter.covers(number) ? filter.select(block(), size) : []);
 }

@@ -2,6 +2,7 @@ package org.morphogen.gateway.blocks;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.cache.Recent;
@@ -33,6 +34,11 @@ public final class BlockStore {
      */
     private final Recent<Bytes32, Index> indexes;
 
+    private final Recent<Bytes32, Held> held;
+
+    /** @param bytes the block's size at arrival, since an eviction changes that */
+    private record Held(BlockReceipts block, long bytes) {}
+
     private record Index(BlockInfo block, HashList transactions) {
         static Index of(VerifiedBlock block) {
             return new Index(block.header().block(), block.transactions().publicHashes());
@@ -62,6 +68,21 @@ public final class BlockStore {
         this.indexes = new Recent<>(
                 memory.maxRangeBytes(),
                 index -> Math.max(minBytes, index.transactions().bytes()));
+        this.held = new Recent<>(memory.maxBytes(), one -> Math.max(minBytes, one.bytes()));
+    }
+
+    /**
+     * Keeps a block for a filter, beyond its time in the cache. Filters may each stand at other old blocks, so those
+     * share one bound, and the result throws for a block that others have pushed out.
+     */
+    Supplier<BlockReceipts> hold(BlockReceipts block) {
+        long number = block.number();
+        if (upstream.isRecent(number)) {
+            return () -> block;
+        }
+        Bytes32 hash = block.block().hash();
+        held.add(hash, new Held(block, block.bytes()));
+        return () -> held.find(hash).map(Held::block).orElseThrow(() -> BlockMemory.evictedError(number));
     }
 
     /** Returns a block with its receipts if both are cached. */

@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.PartyBlocks.Purpose;
 import org.morphogen.gateway.rpc.RpcError;
@@ -110,6 +111,11 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
         return isFromParties(latest, wanted.first())
                 ? parties.get(latest, wanted, Purpose.RANGE)
                 : store().withReceipts(latest, wanted);
+    }
+
+    /** Keeps a block for a filter. Without an upstream, every block is recent. */
+    public Supplier<BlockReceipts> hold(BlockReceipts block) {
+        return upstream.map(store -> store.hold(block)).orElse(() -> block);
     }
 
     /**

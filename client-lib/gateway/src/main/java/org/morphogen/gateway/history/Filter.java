@@ -10,8 +10,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.BlockReceipts;
+import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.NamedBlocks;
@@ -95,11 +98,15 @@ public final class Filter {
             BlockRange range = new BlockRange(
                     headers.getFirst().block().number(),
                     headers.getLast().block().number());
-            return history.blocks().store().withReceipts(latest, range).stream()
-                    .<Items>map(
-                            block -> size -> logs.covers(block.block().number()) ? logs.select(block, size) : List.of())
+            ChainBlocks store = history.blocks().store();
+            return store.withReceipts(latest, range).stream()
+                    .map(block -> itemsOf(logs, block.number(), store.hold(block)))
                     .toList();
         });
+    }
+
+    private static Items itemsOf(LogFilter logs, long number, Supplier<BlockReceipts> block) {
+        return size -> logs.covers(number) ? logs.select(block.get(), size) : List.of();
     }
 
     /** Returns this filter's log criteria; empty for a block filter. */

@@ -57,7 +57,8 @@ final class FilterBacklog {
         if (waiting.size() > MAX_WAITING_BLOCKS) {
             // This leaves room for the next poll's blocks, which would otherwise fail it too.
             waiting.subList(0, waiting.size() - MAX_POLLED_BLOCKS).clear();
-            throw skippedError(RpcError.tooLarge("It fell " + MAX_WAITING_BLOCKS + " blocks behind. Poll more often."));
+            throw skippedError(RpcError.tooLarge(
+                    "It fell " + MAX_WAITING_BLOCKS + " blocks behind. Poll more often, or ask for fewer logs."));
         }
         try (AnswerSize size = new AnswerSize()) {
             return take(size, tryReserve);

@@ -9,7 +9,7 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
  * Sends all that one poll has fetched before it polls again, so that a subscription with many matches catches up after
- * sleep without losing any. Not thread-safe.
+ * sleep before its backlog overflows. Not thread-safe.
  */
 public final class SubscriptionFeed implements Subscriptions.Changes {
     /** A slow reader must not keep the filter from new blocks until those are old, and cost traffic. */
