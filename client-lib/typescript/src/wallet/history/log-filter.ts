@@ -29,6 +29,9 @@ export class LogFilter {
     if (isHash(this.from) || isHash(this.to)) {
       throw invalid('fromBlock and toBlock must be numbers or tags.');
     }
+    if (typeof this.from === 'number' && typeof this.to === 'number' && this.from > this.to) {
+      throw invalid('invalid block range params');
+    }
     this.addresses = anyOf('address', address, addressOf);
     this.topics = listOf('topics', topics ?? []).map((some) => anyOf('topic', some, hashOf));
     requireAtMost('topics', this.topics.length, MAX_TOPICS);

@@ -40,6 +40,11 @@ public record LogFilter(
         if (from instanceof BlockName.OfHash || to instanceof BlockName.OfHash) {
             throw RpcError.parameters("fromBlock and toBlock must be numbers or tags.");
         }
+        if (from instanceof BlockName.OfNumber(long first)
+                && to instanceof BlockName.OfNumber(long last)
+                && first > last) {
+            throw RpcError.parameters("invalid block range params");
+        }
         return new LogFilter(
                 anyOf(filter.path("address"), one -> Hex.of(Parameters.address(one))),
                 Parameters.list("topics", filter.path("topics"), MAX_TOPICS).stream()
