@@ -151,7 +151,7 @@ final class GatewayCommand implements Callable<Integer> {
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description = "Accept only blocks that the sync committee has signed. The built-in light client gets the"
-                    + " signatures from this consensus client, which need not be trusted. Repeatable: it moves on to"
+                    + " signatures from this consensus client, which need not be trusted. Give up to eight: it moves on to"
                     + " the next when one fails, lies or stalls.")
     private List<URI> consensus = new ArrayList<>();
 
@@ -316,7 +316,9 @@ final class GatewayCommand implements Callable<Integer> {
         require(
                 searchBlocks > 0 && searchBlocks <= MAX_SEARCH_BLOCKS,
                 "--search-blocks: must be from 1 to " + MAX_SEARCH_BLOCKS + ".");
-        require(historyBlocks >= searchBlocks, "--history-blocks: must be at least --search-blocks.");
+        require(
+                historyBlocks >= searchBlocks,
+                "--history-blocks: must be at least --search-blocks, which is " + searchBlocks + ".");
         require(blockMemory > 0, "--block-memory: must be at least 1, in MiB.");
         require(
                 blockMemory <= BlockMemory.maxMebibytes(),
@@ -386,6 +388,10 @@ final class GatewayCommand implements Callable<Integer> {
             require(
                     maxCheckpointDays == LightClientSettings.DEFAULT_MAX_CHECKPOINT_DAYS,
                     "--max-checkpoint-days: needs --consensus URL.");
+            if (checkpoint != null) {
+                // Earlier releases started with such a command, so this is no error.
+                spec.commandLine().getErr().println("Warning: --checkpoint has no effect without --consensus URL.");
+            }
             return Optional.empty();
         }
         require(
