@@ -13,7 +13,9 @@ async function subscribed(send: (result: unknown) => void) {
   const backlog = new FilterBacklog();
   backlog.replaceFrom(
     1,
-    [1, 2, 3].flatMap((block) => [evicted, () => Array.from({ length: 10_000 }, () => block)]),
+    [1, 2, 3]
+      .flatMap((block) => [evicted, () => Array.from({ length: 10_000 }, () => block)])
+      .map((make) => ({ make })),
   );
   const take = () => backlog.take();
   const filters: any = { ofSubscription: async () => ({ changes: async () => take(), takeBacklog: take }) };

@@ -47,6 +47,7 @@ export class Story {
   private wallOffset = 0;
   private addresses = 0;
   private filter = '';
+  private earlierFilter = '';
   private client = new AbortController();
   private isInWave = false;
   private wallet: WalletNode;
@@ -314,7 +315,7 @@ export class Story {
       this.seenByOther.push(JSON.stringify({ result, code, message }));
     }
     if (method === 'eth_newFilter') {
-      this.filter = result;
+      [this.earlierFilter, this.filter] = [this.filter, result];
     }
     if ('after' in step) {
       assert.equal(this.parties.waves.length, step.after, what);
@@ -376,7 +377,7 @@ export class Story {
       case '#':
         return this.chain.byLabel.get(rest)!.header.hash;
       case '!':
-        return this.filter;
+        return rest === 'earlier' ? this.earlierFilter : this.filter;
       case '%':
         return word(BigInt(rest));
       default:

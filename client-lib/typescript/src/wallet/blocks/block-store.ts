@@ -74,17 +74,14 @@ export class BlockStore {
   }
 
   /**
-   * Keeps a block for a filter, beyond its time in the cache. Filters may each stand at other old blocks, so those share
-   * one bound, and the result throws for a block that others have pushed out.
+   * Keeps an old block for a filter, beyond its time in the cache. Each filter may stand at other blocks, so all share
+   * one bound, and the result throws once later blocks have pushed this one out.
    */
   hold(block: BlockReceipts): () => BlockReceipts {
     const { number, hash } = block.header;
-    const recent = this.upstream.isRecent(number) ? block : undefined;
-    if (recent === undefined) {
-      this.held.set(hash, [block, block.bytes]);
-    }
+    this.held.set(hash, [block, block.bytes]);
     return () => {
-      const found = recent ?? this.held.get(hash)?.[0];
+      const found = this.held.get(hash)?.[0];
       if (found === undefined) {
         throw evictedError(number);
       }

@@ -114,7 +114,7 @@ export class ChainBlocks {
       : this.store().withReceipts(latest, wanted);
   }
 
-  /** Keeps a block for a filter. Without an upstream, every block is recent. */
+  /** Keeps an old block for a filter. Without an upstream, no filter can fall far behind. */
   hold(block: BlockReceipts): () => BlockReceipts {
     return this.upstream?.hold(block) ?? (() => block);
   }

@@ -13,7 +13,11 @@ const MAX_WAITING_BLOCKS = 2 * MAX_POLLED_BLOCKS;
 const MAX_ITEMS = 10_000;
 
 /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
-export type Items = (size: AnswerSize) => unknown[];
+export interface Items {
+  make(size: AnswerSize): unknown[];
+  /** Returns the same results, from a block that counts towards a common bound. */
+  held?(): Items;
+}
 
 interface Entry {
   readonly number: number;
@@ -40,6 +44,15 @@ export class FilterBacklog {
       .concat(blocks.map((items, i) => ({ number: first + i, items })));
   }
 
+  /** Stops keeping older blocks alive: no reorg reaches the reported ones, and the waiting ones get a common bound. */
+  releaseBefore(first: number): void {
+    this.reported = this.reported.filter(({ number }) => number >= first);
+    this.waiting = this.waiting.map(({ number, items }) => ({
+      number,
+      items: number < first ? (items.held?.() ?? items) : items,
+    }));
+  }
+
   /** Returns the logs removed by a reorg, then as many new results as fit an answer. Throws where it skips blocks. */
   take(): unknown[] {
     if (this.waiting.length > MAX_WAITING_BLOCKS) {
@@ -56,7 +69,7 @@ export class FilterBacklog {
     // A poll reports either results or a gap, and leaves the other to the next.
     for (let i = 0; this.waiting.length > 0 && changes.length < maxLength && (i === 0 || !size.isLarge); i++) {
       try {
-        const made = this.waiting[0].items(size);
+        const made = this.waiting[0].items.make(size);
         if (gap !== undefined) {
           break;
         }
@@ -82,7 +95,7 @@ export class FilterBacklog {
 function asRemoved(blocks: readonly Entry[], size: AnswerSize): unknown[] {
   try {
     return blocks
-      .flatMap(({ items }) => items(size) as Json[])
+      .flatMap(({ items }) => items.make(size) as Json[])
       .filter((item) => item.removed === false)
       .map((log) => Object.assign(log, { removed: true }));
   } catch (error) {

@@ -5,6 +5,7 @@ import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { piecesOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
+import { MAX_SUFFIX } from '../blocks/party-history.js';
 import { quantity } from '../rpc/parameters.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
 import { FilterBacklog, type Items, MAX_POLLED_BLOCKS, skippedError } from './filter-backlog.js';
@@ -43,7 +44,7 @@ export class Filter {
   /** Creates a filter for new blocks, which reports each as `item(header)`. */
   static async ofHeaders(history: History, item: (header: BlockHeader) => unknown): Promise<Filter> {
     return new Filter(history, await history.blocks.names.head.latest(), async (_, headers) =>
-      headers.map((header) => () => [item(header)]),
+      headers.map((header) => ({ make: () => [item(header)] })),
     );
   }
 
@@ -59,7 +60,10 @@ export class Filter {
       history.keepFollowing(latest);
       const range = { first: headers[0].number, last: headers.at(-1)!.number };
       const found = await blocks.store.withReceipts(latest, range);
-      return found.map((block) => itemsOf(filter, block.header.number, blocks.store.hold(block)));
+      return found.map((block) => ({
+        ...itemsOf(filter, block.header.number, () => block),
+        held: () => itemsOf(filter, block.header.number, blocks.store.hold(block)),
+      }));
     };
     return new Filter(history, start, content, filter);
   }
@@ -83,7 +87,11 @@ export class Filter {
         this.restartAt(latest);
         throw skipped;
       }
-      return this.backlog.take();
+      try {
+        return this.backlog.take();
+      } finally {
+        this.backlog.releaseBefore(latest.number - MAX_SUFFIX);
+      }
     });
   }
 
@@ -120,5 +128,5 @@ export class Filter {
 }
 
 function itemsOf(filter: LogFilter, number: number, block: () => BlockReceipts): Items {
-  return (size) => (filter.covers(number) ? filter.select(block(), size) : []);
+  return { make: (size) => (filter.covers(number) ? filter.select(block(), size) : []) };
 }

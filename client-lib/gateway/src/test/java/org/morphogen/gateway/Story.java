@@ -91,6 +91,7 @@ final class Story implements AutoCloseable {
     private final Subscriptions subscriptions;
     private final List<Thread> flights = new CopyOnWriteArrayList<>();
     private volatile String filter = "";
+    private volatile String earlierFilter = "";
     private volatile String source = "honest";
     private volatile JsonNode relayReply = JSON.createObjectNode().put("result", "0x");
     private volatile JsonNode relayChain = JSON.nullNode();
@@ -527,6 +528,7 @@ final class Story implements AutoCloseable {
             seenByOther.add(reply.toString());
         }
         if (step.at("/call/0").asText().equals("eth_newFilter")) {
+            earlierFilter = filter;
             filter = reply.path("result").asText();
         }
         if (step.has("after")) {
@@ -614,7 +616,7 @@ final class Story implements AutoCloseable {
         return switch (text.isEmpty() ? ' ' : text.charAt(0)) {
             case '@' -> "0x" + text.substring(1).repeat(20);
             case '#' -> chain.block(text.substring(1)).header.block().hash().toString();
-            case '!' -> filter;
+            case '!' -> text.equals("!earlier") ? earlierFilter : filter;
             case '%' -> word(Long.parseLong(text.substring(1))).toString();
             default -> text;
         };

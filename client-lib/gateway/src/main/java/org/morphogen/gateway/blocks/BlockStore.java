@@ -72,14 +72,11 @@ public final class BlockStore {
     }
 
     /**
-     * Keeps a block for a filter, beyond its time in the cache. Filters may each stand at other old blocks, so those
-     * share one bound, and the result throws for a block that others have pushed out.
+     * Keeps an old block for a filter, beyond its time in the cache. Each filter may stand at other blocks, so all share
+     * one bound, and the result throws once later blocks have pushed this one out.
      */
     Supplier<BlockReceipts> hold(BlockReceipts block) {
         long number = block.number();
-        if (upstream.isRecent(number)) {
-            return () -> block;
-        }
         Bytes32 hash = block.block().hash();
         held.add(hash, new Held(block, block.bytes()));
         return () -> held.find(hash).map(Held::block).orElseThrow(() -> BlockMemory.evictedError(number));

@@ -113,7 +113,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
                 : store().withReceipts(latest, wanted);
     }
 
-    /** Keeps a block for a filter. Without an upstream, every block is recent. */
+    /** Keeps an old block for a filter. Without an upstream, no filter can fall far behind. */
     public Supplier<BlockReceipts> hold(BlockReceipts block) {
         return upstream.map(store -> store.hold(block)).orElse(() -> block);
     }

@@ -12,10 +12,12 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.AnswerSize;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.history.FilterBacklog.Items;
@@ -100,9 +102,21 @@ public final class Filter {
                     headers.getLast().block().number());
             ChainBlocks store = history.blocks().store();
             return store.withReceipts(latest, range).stream()
-                    .map(block -> itemsOf(logs, block.number(), store.hold(block)))
+                    .<Items>map(block -> new BlockLogs(logs, block, store))
                     .toList();
         });
+    }
+
+    private record BlockLogs(LogFilter logs, BlockReceipts block, ChainBlocks store) implements Items {
+        @Override
+        public List<JsonNode> make(AnswerSize size) {
+            return itemsOf(logs, block.number(), () -> block).make(size);
+        }
+
+        @Override
+        public Items held() {
+            return itemsOf(logs, block.number(), store.hold(block));
+        }
     }
 
     private static Items itemsOf(LogFilter logs, long number, Supplier<BlockReceipts> block) {
@@ -154,7 +168,11 @@ public final class Filter {
             restartAt(latest);
             throw skipped;
         }
-        return backlog.take(tryReserve);
+        try {
+            return backlog.take(tryReserve);
+        } finally {
+            backlog.releaseBefore(latest.number() - PartyBlocks.MAX_SUFFIX);
+        }
     }
 
     private void restartAt(BlockInfo latest) {

@@ -33,6 +33,11 @@ final class FilterBacklog {
     /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
     interface Items {
         List<JsonNode> make(AnswerSize size);
+
+        /** Returns the same results, from a block that counts towards a common bound. */
+        default Items held() {
+            return this;
+        }
     }
 
     private record Entry(long number, Items items) {}
@@ -45,6 +50,13 @@ final class FilterBacklog {
         for (int i = 0; i < blocks.size(); i++) {
             waiting.add(new Entry(first + i, blocks.get(i)));
         }
+    }
+
+    /** Stops keeping older blocks alive: no reorg reaches the reported ones, and the waiting ones get a common bound. */
+    void releaseBefore(long first) {
+        reported.removeIf(one -> one.number() < first);
+        waiting.replaceAll(one ->
+                one.number() < first ? new Entry(one.number(), one.items().held()) : one);
     }
 
     /**

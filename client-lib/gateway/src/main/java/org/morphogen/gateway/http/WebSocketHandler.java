@@ -158,6 +158,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         if (hasEnded) {
             return;
         }
+        // A pong may wait behind many calls.
+        unansweredPings.set(0);
         Optional<Arriving> begun = takeArriving();
         RequestMemory.Reservation reservation = begun.map(Arriving::reservation).orElseGet(() -> memory.open(-1));
         // The timer stands still while the message waits for memory, which is not the client's fault.
