@@ -73,7 +73,7 @@ public final class PollBench {
     public SequencedMap<String, Double> pollMillis() throws InterruptedException {
         SequencedMap<String, Double> millis = new LinkedHashMap<>();
         for (Life life : lives) {
-            Replay server = new Replay(new AtomicReference<>());
+            Replay server = new Replay(new AtomicReference<>(life.polls().getFirst()));
             LightClientSettings settings = LightClientSettings.of(URI.create("http://127.0.0.1"), BeaconChain.of(1))
                     .withCheckpoint(Bytes32.parse(life.checkpoint()))
                     .withClock(() -> Instant.ofEpochSecond(server.current().time()))
