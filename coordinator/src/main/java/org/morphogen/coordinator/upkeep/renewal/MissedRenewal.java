@@ -82,7 +82,12 @@ public record MissedRenewal(Source otherParty, LongFunction<Optional<BlockInfo>>
 
     /** The state root proves the rows, but neither the schedule nor which tables there are. */
     private void requireSuccessor(Manifest next, Manifest served, long block) {
-        if (!ownChain.apply(block).equals(Optional.of(next.block()))
+        BlockInfo own = ownChain.apply(block)
+                .orElseThrow(() -> FailureReason.UNAVAILABLE
+                        .because("The execution client lacks block " + block
+                                + ", so the other party's renewed snapshot cannot be verified yet.")
+                        .advising("Let it catch up. The download is kept."));
+        if (!own.equals(next.block())
                 || next.saved().isPresent()
                 || next.renewBlocks() != served.renewBlocks()
                 || next.renewAt() != block + served.renewBlocks()

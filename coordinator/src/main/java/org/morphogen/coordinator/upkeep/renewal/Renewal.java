@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
@@ -370,7 +371,7 @@ public final class Renewal implements AutoCloseable {
         return watched.orElseThrow();
     }
 
-    private void copy(ServedGeneration serving, long block, Path folder) {
+    private void copy(ServedGeneration serving, long block, Path folder) throws IOException {
         if (serving.getHead().getBlockNumber() < block) {
             report(block, Phase.WAITING, "", 0, 0);
             return;
@@ -380,7 +381,14 @@ public final class Renewal implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> missed(block));
         report(block, Phase.SAVING, "copying chunks", 0, 0);
-        budget(next(serving).now()).requireDiskForAll(0);
+        // This renewal supersedes one that was missed, whose download must not keep it from the disk.
+        List<Path> superseded = folders.allFetched();
+        budget(next(serving).now())
+                .requireDiskForAll(
+                        superseded.stream().mapToLong(RenewalFolders::bytesIn).sum());
+        for (Path download : superseded) {
+            WorkFolder.remove(download);
+        }
         LOG.info("Copying what the party serves at block {}, to build the next generation from it", block);
         CopiedBlock now = watched(DeltaCodec.read(at).block());
         copyingSinceNanos = Optional.of(clock.nanos());

@@ -66,6 +66,15 @@ record RenewalFolders(Path directory) {
         }
     }
 
+    /** Returns the folders that hold the other party's snapshots, as far as they have arrived. */
+    List<Path> allFetched() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(folder -> isOwn(folder)
+                            && String.valueOf(folder.getFileName()).startsWith(".fetched-"))
+                    .toList();
+        }
+    }
+
     /** Returns what an interrupted build has written. */
     long unfinishedBytes(long block) {
         return bytesIn(Path.of(next(block) + ".unfinished"));

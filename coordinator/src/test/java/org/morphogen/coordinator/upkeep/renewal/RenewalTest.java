@@ -65,6 +65,7 @@ class RenewalTest {
     private Optional<Path> offered = Optional.empty();
 
     private Duration fetchTime = Duration.ZERO;
+    private boolean isClientSyncing;
     private long nanos;
     private long freeBytes = Long.MAX_VALUE;
 
@@ -101,7 +102,7 @@ class RenewalTest {
                                     return offered.map(state -> build(
                                             state, snapshots().relativize(out).toString(), DUE));
                                 },
-                                _ -> Optional.of(dueBlock)),
+                                _ -> Optional.of(dueBlock).filter(_ -> !isClientSyncing)),
                         () -> FailureReason.NOT_LEADER.because("Nobody leads."),
                         Optional::empty),
                 snapshots(),
@@ -225,6 +226,40 @@ class RenewalTest {
         stepUntil("the damaged snapshot to go", () -> Files.notExists(next));
         stepUntil("another", () -> Files.exists(next));
         assertThat(SnapshotDirectory.open(next).digest()).isEqualTo(digest);
+    }
+
+    @Test
+    void aDownloadWaitsForAnExecutionClientThatLacksItsBlock() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(DUE + 100, DUE + 163));
+        offered = Optional.of(folder.resolve("export"));
+        isClientSyncing = true;
+        renewal.tryStep();
+        assertThat(renewal.status().getProblem()).contains("execution client lacks block " + DUE);
+
+        offered = Optional.empty();
+        isClientSyncing = false;
+        nanos += Duration.ofHours(1).toNanos();
+        renewal.tryStep();
+
+        assertThat(snapshots().resolve("renewed-" + DUE)).isDirectory();
+    }
+
+    @Test
+    void anAbandonedDownloadMakesRoomForTheNextRenewal() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(DUE - 40, DUE));
+        Path download = Files.createDirectory(snapshots().resolve(".fetched-" + (DUE - 1)));
+        Files.write(download.resolve("part"), new byte[100]);
+        freeBytes = 3 * served.manifest().matrixBytes() - 101;
+        renewal.tryStep();
+        assertThat(renewal.status().getProblem()).contains("disk lacks");
+        assertThat(download).isDirectory();
+
+        freeBytes++;
+        stepUntil("the copy to be tried", () -> !renewal.status().getProblem().contains("disk lacks"));
+
+        assertThat(download).doesNotExist();
     }
 
     @Test
