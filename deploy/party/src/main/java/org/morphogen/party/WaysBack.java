@@ -27,6 +27,8 @@ record WaysBack(
     /** Fails if the coordinator cannot tell its fallbacks, since the rest may be a long detour. */
     List<WayBack> list(Loss loss, PartyStatus status) {
         List<Fallback> copies = loss.leavesRows() ? List.of() : admin.fallbacks();
+        // What the other party says of its size must not decide.
+        long bytes = copies.stream().mapToLong(this::matrixBytes).max().orElse(0);
         List<WayBack> ways = new ArrayList<>();
         for (Fallback copy : copies) {
             if (!copy.getAddress().isEmpty()) {
@@ -39,8 +41,6 @@ record WaysBack(
                         "its snapshot", time(WayBack.Source.SNAPSHOT, copy), () -> Optional.of(() -> reload(copy))));
             }
         }
-        // What the other party says of its size must not decide.
-        long bytes = copies.stream().mapToLong(Fallback::getMatrixBytes).max().orElse(0);
         long head = status.getView().getServing().getHead().getBlockNumber();
         // A rejoin that the options rule out comes last, only to say so.
         Duration time = rejoin.isAllowed()
@@ -53,13 +53,23 @@ record WaysBack(
         return ways;
     }
 
-    private static Duration time(WayBack.Source source, Fallback copy) {
-        return source.time(copy.getMatrixBytes(), copy.getBlocksBehind());
+    private Duration time(WayBack.Source source, Fallback copy) {
+        return source.time(matrixBytes(copy), copy.getBlocksBehind());
+    }
+
+    /** A store that cannot be listed tells no size. Without one, a rejoin would seem to take minutes. */
+    private long matrixBytes(Fallback copy) {
+        try {
+            return copy.getMatrixBytes() > 0
+                    ? copy.getMatrixBytes()
+                    : commands.folder().snapshotBytes();
+        } catch (IOException e) {
+            throw FailureReason.STORAGE_FAILED.because(e + ".").causedBy(e);
+        }
     }
 
     /** The leader verifies the snapshot before it lets the node drop anything. */
     private void reload(Fallback snapshot) throws IOException {
-
         data.beginRemedy();
         data.setRowsAside(snapshot.getMatrixBytes());
         admin.reload(snapshot.getName());
