@@ -2,6 +2,7 @@ package org.morphogen.party;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,6 +34,7 @@ final class SelfHealing implements AutoCloseable {
     private final BlockingQueue<Optional<PartyStatus>> statuses = new SynchronousQueue<>();
 
     private volatile boolean hasRestartLoop;
+    private volatile boolean hasStepFailed;
     /** The cluster and the generation whose manifests were last checked. */
     private String repaired = "";
 
@@ -100,7 +102,7 @@ final class SelfHealing implements AutoCloseable {
     /** Adds what the coordinator does not know. */
     PartyHealth complete(PartyHealth health) {
         return servers.areStopped()
-                ? PartyHealth.down(PartyHealth.Code.REJOINING)
+                ? PartyHealth.down(hasStepFailed ? PartyHealth.Code.CANNOT_HEAL : PartyHealth.Code.REJOINING)
                 : health.with(PartyHealth.Code.CANNOT_HEAL, healing.isBlocked() || hasRestartLoop);
     }
 
@@ -137,13 +139,27 @@ final class SelfHealing implements AutoCloseable {
             }
             healing.step(status);
             if (servers.areStopped()) {
-                progress.phase("Starting the servers again.");
+                if (!hasStepFailed) {
+                    progress.phase("Starting the servers again.");
+                }
                 servers.start();
             } else if (status.filter(SelfHealing::isWell).isPresent()) {
                 tidy(status.orElseThrow());
             }
-        } catch (IOException e) {
-            progress.warnOnce("The party cannot access its files: " + e + ".");
+            hasStepFailed = false;
+        } catch (IOException | UncheckedIOException e) {
+            noteFailure("The party cannot access its files: " + e + ".");
+        } catch (MorphogenException e) {
+            noteFailure(e.explain());
+        }
+    }
+
+    /** A start is tried at every step, and each failure may name another file. */
+    private void noteFailure(String problem) {
+        boolean isRepeated = hasStepFailed && servers.areStopped();
+        hasStepFailed = true;
+        if (!isRepeated) {
+            progress.warnOnce(problem);
         }
     }
 

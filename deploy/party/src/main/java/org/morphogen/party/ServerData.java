@@ -93,9 +93,9 @@ final class ServerData {
             WorkFolder.remove(folder.scratch());
         }
         if (haveRowsTurnedUp()) {
-            out.accept("Rows have turned up in " + folder.node() + ", so the party goes on from them.");
             clearZooKeeper();
             stampAnew();
+            out.accept("Rows have turned up in " + folder.node() + ", so the party goes on from them.");
         } else if (stamp().filter(Files::notExists).isPresent()) {
             // What the node is about to write there must not pass for rows that have turned up.
             create(stamp().orElseThrow());
