@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -171,6 +172,7 @@ class AccidentsIT {
         all.put("loss-at-renewal", this::lossAtARenewal);
         all.put("missed-renewal", this::missedRenewal);
         all.put("renewal-without-disk", this::renewalWithoutDisk);
+        all.put("renewal-on-96-processors", this::renewalOnManyProcessors);
         all.put("disturbed-rejoin", this::disturbedRejoin);
         all.put("small-files", () -> whileStopped(this::damageSmallFiles));
         return all;
@@ -338,6 +340,23 @@ class AccidentsIT {
         parties.awaitAgreement();
         Files.delete(filler);
         awaitGeneration(block);
+    }
+
+    private void renewalOnManyProcessors() throws Exception {
+        Path launcher = Files.writeString(folder.resolve("morphogen"), """
+                #!/bin/sh
+                MORPHOGEN_JAVA_OPTS="$MORPHOGEN_JAVA_OPTS -XX:ActiveProcessorCount=96" exec '%s' "$@"
+                """.formatted(TestLauncher.path()));
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+        whileStopped(() -> b.install(launcher));
+        parties.awaitAgreement();
+        ProcessHandle coordinator = b.server("coordinator");
+        assertThat(coordinator.info().commandLine().orElseThrow()).contains("ActiveProcessorCount=96");
+
+        renewal();
+
+        assertThat(b.server("coordinator")).isEqualTo(coordinator);
+        whileStopped(() -> b.install(TestLauncher.path()));
     }
 
     /** The rejoin is forbidden, then gets a falsified snapshot, and then is killed. */

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -53,39 +52,49 @@ class LostRowsIT {
         running.close();
     }
 
-    /** The disk comes once the remedy has retired the generation on it, which is the worst that five minutes can bring. */
     @Test
-    void aDiskThatIsMountedLateKeepsItsRows() throws Exception {
-        for (boolean restarts : List.of(true, false)) {
-            long block = AgedParties.head(b);
-            b.stop();
-            List<Path> chunks = chunks(b);
-            Files.move(b.file("node"), folder.resolve("disk"));
-            parties.start(b);
-            b.awaitLine(RELOADS);
-            await().until(() -> generation(b) == 2);
+    void aDiskThatIsMountedBeforeARestartKeepsItsRows() throws Exception {
+        Unmounted before = healWithoutTheDisk();
+        b.stop();
 
-            if (restarts) {
-                b.stop();
-            }
-            // Unlike a mount, two renames are not one step.
-            Optional<ProcessHandle> node = restarts ? Optional.empty() : Optional.of(b.server("node"));
-            if (node.isPresent()) {
-                AgedParties.signal("STOP", node.get());
-            }
-            Files.move(b.file("node"), folder.resolve("hidden-" + restarts));
-            Files.move(folder.resolve("disk"), b.file("node"));
-            if (node.isPresent()) {
-                AgedParties.signal("CONT", node.get());
-            } else {
-                parties.start(b);
-            }
+        running.add(BindMount.of(before.disk(), b.file("node")));
+        parties.start(b);
 
-            await().untilAsserted(() -> assertThat(generation(b)).as(b.output()).isEqualTo(1));
-            assertThat(AgedParties.head(b)).isEqualTo(block);
-            assertThat(chunks(b)).isEqualTo(chunks);
-            parties.awaitAgreement();
-        }
+        awaitReturnTo(before);
+    }
+
+    @Test
+    void soDoesOneThatIsMountedMeanwhileAndIsReadOnlyAtFirst() throws Exception {
+        Unmounted before = healWithoutTheDisk();
+
+        BindMount disk = running.add(BindMount.readOnly(before.disk(), b.file("node")));
+        await().until(() -> AgedParties.reasons(parties.metrics).contains("CANNOT_HEAL"));
+        disk.allowWrites();
+
+        awaitReturnTo(before);
+        assertThat(b.output()).containsOnlyOnce("Read-only file system");
+    }
+
+    private record Unmounted(Path disk, long block, List<Path> chunks) {}
+
+    /** Returns once the remedy has retired the generation on the disk, which is the worst that five minutes can bring. */
+    private Unmounted healWithoutTheDisk() throws IOException {
+        long block = AgedParties.head(b);
+        b.stop();
+        List<Path> chunks = chunks(b);
+        Path disk = Files.move(b.file("node"), folder.resolve("disk"));
+        Files.createDirectory(b.file("node"));
+        parties.start(b);
+        b.awaitLine(RELOADS);
+        await().until(() -> generation(b) == 2);
+        return new Unmounted(disk, block, chunks);
+    }
+
+    private void awaitReturnTo(Unmounted before) throws IOException {
+        await().untilAsserted(() -> assertThat(generation(b)).as(b.output()).isEqualTo(1));
+        assertThat(AgedParties.head(b)).isEqualTo(before.block());
+        assertThat(chunks(b)).isEqualTo(before.chunks());
+        parties.awaitAgreement();
     }
 
     @Test
