@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.cluster.placement;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -54,6 +55,11 @@ final class AssignmentDraft {
 
     void add(DraftShard shard) {
         shards.add(shard);
+    }
+
+    void replace(DraftShard shard, List<DraftShard> parts) {
+        shards.remove(shard);
+        shards.addAll(parts);
     }
 
     int replicas() {
@@ -147,11 +153,14 @@ final class AssignmentDraft {
                         && ready(shard) == shard.replicas().size());
     }
 
-    /** Puts shards together that are on the same nodes; returns whether there were any. */
+    /** Puts shards together that have the same nodes at the same places; returns whether there were any. */
     boolean merge() {
-        Map<Set<String>, DraftShard> byNodes = new HashMap<>();
+        // As at a publication, nodes that all hold everything form no ring.
+        boolean placesMatter = inUse().count() > replicas;
+        Map<Collection<String>, DraftShard> byNodes = new HashMap<>();
         return shards.removeIf(shard -> {
-            DraftShard same = byNodes.putIfAbsent(shard.replicas(), shard);
+            DraftShard same =
+                    byNodes.putIfAbsent(placesMatter ? shard.replicas() : Set.copyOf(shard.replicas()), shard);
             if (same != null) {
                 same.addAll(shard);
             }
@@ -170,14 +179,13 @@ final class AssignmentDraft {
                     records(shard.replicas(), known),
                     ConsecutiveChunks.of(
                             shard.chunks().stream().map(SizedChunk::id).sorted().toList()),
-                    records(shard.former(), known)));
+                    records(shard.former().stream().sorted().toList(), known)));
         }
         return new AssignmentRecord(present.generation(), present.version() + 1, records);
     }
 
-    private List<ReplicaRecord> records(Set<String> ids, Map<String, ReplicaRecord> known) {
+    private List<ReplicaRecord> records(List<String> ids, Map<String, ReplicaRecord> known) {
         return ids.stream()
-                .sorted()
                 .map(id ->
                         Optional.ofNullable(known.get(id)).orElseGet(() -> new ReplicaRecord(id, node(id).endpoint())))
                 .toList();

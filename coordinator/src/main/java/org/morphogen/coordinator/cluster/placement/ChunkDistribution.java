@@ -9,54 +9,38 @@ import java.util.function.ToLongFunction;
  * Divides a list of chunks among groups of nodes. Each group gets consecutive chunks, possibly none, and never more than fit
  * into its memory. Group g gets chunks {@code ends[g-1]} to {@code ends[g]-1}.
  *
- * <p>The busiest group sets a party's throughput, so its load over its size is the least that memory allows. Within that, each
+ * <p>The busiest group sets the time of a read, so its bytes over its size are the least that memory allows. Within that, each
  * boundary is the end of the chunk that is nearest to the exact proportion. A division is found whenever one exists for the
  * groups in the given order.
  */
 final class ChunkDistribution {
-    /** Enough to reach a double's precision from any start. */
-    private static final int BISECTIONS = 128;
+    /** Enough to reach a double's precision. */
+    private static final int BISECTIONS = 52;
 
     /** {@code bytesBefore[i]} is the size of all chunks before chunk i. */
     private final long[] bytesBefore;
 
-    private final long[] loadBefore;
     private final long[] roomBytes;
     private final long[] sizes;
 
-    private ChunkDistribution(
-            List<SizedChunk> chunks,
-            ToLongFunction<SizedChunk> load,
-            List<NodeGroup> groups,
-            ToLongFunction<NodeGroup> size) {
-        this.bytesBefore = sumsBefore(chunks, SizedChunk::bytes);
-        this.loadBefore = sumsBefore(chunks, load);
-        this.roomBytes = groups.stream().mapToLong(NodeGroup::roomBytes).toArray();
-        this.sizes = groups.stream().mapToLong(size).toArray();
-    }
-
-    /** Balances arithmetic. Returns the groups' ends; empty if they have too little memory. */
-    static Optional<int[]> byWork(List<SizedChunk> chunks, List<NodeGroup> groups) {
-        return new ChunkDistribution(chunks, SizedChunk::work, groups, NodeGroup::size).ends();
-    }
-
-    /** Like {@link #byWork}, but balances memory, for nodes that are short of it. */
-    static Optional<int[]> byBytes(List<SizedChunk> chunks, List<NodeGroup> groups) {
-        return new ChunkDistribution(chunks, SizedChunk::bytes, groups, NodeGroup::roomBytes).ends();
-    }
-
-    private static long[] sumsBefore(List<SizedChunk> chunks, ToLongFunction<SizedChunk> value) {
-        long[] sums = new long[chunks.size() + 1];
+    private ChunkDistribution(List<SizedChunk> chunks, List<NodeGroup> groups, ToLongFunction<NodeGroup> room) {
+        this.bytesBefore = new long[chunks.size() + 1];
         for (int i = 0; i < chunks.size(); i++) {
-            sums[i + 1] = sums[i] + value.applyAsLong(chunks.get(i));
+            bytesBefore[i + 1] = bytesBefore[i] + chunks.get(i).bytes();
         }
-        return sums;
+        this.roomBytes = groups.stream().mapToLong(room).toArray();
+        this.sizes = groups.stream().mapToLong(NodeGroup::size).toArray();
+    }
+
+    /** Returns the groups' ends; empty if they have too little room. */
+    static Optional<int[]> ends(List<SizedChunk> chunks, List<NodeGroup> groups, ToLongFunction<NodeGroup> room) {
+        return new ChunkDistribution(chunks, groups, room).ends();
     }
 
     private Optional<int[]> ends() {
-        int count = loadBefore.length - 1;
+        int count = bytesBefore.length - 1;
         double tooLow = 0;
-        double limit = loadBefore[count];
+        double limit = 2.0 * bytesBefore[count] / Arrays.stream(sizes).min().orElseThrow();
         if (earliestStarts(limit)[0] > 0) {
             return Optional.empty();
         }
@@ -71,7 +55,7 @@ final class ChunkDistribution {
         int[] earliest = earliestStarts(limit);
         int[] ends = new int[sizes.length];
         double share =
-                loadBefore[count] / (double) Math.max(1, Arrays.stream(sizes).sum());
+                bytesBefore[count] / (double) Math.max(1, Arrays.stream(sizes).sum());
         double target = 0;
         int start = 0;
         for (int g = 0; g < sizes.length; g++) {
@@ -100,16 +84,16 @@ final class ChunkDistribution {
         return starts;
     }
 
-    /** @param limit the most load for each unit of a group's size */
+    /** @param limit the most bytes for each unit of a group's size */
     private boolean fits(int group, int start, int end, double limit) {
-        return bytesBefore[end] - bytesBefore[start] <= roomBytes[group]
-                && loadBefore[end] - loadBefore[start] <= limit * sizes[group];
+        long bytes = bytesBefore[end] - bytesBefore[start];
+        return bytes <= roomBytes[group] && bytes <= limit * sizes[group];
     }
 
     private int nearest(double load) {
-        int found = Arrays.binarySearch(loadBefore, (long) load);
+        int found = Arrays.binarySearch(bytesBefore, (long) load);
         int below = found >= 0 ? found : -found - 2;
-        boolean up = below + 1 < loadBefore.length && loadBefore[below + 1] - load < load - loadBefore[below];
+        boolean up = below + 1 < bytesBefore.length && bytesBefore[below + 1] - load < load - bytesBefore[below];
         return up ? below + 1 : below;
     }
 }

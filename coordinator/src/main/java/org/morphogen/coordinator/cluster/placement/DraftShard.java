@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.cluster.placement;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,9 +19,9 @@ final class DraftShard {
     /** Ids of nodes that have just been replaced. */
     private final Set<String> former = new LinkedHashSet<>();
 
-    DraftShard(List<SizedChunk> chunks, Set<String> replicas, Set<String> ready) {
+    DraftShard(List<SizedChunk> chunks, Collection<String> replicas, Set<String> ready) {
         this.chunks = new ArrayList<>(chunks);
-        this.bytes = bytes(chunks);
+        this.bytes = SizedChunk.total(chunks);
         this.replicas = new LinkedHashSet<>(replicas);
         this.ready = new LinkedHashSet<>(ready);
     }
@@ -33,28 +34,9 @@ final class DraftShard {
         return bytes;
     }
 
-    long work() {
-        return workOfLast(chunks.size());
-    }
-
-    long workOfLast(int count) {
-        return last(count).stream().mapToLong(SizedChunk::work).sum();
-    }
-
-    long bytesOfLast(int count) {
-        return bytes(last(count));
-    }
-
-    private List<SizedChunk> last(int count) {
-        return chunks.subList(chunks.size() - count, chunks.size());
-    }
-
-    private static long bytes(List<SizedChunk> chunks) {
-        return chunks.stream().mapToLong(SizedChunk::bytes).sum();
-    }
-
-    Set<String> replicas() {
-        return Set.copyOf(replicas);
+    /** Returns the replicas by their place. */
+    List<String> replicas() {
+        return List.copyOf(replicas);
     }
 
     boolean isReady(String node) {
@@ -87,11 +69,18 @@ final class DraftShard {
 
     /** Takes the last chunks away, and returns them as a shard of their own on the same nodes. */
     DraftShard splitOff(int count) {
-        List<SizedChunk> last = last(count);
+        List<SizedChunk> last = chunks.subList(chunks.size() - count, chunks.size());
         DraftShard split = new DraftShard(last, replicas, ready);
         last.clear();
         bytes -= split.bytes;
         return split;
+    }
+
+    /** Returns some of the chunks as a shard of their own, with other replicas. */
+    DraftShard part(List<SizedChunk> some, List<String> itsReplicas, List<String> replaced) {
+        DraftShard part = new DraftShard(some, itsReplicas, ready);
+        replaced.forEach(part::release);
+        return part;
     }
 
     /** Takes over the chunks of another shard on the same nodes. */

@@ -2,166 +2,149 @@ package org.morphogen.coordinator.cluster.placement;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Moves chunks to balance the nodes, one improvement at a time. Moves little: chunks that stay where they are cost
- * nothing.
+ * Moves a served generation towards the layout that a publication on the same nodes would choose. Equal nodes take those
+ * roles in it for which they copy the least. Each copy makes that choice cheaper still, so the steps need no record of it.
  */
 final class EvenLoad {
-    /** The fullest node may hold this much more than the emptiest. */
-    private static final double UNEVEN = 1.2;
-
     private final AssignmentDraft draft;
+    private final Map<String, NodeCapacity> nodes = new TreeMap<>();
 
+    /** The nodes that are to answer for some chunks of a shard, and those that they replace. */
+    private record Change(List<String> replicas, List<String> former) {}
+
+    /** All replicas in the draft must be ready. */
     EvenLoad(AssignmentDraft draft) {
         this.draft = draft;
+        draft.inUse().filter(node -> node.limitBytes() > 0).forEach(node -> nodes.put(node.nodeId(), node.capacity()));
     }
 
     /** Makes the draft fairer; returns whether it could. */
-    boolean improve() {
-        return addGroup() || useIdleNode() || relieveFullest();
-    }
-
-    /**
-     * Forms a shard on nodes that nobody needs where they are, as many as a chunk has replicas. It gets an equal part of each
-     * other shard.
-     */
-    private boolean addGroup() {
-        List<PlannedNode> members = members();
-        if (members.size() < draft.replicas()) {
+    boolean improve(List<SizedChunk> chunks) {
+        // A holder that gets nothing more at the moment must not lose what it has for that.
+        if (!draft.shards().stream().allMatch(shard -> nodes.keySet().containsAll(shard.replicas()))) {
             return false;
         }
-        long room = members.stream().mapToLong(PlannedNode::roomBytes).min().orElse(0);
-        Map<DraftShard, Integer> parts =
-                parts((double) draft.replicas() / draft.inUse().count(), room);
-        List<PlannedNode> busy =
-                members.stream().filter(node -> !draft.isIdle(node)).toList();
-        if (!parts.isEmpty() && !busy.isEmpty()) {
-            // Their memory is needed, so they let go of what they have before the group is formed.
-            busy.forEach(node -> draft.held(node).toList().getFirst().release(node.nodeId()));
-            return true;
-        }
-        parts.forEach((shard, count) -> {
-            DraftShard part = shard.splitOff(count);
-            members.forEach(node -> part.add(node.nodeId()));
-            draft.add(part);
-        });
-        return !parts.isEmpty();
+        return Placement.layout(nodes.values(), chunks, draft.replicas())
+                .filter(target -> target.improves(present()))
+                .map(target -> moveTowards(holders(target)))
+                .orElseGet(this::useIdleNode);
     }
 
-    /**
-     * Returns how many chunks to take from each shard for a new one, so that this gets about a share of all work; none if chunks are
-     * too large for that, or the room too small.
-     */
-    private Map<DraftShard, Integer> parts(double share, long room) {
-        Map<DraftShard, Integer> parts = new LinkedHashMap<>();
-        long taken = 0;
-        long left = room;
-        double wanted = 0;
+    private Layout present() {
+        SequencedMap<NodeGroup, List<SizedChunk>> groups = new LinkedHashMap<>();
         for (DraftShard shard : draft.shards()) {
-            wanted += share * shard.work();
-            int count = Math.min(
-                    lastChunks(shard, SizedChunk::work, (long) wanted - taken),
-                    lastChunks(shard, SizedChunk::bytes, left));
-            if (count > 0) {
-                parts.put(shard, count);
-                taken += shard.workOfLast(count);
-                left -= shard.bytesOfLast(count);
+            NodeGroup group = new NodeGroup(shard.replicas().stream()
+                    .limit(draft.replicas())
+                    .map(nodes::get)
+                    .toList());
+            groups.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(shard.chunks());
+        }
+        return new Layout(groups);
+    }
+
+    /** Returns the ids of the nodes that are to hold each chunk. */
+    private Map<SizedChunk, List<String>> holders(Layout target) {
+        List<NodeCapacity> all = List.copyOf(nodes.values());
+        Map<NodeCapacity, List<SizedChunk>> roles = target.byNode();
+        int[] takers = Matching.cheapest(
+                all.stream().map(node -> copiedBytes(node, all, roles)).toArray(long[][]::new));
+        Map<SizedChunk, List<String>> holders = new HashMap<>();
+        target.groups().forEach((group, chunks) -> {
+            List<String> ids = group.nodes().stream()
+                    .map(role -> all.get(takers[all.indexOf(role)]).nodeId())
+                    .toList();
+            chunks.forEach(chunk -> holders.put(chunk, ids));
+        });
+        return holders;
+    }
+
+    /** Returns what a node would have to copy in the role of each node. */
+    private long[] copiedBytes(NodeCapacity node, List<NodeCapacity> all, Map<NodeCapacity, List<SizedChunk>> roles) {
+        Set<SizedChunk> held = draft.held(draft.node(node.nodeId()))
+                .flatMap(shard -> shard.chunks().stream())
+                .collect(Collectors.toSet());
+        boolean zonesMatter = draft.replicas() > 1;
+        return all.stream()
+                .mapToLong(role -> {
+                    List<SizedChunk> chunks = roles.getOrDefault(role, List.of());
+                    boolean isEqual = node.limitBytes() == role.limitBytes()
+                            && (!zonesMatter || node.zone().equals(role.zone()));
+                    return isEqual && SizedChunk.total(chunks) <= node.freeBytes()
+                            ? chunks.stream()
+                                    .filter(chunk -> !held.contains(chunk))
+                                    .mapToLong(SizedChunk::bytes)
+                                    .sum()
+                            : Matching.FORBIDDEN;
+                })
+                .toArray();
+    }
+
+    private boolean moveTowards(Map<SizedChunk, List<String>> holders) {
+        Map<String, Long> free = new HashMap<>();
+        nodes.keySet().forEach(node -> free.put(node, draft.free(draft.node(node))));
+        boolean changed = false;
+        for (DraftShard shard : draft.shards()) {
+            Map<Change, List<SizedChunk>> changes = new LinkedHashMap<>();
+            for (SizedChunk chunk : shard.chunks()) {
+                Change change = change(shard.replicas(), Objects.requireNonNull(holders.get(chunk)), chunk, free);
+                changes.computeIfAbsent(change, _ -> new ArrayList<>()).add(chunk);
+            }
+            if (!changes.keySet().equals(Set.of(new Change(shard.replicas(), List.of())))) {
+                changed = true;
+                draft.replace(
+                        shard,
+                        changes.entrySet().stream()
+                                .map(part -> shard.part(
+                                        part.getValue(),
+                                        part.getKey().replicas(),
+                                        part.getKey().former()))
+                                .toList());
             }
         }
-        return taken < wanted / 2 ? Map.of() : parts;
+        return changed;
     }
 
-    /** Returns nodes for one more group, in different zones if there are such. */
-    private List<PlannedNode> members() {
-        List<PlannedNode> free =
-                new ArrayList<>(draft.inUse().filter(draft::isIdle).toList());
-        draft.shards().forEach(shard -> free.addAll(spare(shard)));
-        free.sort(Comparator.<PlannedNode, Boolean>comparing(node -> !draft.isIdle(node))
-                .thenComparing(Comparator.comparingLong(draft::free).reversed())
-                .thenComparing(PlannedNode::nodeId));
-        List<PlannedNode> members = new ArrayList<>();
-        while (members.size() < draft.replicas() && !free.isEmpty()) {
-            Predicate<PlannedNode> apart = node -> members.stream().noneMatch(node::sharesZone);
-            PlannedNode next = free.stream().filter(apart).findFirst().orElse(free.getFirst());
-            free.remove(next);
-            members.add(next);
+    /** Adds the wanted nodes that have room. The others come last, and so are the surplus once those are ready. */
+    private static Change change(List<String> present, List<String> wanted, SizedChunk chunk, Map<String, Long> free) {
+        List<String> others =
+                present.stream().filter(node -> !wanted.contains(node)).toList();
+        if (present.containsAll(wanted)) {
+            return new Change(wanted, others);
         }
-        return members;
-    }
-
-    /** Returns those replicas of a shard that it can do without at the same time, and that hold nothing else. */
-    private List<PlannedNode> spare(DraftShard shard) {
-        List<PlannedNode> staying = draft.staying(shard);
-        return staying.stream()
-                .filter(node -> node.isInUse() && !draft.isShared(node))
-                .limit(Math.max(0, staying.size() - draft.replicas()))
+        List<String> added = wanted.stream()
+                .filter(node -> !present.contains(node) && free.getOrDefault(node, 0L) >= chunk.bytes())
                 .toList();
-    }
-
-    /** Returns how many of a shard's last chunks stay within an amount of some measure; at least one chunk stays. */
-    private static int lastChunks(DraftShard shard, ToLongFunction<SizedChunk> measure, long amount) {
-        List<SizedChunk> chunks = shard.chunks().reversed();
-        long left = amount;
-        int count = 0;
-        while (count < chunks.size() - 1 && measure.applyAsLong(chunks.get(count)) <= left) {
-            left -= measure.applyAsLong(chunks.get(count));
-            count++;
+        if (added.isEmpty()) {
+            return new Change(present, List.of());
         }
-        return count;
+        added.forEach(node -> free.merge(node, -chunk.bytes(), Long::sum));
+        Stream<String> holding = wanted.stream().filter(node -> present.contains(node) || added.contains(node));
+        return new Change(Stream.concat(holding, others.stream()).toList(), List.of());
     }
 
-    /** Makes a node that holds nothing a further replica of some shard, preferably one whose nodes hold the most. */
+    /** Makes a node that holds nothing a further replica of some shard, preferably of one with few. */
     private boolean useIdleNode() {
         for (PlannedNode node : draft.inUse().filter(draft::isIdle).toList()) {
             Optional<DraftShard> shard = draft.shards().stream()
                     .filter(candidate -> candidate.bytes() <= draft.free(node))
                     .min(Comparator.<DraftShard>comparingInt(
                                     candidate -> candidate.replicas().size())
-                            .thenComparingLong(candidate -> draft.inZone(node, candidate))
-                            .thenComparingLong(candidate -> -heaviest(candidate)));
+                            .thenComparingLong(candidate -> draft.inZone(node, candidate)));
             if (shard.isPresent()) {
                 shard.get().add(node.nodeId());
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private long heaviest(DraftShard shard) {
-        return draft.staying(shard).stream()
-                .filter(draft::isShared)
-                .mapToLong(draft::load)
-                .max()
-                .orElse(0);
-    }
-
-    /** Brings chunks from the fullest of the nodes with several shards to the emptiest node. */
-    private boolean relieveFullest() {
-        Comparator<PlannedNode> byLoad = Comparator.comparingLong(draft::load).thenComparing(PlannedNode::nodeId);
-        Optional<PlannedNode> fullest = draft.inUse().filter(draft::isShared).max(byLoad);
-        Optional<PlannedNode> emptiest = draft.inUse().min(byLoad);
-        return fullest.isPresent()
-                && draft.load(fullest.get()) > UNEVEN * draft.load(emptiest.orElseThrow())
-                && move(fullest.get(), emptiest.get());
-    }
-
-    private boolean move(PlannedNode from, PlannedNode to) {
-        long half = Math.min((draft.load(from) - draft.load(to)) / 2, draft.free(to));
-        for (DraftShard shard : draft.held(from).toList()) {
-            int count = shard.isHeldBy(to.nodeId()) || draft.inZone(to, shard) > 0
-                    ? 0
-                    : lastChunks(shard, SizedChunk::bytes, half);
-            if (count > 0) {
-                DraftShard part = shard.splitOff(count);
-                part.add(to.nodeId());
-                draft.add(part);
                 return true;
             }
         }

@@ -1,15 +1,18 @@
 package org.morphogen.coordinator.cluster.placement;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Nodes that are to hold the same shard.
  *
- * @param nodes as many as a chunk has replicas
- * @param roomBytes largest size of a shard that fits on each of the nodes
+ * @param nodes as many as a chunk has replicas, each at its place
  */
-record NodeGroup(List<NodeCapacity> nodes, long roomBytes) {
+record NodeGroup(List<NodeCapacity> nodes) {
     NodeGroup {
         nodes = List.copyOf(nodes);
     }
@@ -19,16 +22,14 @@ record NodeGroup(List<NodeCapacity> nodes, long roomBytes) {
      * taken more of it on some nodes than on others.
      */
     long size() {
-        return roomBytes == 0
-                ? 0
-                : nodes.stream().mapToLong(NodeCapacity::limitBytes).min().orElseThrow();
+        return nodes.stream().mapToLong(NodeCapacity::limitBytes).min().orElseThrow();
     }
 
     /**
      * Forms groups of {@code replicas} nodes, so that no node is in two groups; some nodes may be left over. The nodes of a
      * group are in different zones if there are such.
      *
-     * @param ordered starts with the node that has the most free memory
+     * @param ordered has similar nodes next to each other, and those last that may be left over
      */
     static List<NodeGroup> disjoint(List<NodeCapacity> ordered, int replicas) {
         List<NodeCapacity> left = new ArrayList<>(ordered);
@@ -43,33 +44,34 @@ record NodeGroup(List<NodeCapacity> nodes, long roomBytes) {
                 left.remove(next);
                 nodes.add(next);
             }
-            groups.add(new NodeGroup(
-                    nodes,
-                    nodes.stream().mapToLong(NodeCapacity::freeBytes).min().orElseThrow()));
+            groups.add(new NodeGroup(nodes));
         }
         return groups;
     }
 
-    /**
-     * Forms groups of {@code replicas} nodes, so that every node is in a group. There must be at least {@code replicas}
-     * nodes. If their number is not divisible by {@code replicas}, the last nodes form a ring: each group of the ring
-     * consists of neighbours, and each node of the ring is in {@code replicas} groups.
-     */
-    static List<NodeGroup> withRing(List<NodeCapacity> ordered, int replicas) {
-        int left = ordered.size() % replicas;
-        if (left == 0) {
-            return disjoint(ordered, replicas);
-        }
-        int firstOfRing = ordered.size() - left - replicas;
-        List<NodeCapacity> ring = ordered.subList(firstOfRing, ordered.size());
-        List<NodeGroup> groups = disjoint(ordered.subList(0, firstOfRing), replicas);
-        for (int first = 0; first < ring.size(); first++) {
-            List<NodeCapacity> neighbours = new ArrayList<>();
-            for (int next = first; next < first + replicas; next++) {
-                neighbours.add(ring.get(next % ring.size()));
-            }
-            groups.add(new NodeGroup(neighbours, ring.getLast().freeBytes() / replicas));
-        }
+    /** Returns the disjoint groups, one of which has taken in the nodes that are left over. It avoids their zones. */
+    static List<NodeGroup> withLeftOver(List<NodeCapacity> ordered, int replicas) {
+        List<NodeGroup> groups = disjoint(ordered, replicas);
+        List<NodeCapacity> left = new ArrayList<>(ordered);
+        groups.forEach(group -> left.removeAll(group.nodes()));
+        NodeGroup host = Collections.min(
+                groups.reversed(),
+                Comparator.comparingLong(group -> left.stream()
+                        .filter(node -> group.nodes().stream().anyMatch(node::sharesZone))
+                        .count()));
+        groups.set(
+                groups.indexOf(host),
+                new NodeGroup(
+                        Stream.concat(host.nodes().stream(), left.stream()).toList()));
         return groups;
+    }
+
+    /** Returns the groups of neighbours in a ring of these nodes (A+B, B+C, C+A). Each node has each place once. */
+    List<NodeGroup> ring(int replicas) {
+        return IntStream.range(0, nodes.size())
+                .mapToObj(first -> new NodeGroup(IntStream.range(first, first + replicas)
+                        .mapToObj(next -> nodes.get(next % nodes.size()))
+                        .toList()))
+                .toList();
     }
 }

@@ -3,7 +3,9 @@ package org.morphogen.coordinator.cluster.placement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -15,14 +17,15 @@ import org.morphogen.settings.ByteSize;
 /**
  * Decides which nodes hold which chunks. Deterministic: the same nodes and chunks give the same shards.
  *
- * <p>Nodes with similar free memory are grouped, one node for each replica, so that a small node wastes little memory
- * of a large one. The chunks are divided among the groups in order (see {@link ChunkDistribution}), so a shard consists of few
- * ranges of chunks. Left-over nodes, and the nodes of groups without chunks, become additional replicas of shards that
- * fit into their memory. If the chunks do not fit this way, the left-over nodes take a part of them: they form a ring
- * with the last group, in which each shard is on neighbours (three nodes, two replicas: A+B, B+C, C+A).
+ * <p>A round trip reads one or two tables, so each table is divided among all groups of nodes. A client asks the same place of
+ * every shard, so the groups form rings, in which each node has each place. Of the groupings that fit, the best {@link Layout}
+ * wins. If none has room for that, the list of all chunks is cut once, which wastes the least memory. Nodes that get no chunks
+ * become further replicas.
  */
 public final class Placement {
     private static final Comparator<NodeCapacity> LARGEST_FIRST =
+            Comparator.comparingLong(NodeCapacity::limitBytes).reversed().thenComparing(NodeCapacity::nodeId);
+    private static final Comparator<NodeCapacity> EMPTIEST_FIRST =
             Comparator.comparingLong(NodeCapacity::freeBytes).reversed().thenComparing(NodeCapacity::nodeId);
 
     private Placement() {}
@@ -37,39 +40,66 @@ public final class Placement {
      * @throws MorphogenException CAPACITY_LACKING, with the sizes in its facts, when the nodes have too little memory
      */
     public static List<ShardRecord> place(Collection<NodeCapacity> nodes, List<SizedChunk> chunks, int replicas) {
-        List<NodeCapacity> ordered = nodes.stream().sorted(LARGEST_FIRST).toList();
-        List<NodeGroup> disjoint = NodeGroup.disjoint(ordered, replicas);
-        return ChunkDistribution.byWork(chunks, disjoint)
-                .map(ends -> drafts(disjoint, chunks, ends))
-                .or(() -> rings(ordered, replicas)
-                        .flatMap(ring ->
-                                ChunkDistribution.byBytes(chunks, ring)
-                                        .map(ends -> drafts(ring, chunks, ends))
-                                        .stream())
-                        .findFirst())
-                .map(drafts -> withSpareNodes(drafts, ordered))
-                .orElseThrow(() -> lacking(ordered, chunks, replicas));
+        List<NodeCapacity> ordered = nodes.stream().sorted(EMPTIEST_FIRST).toList();
+        List<Draft> drafts = new ArrayList<>();
+        layout(nodes, chunks, replicas)
+                .orElseThrow(() -> lacking(ordered, chunks, replicas))
+                .groups()
+                .forEach((group, held) -> drafts.add(new Draft(drafts.size(), new ArrayList<>(group.nodes()), held)));
+        return withSpareNodes(drafts, ordered);
+    }
+
+    /** Returns the best layout with exactly {@code replicas} nodes for each chunk; empty if none fits. */
+    static Optional<Layout> layout(Collection<NodeCapacity> nodes, List<SizedChunk> chunks, int replicas) {
+        long smallest = chunks.stream().mapToLong(SizedChunk::bytes).min().orElseThrow();
+        List<NodeCapacity> usable =
+                nodes.stream().filter(node -> node.freeBytes() >= smallest).toList();
+        Collection<List<SizedChunk>> tables = chunks.stream()
+                .collect(Collectors.groupingBy(chunk -> chunk.id().table(), LinkedHashMap::new, Collectors.toList()))
+                .values();
+        return best(tables, groupings(usable, replicas, replicas))
+                .or(() -> best(List.of(chunks), groupings(usable, replicas, usable.size())));
+    }
+
+    private static Optional<Layout> best(Collection<List<SizedChunk>> lists, Stream<List<NodeGroup>> groupings) {
+        return groupings
+                .flatMap(groups -> Layout.divide(lists, groups).stream())
+                .min(Layout.BEST_FIRST);
+    }
+
+    /** Returns ways to group the nodes, also without some of the smallest, which can slow a group down or fill it up. */
+    private static Stream<List<NodeGroup>> groupings(List<NodeCapacity> nodes, int replicas, int tries) {
+        return Stream.of(LARGEST_FIRST, EMPTIEST_FIRST)
+                .map(order -> nodes.stream().sorted(order).toList())
+                .flatMap(ordered -> IntStream.iterate(ordered.size(), count -> count >= replicas, count -> count - 1)
+                        .limit(tries)
+                        .mapToObj(count -> ordered.subList(0, count)))
+                .distinct()
+                .flatMap(some -> groupings(some, replicas, nodes.size() > replicas))
+                .distinct();
     }
 
     /**
-     * Returns ways to group the nodes so that none is left over: first for all nodes, then without one or more of the
-     * smallest, which may be too small for any shard.
+     * Nodes that all hold everything form no ring. One place then means one node, so that wallets can escape a node that
+     * corrupts all its answers.
      */
-    private static Stream<List<NodeGroup>> rings(List<NodeCapacity> ordered, int replicas) {
-        return IntStream.rangeClosed(0, ordered.size() - replicas)
-                .mapToObj(left -> NodeGroup.withRing(ordered.subList(0, ordered.size() - left), replicas));
+    private static Stream<List<NodeGroup>> groupings(List<NodeCapacity> ordered, int replicas, boolean withRings) {
+        List<NodeGroup> disjoint = NodeGroup.disjoint(ordered, replicas);
+        List<NodeGroup> all = NodeGroup.withLeftOver(ordered, replicas);
+        return withRings
+                ? Stream.of(
+                        disjoint,
+                        rings(disjoint, replicas, replicas),
+                        rings(all, replicas, replicas + 1),
+                        rings(all, replicas, replicas))
+                : Stream.of(disjoint);
     }
 
-    private static List<Draft> drafts(List<NodeGroup> groups, List<SizedChunk> chunks, int[] ends) {
-        List<Draft> drafts = new ArrayList<>();
-        for (int g = 0; g < ends.length; g++) {
-            List<SizedChunk> run = chunks.subList(g == 0 ? 0 : ends[g - 1], ends[g]);
-            if (!run.isEmpty()) {
-                drafts.add(
-                        new Draft(drafts.size(), new ArrayList<>(groups.get(g).nodes()), run));
-            }
-        }
-        return drafts;
+    /** Turns the groups with at least some number of nodes into rings. A ring wastes more of a nearly full memory. */
+    private static List<NodeGroup> rings(List<NodeGroup> groups, int replicas, int minNodes) {
+        return groups.stream()
+                .flatMap(group -> group.nodes().size() < minNodes ? Stream.of(group) : group.ring(replicas).stream())
+                .toList();
     }
 
     private static List<ShardRecord> withSpareNodes(List<Draft> drafts, List<NodeCapacity> ordered) {
@@ -92,7 +122,7 @@ public final class Placement {
     }
 
     private static MorphogenException lacking(List<NodeCapacity> nodes, List<SizedChunk> chunks, int replicas) {
-        long neededBytes = chunks.stream().mapToLong(SizedChunk::bytes).sum();
+        long neededBytes = SizedChunk.total(chunks);
         long freeBytes = nodes.stream().mapToLong(NodeCapacity::freeBytes).sum();
         String message = nodes.size() < replicas
                 ? "%d replicas of each chunk need as many nodes, and %d answer.".formatted(replicas, nodes.size())
@@ -115,7 +145,7 @@ public final class Placement {
     /** A shard to which replicas can still be added. */
     private record Draft(int id, List<NodeCapacity> nodes, List<SizedChunk> chunks) {
         long bytes() {
-            return chunks.stream().mapToLong(SizedChunk::bytes).sum();
+            return SizedChunk.total(chunks);
         }
 
         ShardRecord record() {
@@ -125,7 +155,8 @@ public final class Placement {
             return new ShardRecord(
                     id,
                     replicas,
-                    ConsecutiveChunks.of(chunks.stream().map(SizedChunk::id).toList()));
+                    ConsecutiveChunks.of(
+                            chunks.stream().map(SizedChunk::id).sorted().toList()));
         }
     }
 }

@@ -7,9 +7,15 @@ package org.morphogen.coordinator.cluster.placement;
  * @param endpoint host:port of the node
  * @param zone what the node shares with others that can fail with it; empty if unknown
  * @param roomBytes all chunks of the generation that it can hold, those that it has included
+ * @param limitBytes all its memory for chunks, which stands for the size of the machine; 0 if it is unknown
  * @param standing whether it is there to stay
  */
-public record PlannedNode(String nodeId, String endpoint, String zone, long roomBytes, Standing standing) {
+public record PlannedNode(
+        String nodeId, String endpoint, String zone, long roomBytes, long limitBytes, Standing standing) {
+    /** Creates a node that holds no other generation. */
+    public PlannedNode(String nodeId, String endpoint, String zone, long roomBytes, Standing standing) {
+        this(nodeId, endpoint, zone, roomBytes, roomBytes, standing);
+    }
     /** What is to become of a node. */
     public enum Standing {
         /** The node stays, and may get more chunks. */
@@ -20,6 +26,10 @@ public record PlannedNode(String nodeId, String endpoint, String zone, long room
         UNABLE,
         /** The node has been away for so long that it will not come back with its chunks. */
         LOST
+    }
+
+    NodeCapacity capacity() {
+        return new NodeCapacity(nodeId, endpoint, roomBytes, limitBytes, zone);
     }
 
     boolean isInUse() {

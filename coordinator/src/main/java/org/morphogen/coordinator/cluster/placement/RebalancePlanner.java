@@ -44,7 +44,7 @@ public record RebalancePlanner(
         boolean released = releaseReplaced(draft);
         boolean changed = replaced
                 || released
-                || (draft.isWhole() && ((mayShare && new EvenLoad(draft).improve()) || draft.merge()));
+                || (draft.isWhole() && ((mayShare && new EvenLoad(draft).improve(chunks)) || draft.merge()));
         return changed ? Optional.of(draft.record()) : Optional.empty();
     }
 
@@ -144,22 +144,19 @@ public record RebalancePlanner(
         return leaves;
     }
 
-    /** Takes surplus replicas from nodes that hold other shards too. On others they do no harm, and answer lookups. */
+    /**
+     * Takes the replicas beyond the first places from nodes that hold other shards too. On others they do no harm, and answer
+     * lookups.
+     */
     private boolean releaseSurplus(AssignmentDraft draft, DraftShard shard) {
-        boolean changed = false;
-        while (draft.ready(shard) > draft.replicas()
-                && draft.ready(shard) == shard.replicas().size()) {
-            Optional<PlannedNode> fullest = draft.staying(shard).stream()
-                    .filter(node -> makesRoom || draft.isShared(node))
-                    .max(Comparator.<PlannedNode>comparingLong(node -> draft.inZone(node, shard))
-                            .thenComparingLong(draft::load)
-                            .thenComparing(PlannedNode::nodeId));
-            if (fullest.isEmpty()) {
-                return changed;
-            }
-            shard.release(fullest.get().nodeId());
-            changed = true;
+        if (draft.ready(shard) < shard.replicas().size()) {
+            return false;
         }
-        return changed;
+        List<String> surplus = shard.replicas().stream()
+                .skip(draft.replicas())
+                .filter(node -> makesRoom || draft.isShared(draft.node(node)))
+                .toList();
+        surplus.forEach(shard::release);
+        return !surplus.isEmpty();
     }
 }

@@ -111,7 +111,13 @@ public final class NodeHealthTracker {
             Standing standing = standing(room.nodeId(), now, drain, lose);
             nodes.put(
                     room.nodeId(),
-                    new PlannedNode(room.nodeId(), room.endpoint(), room.zone(), room.freeBytes(), standing));
+                    new PlannedNode(
+                            room.nodeId(),
+                            room.endpoint(),
+                            room.zone(),
+                            room.freeBytes(),
+                            room.limitBytes(),
+                            standing));
         });
         return nodes;
     }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -56,81 +56,40 @@ class PlacementTest {
             List<NodeCapacity> nodes = nodes(random, replicas * (1 + random.nextInt(6)), 100).stream()
                     .map(node -> new NodeCapacity(node.nodeId(), node.endpoint(), node.freeBytes() + 3 * total))
                     .toList();
-            long[] loads = new long[nodes.size() / replicas];
-            long[] room = new long[loads.length];
             List<ShardRecord> shards = Placement.place(nodes, chunks, replicas);
             List<NodeCapacity> ordered = ordered(nodes);
-            for (int g = 0; g < loads.length; g++) {
-                String first = ordered.get(g * replicas).nodeId();
-                room[g] = ordered.get((g + 1) * replicas - 1).freeBytes();
-                loads[g] = shards.stream()
-                        .filter(shard -> shard.replicas().getFirst().nodeId().equals(first))
-                        .mapToLong(shard -> bytes(shard, chunks))
-                        .sum();
-            }
-            long allRoom =
-                    IntStream.range(0, room.length).mapToLong(g -> room[g]).sum();
+            long[] room = IntStream.range(0, nodes.size() / replicas)
+                    .mapToLong(g -> ordered.get((g + 1) * replicas - 1).freeBytes())
+                    .toArray();
             long largest = chunks.stream().mapToLong(SizedChunk::bytes).max().orElseThrow();
-            for (int g = 0; g < loads.length; g++) {
-                double share = total * (room[g] / (double) allRoom);
-                assertThat((double) loads[g]).as(about + ", group " + g).isBetween(share - largest, share + largest);
+            // A group that is a ring divides its share among its nodes at each place.
+            int ring = room.length > 1 ? replicas : 1;
+            double perByte = (double) total / Arrays.stream(room).sum() / ring;
+            double slowest = 0;
+            for (int place = 0; place < replicas; place++) {
+                int at = place;
+                slowest += nodes.stream()
+                        .mapToDouble(node -> scanned(node, at, shards, chunks) / node.freeBytes())
+                        .max()
+                        .orElseThrow();
+            }
+            assertThat(slowest / replicas)
+                    .as(about)
+                    .isLessThanOrEqualTo(perByte + (double) largest / room[room.length - 1]);
+            if (replicas == 1) {
+                assertThat(nodes)
+                        .as(about)
+                        .allSatisfy(node -> assertThat(scanned(node, 0, shards, chunks))
+                                .isBetween(perByte * node.freeBytes() - largest, perByte * node.freeBytes() + largest));
             }
         }
     }
 
-    /** The state of {@code bench crowd}, whose small branch tables take nearly a third of the arithmetic. */
-    @Test
-    void balancesWorkAndNotBytes() {
-        List<SizedChunk> chunks = new ArrayList<>();
-        addTable(chunks, "account-branches", 560, 27_520);
-        addTable(chunks, "account-groups", 4096, 90_624);
-        addTable(chunks, "code", 2048, 1792);
-        addTable(chunks, "slot-branches", 560, 127_360);
-        addTable(chunks, "slot-groups", 4096, 324_224);
-        Map<String, Integer> measuredKeys = Map.of(
-                "account-branches", 1024, "account-groups", 114, "code", 104, "slot-branches", 896, "slot-groups", 116);
-        List<NodeCapacity> nodes =
-                IntStream.range(0, 4).mapToObj(i -> node("n" + i, 8L << 30)).toList();
-
-        LongSummaryStatistics work = Placement.place(nodes, chunks, 1).stream()
-                .mapToLong(shard -> chunks.stream()
-                        .filter(chunk -> shard.chunks().contains(chunk.id()))
-                        .mapToLong(chunk -> chunk.bytes()
-                                * measuredKeys.getOrDefault(chunk.id().table(), 0))
-                        .sum())
-                .summaryStatistics();
-
-        assertThat(work.getCount()).isEqualTo(4);
-        assertThat(work.getMax() / work.getAverage()).isLessThan(1.25);
-    }
-
-    private static void addTable(List<SizedChunk> chunks, String name, int rowBytes, int rows) {
-        int chunkRows = Integer.highestOneBit((1 << 30) / rowBytes);
-        for (int way = 0; way < 3; way++) {
-            for (int first = 0; first < rows; first += chunkRows) {
-                chunks.add(new SizedChunk(
-                        new ChunkId(name, way, first / chunkRows),
-                        (long) Math.min(chunkRows, rows - first) * rowBytes,
-                        WalletLoad.keysPerRow(name, rows, rowBytes)));
-            }
-        }
-    }
-
-    @Test
-    void branchesOfMainnetsSizeWeighLessBecauseTheyHaveLanes() {
-        assertThat(WalletLoad.keysPerRow("slot-branches", 127_360, 560)).isEqualTo(128);
-        assertThat(WalletLoad.keysPerRow("slot-branches", 8_000_000, 560)).isEqualTo(14);
-        assertThat(WalletLoad.keysPerRow("slot-groups", 7_000_000, 4096)).isEqualTo(16);
-    }
-
-    @Test
-    void workIsBalancedOnlyAsFarAsMemoryAllows() {
-        List<SizedChunk> chunks = IntStream.range(0, 8)
-                .mapToObj(i -> new SizedChunk(new ChunkId("t", 0, i), 10, i < 2 ? 3 : 1))
-                .toList();
-
-        assertThat(chunkCounts(List.of(node("a", 60), node("b", 60)), chunks)).containsExactly(2, 6);
-        assertThat(chunkCounts(List.of(node("a", 50), node("b", 50)), chunks)).containsExactly(3, 5);
+    private static double scanned(NodeCapacity node, int place, List<ShardRecord> shards, List<SizedChunk> chunks) {
+        return shards.stream()
+                .filter(shard -> shard.replicas().get(place).nodeId().equals(node.nodeId()))
+                .mapToDouble(shard -> bytes(shard, chunks))
+                .sum();
     }
 
     @Test
