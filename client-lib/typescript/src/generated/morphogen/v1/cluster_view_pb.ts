@@ -585,6 +585,16 @@ export type Replica = Message<'morphogen.v1.Replica'> & {
    * @generated from field: bool folds = 6;
    */
   folds: boolean;
+
+  /**
+   * @generated from field: bool forwards = 7;
+   */
+  forwards: boolean;
+
+  /**
+   * @generated from field: bool cut_off = 8;
+   */
+  cutOff: boolean;
 };
 
 /**
@@ -600,4 +610,6 @@ export const ReplicaSchema: GenMessage<Replica> =
     { number: 4, scalar: 9, presence: 2, localName: 'webEndpoint', fieldKind: 'scalar' },
     { number: 5, scalar: 8, presence: 2, localName: 'lanes', fieldKind: 'scalar' },
     { number: 6, scalar: 8, presence: 2, localName: 'folds', fieldKind: 'scalar' },
+    { number: 7, scalar: 8, presence: 2, localName: 'forwards', fieldKind: 'scalar' },
+    { number: 8, scalar: 8, presence: 2, localName: 'cutOff', fieldKind: 'scalar' },
   ]);

@@ -22,6 +22,7 @@ import org.morphogen.node.control.NodeStateTracker;
 import org.morphogen.node.disk.DataDirectory;
 import org.morphogen.node.disk.UnfinishedDiskFile;
 import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.node.forward.HolderLinks;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.generation.LoadingSettings;
 import org.morphogen.node.generation.OwnCluster;
@@ -37,6 +38,8 @@ import org.morphogen.node.query.QueryEndpoint;
 import org.morphogen.node.round.HeldRounds;
 import org.morphogen.node.round.RoundScans;
 import org.morphogen.runtime.lifecycle.ClosingStack;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.runtime.metrics.Health;
 import org.morphogen.runtime.metrics.MonitoringServer;
 import org.morphogen.runtime.metrics.ProcessMetrics;
@@ -174,12 +177,18 @@ public final class ShardNode implements AutoCloseable {
         MemoryBudget budget = memory.budget();
         engine.warmUp();
         Carousel carousel = parts.add(new Carousel(settings.scanThreadCount(engine), engine, budget));
+        HolderLinks links = parts.add(new HolderLinks(
+                new HolderLinks.Member(settings.nodeId(), settings.party(), generations.cluster()::id, settings.tls()),
+                generations::routes,
+                calls));
+        parts.add(PeriodicTask.start("holder-links", MonotonicClock.SYSTEM, HolderLinks.TICK, links::tick));
         QueryEndpoint query = new QueryEndpoint(
                 settings.party(),
                 generations,
                 new RoundScans(rounds, memory.segmentBytes()),
                 carousel,
-                settings.queryLimits());
+                settings.queryLimits(),
+                links);
         settings.httpListen().ifPresent(listen -> {
             ProcessMetrics metrics = new ProcessMetrics(settings.dataDirectory());
             ListenerMetrics.register(metrics.registry());
@@ -191,14 +200,17 @@ public final class ShardNode implements AutoCloseable {
                             carousel,
                             generations,
                             () -> connected.getAsBoolean())
-                    .add(query.plainReads());
+                    .add(query.plainReads(), links);
             parts.add(MonitoringServer.open(listen, listen.host(), metrics, health(), Map.of()));
         });
         List<BindableService> open = List.of(
                 PartyHeader.withParty(settings.party(), NodeIdHeader.guarding(settings.nodeId(), query)),
                 new HealthEndpoint(health()));
         Listeners listeners = Listeners.open(
-                settings, open, endpoints -> memberServices(endpoints, engine, generations, rounds, budget), calls);
+                settings,
+                open,
+                endpoints -> memberServices(endpoints, engine, generations, rounds, budget, query, links),
+                calls);
         // Closed in the reverse order: no new calls on any port, then running queries end, then the ports close.
         parts.add(listeners, ports -> ports.close(grace(carousel)));
         parts.add(query, QueryEndpoint::finish);
@@ -211,7 +223,9 @@ public final class ShardNode implements AutoCloseable {
             ScanEngine engine,
             HeldGenerations generations,
             HeldRounds rounds,
-            MemoryBudget budget) {
+            MemoryBudget budget,
+            QueryEndpoint query,
+            HolderLinks links) {
         SendingPace pace = new SendingPace(settings.transferRate());
         NodeControlEndpoint control = new NodeControlEndpoint(
                 new NodeControlEndpoint.Identity(
@@ -226,9 +240,12 @@ public final class ShardNode implements AutoCloseable {
                 rounds,
                 budget,
                 condition,
-                new ChunkSender(pace));
+                new ChunkSender(pace),
+                links);
         return List.of(
                 ClusterCallFilter.guarding(control, generations.cluster()),
+                ClusterCallFilter.guarding(
+                        query.forwardService(), generations.cluster(), settings.party(), settings.nodeId()),
                 new PartEndpoint(new HeldParts(generations::copies, pace), HeldParts.MAX_AT_ONCE));
     }
 

@@ -66,7 +66,7 @@ public final class PartyAdminClient implements AutoCloseable {
         return status.getView().hasServing()
                 && status.getView().getServing().getShardsList().stream()
                         .flatMap(shard -> shard.getReplicasList().stream())
-                        .allMatch(replica -> replica.getReady());
+                        .allMatch(replica -> replica.getReady() && !replica.getCutOff());
     }
 
     /** Returns the party's status as its coordinator reports it. */

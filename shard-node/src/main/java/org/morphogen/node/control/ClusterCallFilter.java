@@ -9,9 +9,12 @@ import io.grpc.ServerInterceptors;
 import java.util.Set;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.generation.OwnCluster;
+import org.morphogen.protocol.v1.ForwardServiceGrpc;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.cluster.ClusterIdHeader;
+import org.morphogen.server.cluster.NodeIdHeader;
+import org.morphogen.transport.PartyHeader;
 
 /**
  * Rejects control calls from coordinators of other clusters. Without this check, a node would obey a command to drop
@@ -33,6 +36,8 @@ public final class ClusterCallFilter implements ServerInterceptor {
 
     private static final String DROP = NodeControlServiceGrpc.getDropMethod().getFullMethodName();
 
+    private static final String FORWARD = ForwardServiceGrpc.getForwardMethod().getFullMethodName();
+
     private final OwnCluster own;
 
     private ClusterCallFilter(OwnCluster own) {
@@ -42,6 +47,11 @@ public final class ClusterCallFilter implements ServerInterceptor {
     /** Returns a node's control service that rejects calls from other clusters. */
     public static BindableService guarding(BindableService control, OwnCluster own) {
         return () -> ServerInterceptors.intercept(control, new ClusterCallFilter(own));
+    }
+
+    /** Returns a node's service for forwarded requests. It states its party only to a caller that means this very node. */
+    public static BindableService guarding(BindableService forward, OwnCluster own, int party, String nodeId) {
+        return guarding(NodeIdHeader.guarding(nodeId, PartyHeader.withParty(party, forward)), own);
     }
 
     @Override
@@ -62,6 +72,8 @@ public final class ClusterCallFilter implements ServerInterceptor {
             own.join(caller);
         } else if (method.equals(DROP)) {
             own.requireKnown(caller);
+        } else if (method.equals(FORWARD) && own.id().isEmpty()) {
+            throw FailureReason.OTHER_CLUSTER.because("This node has not joined a cluster yet.");
         } else {
             own.require(caller);
         }

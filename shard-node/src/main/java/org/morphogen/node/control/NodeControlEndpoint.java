@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.node.forward.ChunkRoutes;
+import org.morphogen.node.forward.HolderLinks;
 import org.morphogen.node.generation.GenerationProgress;
+import org.morphogen.node.generation.HeldGeneration;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.handover.ChunkSender;
 import org.morphogen.node.memory.MemoryBudget;
@@ -60,6 +63,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
     private final RoundCalls publications;
     private final MemoryBudget budget;
     private final NodeStateTracker condition;
+    private final HolderLinks links;
 
     /**
      * What the node's status says about the node itself.
@@ -87,7 +91,9 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
             HeldRounds rounds,
             MemoryBudget budget,
             NodeStateTracker condition,
-            ChunkSender sender) {
+            ChunkSender sender,
+            HolderLinks links) {
+        this.links = links;
         this.identity = identity;
         this.rounds = rounds;
         this.publications = new RoundCalls(rounds, term -> generations.requireTerm(term(term)));
@@ -100,7 +106,9 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
     @Override
     public void hold(HoldRequest request, StreamObserver<HoldResponse> caller) {
         answer(caller, () -> {
+            ChunkRoutes routes = new ChunkRoutes(request.getRoutingTable());
             generations.hold(term(request.getTerm()), HoldRequestReader.read(request));
+            generations.route(request.getTerm(), request.getGeneration(), routes);
             return HoldResponse.getDefaultInstance();
         });
     }
@@ -200,6 +208,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setState(NodeStatus.State.valueOf(condition.state().name()))
                 .setEngine(identity.engine())
                 .setLanes(true)
+                .setForwards(true)
                 .setFolds(identity.folds())
                 .setWindowEpochs(identity.windowEpochs())
                 .setMemoryLimitBytes(budget.limitBytes())
@@ -217,7 +226,11 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
         return status.build();
     }
 
-    private static GenerationStatus held(GenerationProgress held) {
+    private GenerationStatus held(GenerationProgress held) {
+        ChunkRoutes routes = generations
+                .find(held.assignment().generation())
+                .map(HeldGeneration::routes)
+                .orElse(ChunkRoutes.NONE);
         GenerationStatus.Builder message = GenerationStatus.newBuilder()
                 .setGeneration(held.assignment().generation())
                 .setSnapshotDigest(DeltaCodec.bytes(held.assignment().snapshot()))
@@ -230,6 +243,9 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setBytesReady(held.bytesReady())
                 .setBytesArrived(held.bytesArrived())
                 .setProblem(held.problem())
+                .setRoutingDigest(routes.digest())
+                .addAllReached(links.reached(routes))
+                .addAllUnreached(links.unreached(routes))
                 .setWantsReplica(held.wantsReplica());
         if (held.chunksReady() > 0) {
             held.missing().forEach(chunk -> message.addMissingChunks(DeltaCodec.write(chunk)));

@@ -49,6 +49,11 @@ public record GenerationFolder(Path path, Runnable guard) {
         return path().resolve("held.json");
     }
 
+    /** Returns the file with the generation's routing table, which a node that restarts without a leader needs. */
+    public Path routesFile() {
+        return path().resolve("routes.gz");
+    }
+
     /** Returns the file with the manifest of the generation's snapshot. */
     public Path manifestFile() {
         return path().resolve(Manifest.FILE);

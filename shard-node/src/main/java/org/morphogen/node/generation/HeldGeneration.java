@@ -16,6 +16,7 @@ import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.epoch.LiveChunk;
+import org.morphogen.node.forward.ChunkRoutes;
 import org.morphogen.node.handover.DonorReplicas;
 import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.ChunkMemory;
@@ -48,6 +49,7 @@ public final class HeldGeneration {
     private final Supplier<Optional<String>> fault;
     private volatile boolean logDamaged;
     private volatile AssignedChunks assignment;
+    private volatile ChunkRoutes routes = ChunkRoutes.NONE;
     private volatile @Nullable Manifest manifest;
     private volatile @Nullable EpochStore store;
     private boolean dropped;
@@ -63,6 +65,14 @@ public final class HeldGeneration {
     /** Returns which chunks of the generation this node must hold. */
     public AssignedChunks assignment() {
         return assignment;
+    }
+
+    public ChunkRoutes routes() {
+        return routes;
+    }
+
+    void setRoutes(ChunkRoutes newest) {
+        routes = newest;
     }
 
     /** Returns the manifest of the generation's snapshot; empty until it has been read or downloaded. */

@@ -1,5 +1,6 @@
 package org.morphogen.node.generation;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import org.morphogen.node.epoch.EpochStats;
 import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.epoch.WrittenBytes;
+import org.morphogen.node.forward.ChunkRoutes;
 import org.morphogen.node.handover.DonorReplicas;
 import org.morphogen.node.pull.ChunkCopy;
 import org.morphogen.node.pull.SmallFileDownloader;
@@ -122,6 +124,26 @@ public final class HeldGenerations implements AutoCloseable {
                 apply(assignment);
             }
         }
+    }
+
+    /** Replaces the routes of a generation that this node holds. Fails with STALE_TERM. */
+    public synchronized void route(long callersTerm, long generation, ChunkRoutes routes) {
+        term.require(callersTerm);
+        HeldGeneration held = generations.get(generation);
+        if (held == null || held.routes().digest().equals(routes.digest())) {
+            return;
+        }
+        held.setRoutes(routes);
+        try {
+            routes.write(directory.generation(generation).routesFile());
+        } catch (IOException e) {
+            LOG.warn("Generation {}: its routing table cannot be stored: {}", generation, e.toString());
+        }
+    }
+
+    /** Returns the routes of all generations. */
+    public List<ChunkRoutes> routes() {
+        return generations.values().stream().map(HeldGeneration::routes).toList();
     }
 
     /**
@@ -470,6 +492,8 @@ public final class HeldGenerations implements AutoCloseable {
 
     private void begin(AssignedChunks assignment) {
         HeldGeneration held = new HeldGeneration(assignment, settings.memory(), fault, new DonorReplicas(cluster::id));
+        held.setRoutes(
+                ChunkRoutes.read(directory.generation(assignment.generation()).routesFile()));
         generations.put(assignment.generation(), held);
         load(held);
     }

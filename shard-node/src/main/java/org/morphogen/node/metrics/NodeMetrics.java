@@ -17,6 +17,7 @@ import org.morphogen.node.control.NodeState;
 import org.morphogen.node.control.NodeStateTracker;
 import org.morphogen.node.epoch.EpochSpan;
 import org.morphogen.node.epoch.EpochStats;
+import org.morphogen.node.forward.HolderLinks;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.query.PlainReads;
@@ -73,13 +74,32 @@ public final class NodeMetrics {
         epochs(generations);
     }
 
-    /** Adds the metrics of plain reads. */
-    public void add(PlainReads reads) {
+    /** Adds the metrics of plain reads and of forwarding. */
+    public void add(PlainReads reads, HolderLinks links) {
+        forwarded(
+                "sent",
+                "Subqueries that were sent to other nodes.",
+                links.counts().sent());
+        forwarded(
+                "received",
+                "Subqueries that other nodes have sent to this one.",
+                links.counts().received());
+        forwarded(
+                "retried",
+                "Subqueries that were asked of a further holder.",
+                links.counts().retried());
+        gauge("morphogen.holders.unreached", "Nodes to which this node cannot forward.", Tags.empty(), links::broken);
         FunctionCounter.builder("morphogen.plain.reads", reads, PlainReads::answered)
                 .description("Plain reads that were answered.")
                 .register(registry);
         FunctionCounter.builder("morphogen.plain.bytes", reads, PlainReads::bytes)
                 .description("Bytes of answers to plain reads.")
+                .register(registry);
+    }
+
+    private void forwarded(String name, String description, LongAdder count) {
+        FunctionCounter.builder("morphogen.forwarded." + name, count, LongAdder::doubleValue)
+                .description(description)
                 .register(registry);
     }
 

@@ -37,7 +37,7 @@ final class PlainReading {
         }
     }
 
-    private static List<KeyInWays> keys(PlainRequest request, TableManifest table) {
+    static List<KeyInWays> keys(PlainRequest request, TableManifest table) {
         if (table.rowSchema() instanceof Account32) {
             throw QueryCheck.invalid("table: plain reads are for tables of bytes-N and bins-N");
         }

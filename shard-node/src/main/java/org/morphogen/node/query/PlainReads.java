@@ -1,8 +1,8 @@
 package org.morphogen.node.query;
 
-import io.grpc.Context;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -37,17 +37,16 @@ public final class PlainReads {
     }
 
     /**
-     * Waits for a turn and runs a read of {@code keys} keys in the call's own thread. Fails with BUSY if the read has
+     * Waits for a turn and runs a read of {@code keys} keys in the calling thread. Fails with BUSY if the read has
      * no room, or is evicted.
      */
-    PlainResponse run(int keys, Supplier<PlainResponse> read) {
-        Peer from = Peer.current();
+    PlainResponse run(Peer from, int keys, BooleanSupplier cancelled, Supplier<PlainResponse> read) {
         try (Turns.Turn turn = turns.request(from, keys + 1);
                 FairShares.Share _ = admitted.take(from, 1, turn::withdraw).orElseThrow(PlainReads::busy)) {
             if (!turn.await()) {
                 throw busy();
             }
-            if (Context.current().isCancelled()) {
+            if (cancelled.getAsBoolean()) {
                 throw FailureReason.QUERY_CANCELLED.because("The caller cancelled the read.");
             }
             PlainResponse answer = read.get();
@@ -60,7 +59,7 @@ public final class PlainReads {
         }
     }
 
-    private static MorphogenException busy() {
+    static MorphogenException busy() {
         RefusalCounters.count(Refusal.QUERY);
         return FailureReason.BUSY
                 .because("This node's queue of plain reads is full.")

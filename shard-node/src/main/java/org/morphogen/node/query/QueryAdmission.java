@@ -109,15 +109,27 @@ final class QueryAdmission {
 
         /** Counts the query as it was checked: with more keys, if those in its lanes or folds take more memory. Fails with BUSY. */
         void confirm(ScanRequest request) {
-            int counted = request.ways().stream()
-                    .mapToInt(way -> Math.max(
-                            way.keysPerRow(),
-                            Math.ceilDiv(way.keys().size() * (KEY_BYTES + way.rowBytes()), MAX_BYTES_OF_A_KEY)))
-                    .sum();
+            resize(request.ways().stream()
+                    .mapToInt(way -> counted(way.keysPerRow(), way.keys().size(), way.rowBytes()))
+                    .sum());
+            ceiling.ifPresent(limit -> limit.charge(from, request.keyBytes()));
+        }
+
+        /** Does the same for a query that is not scanned as a whole, and so is not charged to the caller's rate. */
+        void confirm(QueryRequest request, int rowBytes) {
+            resize(request.getWaysList().stream()
+                    .mapToInt(way -> counted(keysPerRow(way), way.getKeysCount(), rowBytes))
+                    .sum());
+        }
+
+        private static int counted(int keysPerRow, int keys, int rowBytes) {
+            return Math.max(keysPerRow, Math.ceilDiv(keys * (KEY_BYTES + rowBytes), MAX_BYTES_OF_A_KEY));
+        }
+
+        private void resize(int counted) {
             if (!itsKeys.resize(counted)) {
                 throw busy();
             }
-            ceiling.ifPresent(limit -> limit.charge(from, request.keyBytes()));
         }
 
         boolean isEvicted() {

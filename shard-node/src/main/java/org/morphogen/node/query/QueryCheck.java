@@ -16,6 +16,7 @@ import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.generation.HeldGeneration;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.round.RoundScans;
+import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.round.RoundId;
@@ -50,9 +51,11 @@ final class QueryCheck {
             return roundRequest(request);
         }
         HeldGeneration generation = generation(generations, request.getGeneration());
-        TableManifest table = table(generation, request.getTable());
-        checkWays(request, table);
-        checkSizes(request, table.rowBytes());
+        TableManifest table = table(generation, request);
+        if (!scansFolds && request.getWaysList().stream().anyMatch(way -> way.getFolds() != 0)) {
+            // The client's view may be from before this node's restart with another engine.
+            throw FailureReason.UNAVAILABLE.because("folds: this node's engine does not support them.");
+        }
         ScanRequestBuilder builder = new ScanRequestBuilder(
                 party, table, generation, epoch(generation, request.getEpoch(), request.getEpochMark()));
         try {
@@ -61,6 +64,32 @@ final class QueryCheck {
         } catch (RuntimeException | Error e) {
             builder.abandon();
             throw e;
+        }
+    }
+
+    /** Checks what can be checked of a query without its chunks and its epoch, and returns its table. */
+    TableManifest table(QueryRequest request) {
+        return table(generation(generations, request.getGeneration()), request);
+    }
+
+    private static TableManifest table(HeldGeneration generation, QueryRequest request) {
+        TableManifest table = table(generation, request.getTable());
+        checkWays(request, table);
+        checkSizes(request, table.rowBytes());
+        request.getWaysList().forEach(way -> checkRanges(way, table.geometry().chunksPerWay()));
+        return table;
+    }
+
+    private static void checkRanges(WayKeys way, int chunksPerWay) {
+        long next = 0;
+        for (ChunkRange range : way.getChunksList()) {
+            long first = Integer.toUnsignedLong(range.getFirst());
+            long end = first + Integer.toUnsignedLong(range.getCount());
+            if (end == first || first < next || end > chunksPerWay) {
+                throw invalid("chunks: a range is empty, overlaps or precedes the previous one, or is"
+                        + " past the end of the way");
+            }
+            next = end;
         }
     }
 
@@ -145,7 +174,7 @@ final class QueryCheck {
         }
     }
 
-    private void checkSizes(QueryRequest request, int rowBytes) {
+    private static void checkSizes(QueryRequest request, int rowBytes) {
         long answerBytes = 0;
         for (WayKeys way : request.getWaysList()) {
             int lanes = way.getLanes();
@@ -154,20 +183,21 @@ final class QueryCheck {
                 throw invalid("lanes: must be at most " + Lanes.MAX_LANES + ", with the same number of keys in each");
             }
             checkSize("chunk ranges of one way", way.getChunksCount(), Limits.MAX_RANGES_PER_WAY);
-            answerBytes += (long) way.getKeysCount()
-                    * (way.getFolds() == 0 ? rowBytes : folds(way, rowBytes).answerBytes());
+            answerBytes += answerBytes(way, rowBytes);
         }
         checkSize("row bytes of the answer", answerBytes, Limits.MAX_ANSWER_ROW_BYTES);
     }
 
-    private Folds folds(WayKeys way, int rowBytes) {
+    /** Returns the length of the rows that answer one way. */
+    static long answerBytes(WayKeys way, int rowBytes) {
+        return (long) way.getKeysCount()
+                * (way.getFolds() == 0 ? rowBytes : folds(way, rowBytes).answerBytes());
+    }
+
+    private static Folds folds(WayKeys way, int rowBytes) {
         if (way.getLanes() != 0 || !Folds.arePossible(way.getFolds(), way.getKeysCount(), rowBytes)) {
             throw invalid("folds: need a key each, at most " + Folds.MAX_KEYS
                     + " keys in all, no lanes, and rows of at least " + Folds.MIN_ROW_BYTES + " bytes");
-        }
-        if (!scansFolds) {
-            // The client's view may be from before this node's restart with another engine.
-            throw FailureReason.UNAVAILABLE.because("folds: this node's engine does not support them.");
         }
         return new Folds(way.getFolds(), way.getKeysCount(), rowBytes);
     }

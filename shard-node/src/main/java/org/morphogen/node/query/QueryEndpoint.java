@@ -1,13 +1,20 @@
 package org.morphogen.node.query;
 
+import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.morphogen.node.carousel.Carousel;
+import org.morphogen.node.forward.ForwardCounts;
+import org.morphogen.node.forward.HolderLinks;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.round.RoundScans;
+import org.morphogen.protocol.v1.ForwardServiceGrpc;
+import org.morphogen.protocol.v1.ForwardedAnswer;
+import org.morphogen.protocol.v1.ForwardedRequest;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
 import org.morphogen.protocol.v1.PlainRequest;
@@ -30,13 +37,16 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     private static final long MIN_RETRY_MILLIS = 10;
     private static final long MAX_RETRY_MILLIS = 5_000;
 
-    private final QueryRunner runner;
+    private final OwnChunks own;
+    private final EntryNode entry;
+    private final ForwardCounts counts;
     private final OverflowReader overflows;
-    private final HeldGenerations generations;
+
     private final PlainReads plainReads = new PlainReads();
     private final RoundScans rounds;
     private final QueryLimits limits;
     private final Set<QueryStream> streams = ConcurrentHashMap.newKeySet();
+    private final Set<ForwardedStream> forwarded = ConcurrentHashMap.newKeySet();
     /**
      * Counts the bytes of answers that wait because their clients have not read the earlier ones, and limits each
      * client's share.
@@ -50,15 +60,24 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
      * @param generations the generations whose rows can be queried
      * @param rounds the rounds that can be queried
      * @param carousel scans the rows
+     * @param links reach the nodes that hold the other chunks
      */
     public QueryEndpoint(
-            int party, HeldGenerations generations, RoundScans rounds, Carousel carousel, QueryLimits limits) {
-        this.generations = generations;
+            int party,
+            HeldGenerations generations,
+            RoundScans rounds,
+            Carousel carousel,
+            QueryLimits limits,
+            HolderLinks links) {
+        QueryCheck check = new QueryCheck(party, generations, rounds, carousel.scansFolds());
+        LongSupplier retryAfter = () -> retryAfterMillis(carousel);
+        QueryRunner runner =
+                new QueryRunner(check, new QueryAdmission(limits, MonotonicClock.SYSTEM, retryAfter), carousel);
         this.rounds = rounds;
-        this.runner = new QueryRunner(
-                new QueryCheck(party, generations, rounds, carousel.scansFolds()),
-                new QueryAdmission(limits, MonotonicClock.SYSTEM, () -> retryAfterMillis(carousel)),
-                carousel);
+        this.own = new OwnChunks(runner, plainReads, generations);
+        this.entry = new EntryNode(
+                own, check, new QueryAdmission(limits.withoutRate(), MonotonicClock.SYSTEM, retryAfter), links);
+        this.counts = links.counts();
         this.overflows = new OverflowReader(generations);
         this.limits = limits;
         this.unread = new FairShares(limits.maxUnreadBytes(), FairShares.Victim.IDLEST);
@@ -67,7 +86,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     @Override
     public StreamObserver<QueryRequest> query(StreamObserver<QueryAnswer> caller) {
         ServerCallStreamObserver<QueryAnswer> client = (ServerCallStreamObserver<QueryAnswer>) caller;
-        QueryStream stream = QueryStream.open(client, runner, unread, limits.maxQueriesPerStream(), streams::remove);
+        QueryStream stream = QueryStream.open(client, entry, unread, limits.maxQueriesPerStream(), streams::remove);
         streams.add(stream);
         return stream;
     }
@@ -80,8 +99,22 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
 
     @Override
     public void readPlain(PlainRequest request, StreamObserver<PlainResponse> caller) {
-        caller.onNext(plainReads.run(request.getKeysCount(), () -> PlainReading.answer(generations, request)));
+        caller.onNext(entry.readPlain(request));
         caller.onCompleted();
+    }
+
+    /** Returns the service that answers the party's entry nodes within the same limits. It is for members only. */
+    public BindableService forwardService() {
+        return new ForwardServiceGrpc.ForwardServiceImplBase() {
+            @Override
+            public StreamObserver<ForwardedRequest> forward(StreamObserver<ForwardedAnswer> caller) {
+                ForwardedStream stream = new ForwardedStream(
+                        (ServerCallStreamObserver<ForwardedAnswer>) caller, own, unread, counts.received());
+                stream.open(() -> forwarded.remove(stream));
+                forwarded.add(stream);
+                return stream;
+            }
+        };
     }
 
     public PlainReads plainReads() {
@@ -111,5 +144,6 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     /** Ends every client's stream once the queries read from it are answered; the clients then use another replica. */
     public void finish() {
         streams.forEach(QueryStream::finish);
+        forwarded.forEach(ForwardedStream::onCompleted);
     }
 }

@@ -37,6 +37,12 @@ public record QueryLimits(
         this(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream, Optional.empty());
     }
 
+    /** Returns the same limits without a ceiling on a caller's rate. */
+    QueryLimits withoutRate() {
+        return new QueryLimits(
+                maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream, maxUnreadBytes, Optional.empty());
+    }
+
     public QueryLimits {
         if (callerScanRate.filter(rate -> rate.bytes() < 1).isPresent()) {
             throw new IllegalArgumentException("callerScanRate: must be positive; leave it out for no limit");

@@ -87,7 +87,7 @@ final class QueryRunner {
                 .build();
     }
 
-    private static MorphogenException internal() {
+    static MorphogenException internal() {
         return FailureReason.INTERNAL.because("The node failed to run this query; see its log.");
     }
 

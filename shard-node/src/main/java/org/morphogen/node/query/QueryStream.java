@@ -23,7 +23,7 @@ import org.morphogen.server.fairness.Peer;
  */
 final class QueryStream implements StreamObserver<QueryRequest> {
     private final ServerCallStreamObserver<QueryAnswer> client;
-    private final QueryRunner runner;
+    private final EntryNode node;
     /** Its part of the waiting answers of all clients. */
     private final FairShares.Share unread;
 
@@ -43,10 +43,9 @@ final class QueryStream implements StreamObserver<QueryRequest> {
 
     private record Answer(QueryAnswer message, boolean freesId) {}
 
-    private QueryStream(
-            ServerCallStreamObserver<QueryAnswer> client, QueryRunner runner, FairShares unread, Peer peer) {
+    private QueryStream(ServerCallStreamObserver<QueryAnswer> client, EntryNode node, FairShares unread, Peer peer) {
         this.client = client;
-        this.runner = runner;
+        this.node = node;
         this.unread = unread.newShare(peer, this::endAsTooSlow);
         this.peer = peer;
     }
@@ -59,11 +58,11 @@ final class QueryStream implements StreamObserver<QueryRequest> {
      */
     static QueryStream open(
             ServerCallStreamObserver<QueryAnswer> client,
-            QueryRunner runner,
+            EntryNode node,
             FairShares unread,
             int maxInFlight,
             Consumer<QueryStream> whenClosed) {
-        QueryStream stream = new QueryStream(client, runner, unread, Peer.current());
+        QueryStream stream = new QueryStream(client, node, unread, Peer.current());
         client.disableAutoRequest();
         client.setOnReadyHandler(stream::writeMore);
         client.setOnCancelHandler(() -> {
@@ -91,7 +90,7 @@ final class QueryStream implements StreamObserver<QueryRequest> {
             isNew = inFlight.putIfAbsent(request.getQueryId(), ticket) == null;
         }
         if (isNew) {
-            runner.submit(
+            node.submit(
                     peer, request, () -> cancelled || ticket.cancelled, answer -> deliver(new Answer(answer, true)));
         } else {
             MorphogenException duplicate = FailureReason.REQUEST_INVALID.because(

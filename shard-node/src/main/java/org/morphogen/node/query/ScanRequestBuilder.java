@@ -45,24 +45,16 @@ final class ScanRequestBuilder {
     }
 
     /**
-     * Adds one way of the table that the query asks for. Its number and its counts of keys and chunks must be checked
+     * Adds one way of the table that the query asks for. Its number, its count of keys and its ranges must be checked
      * already.
      */
     void add(WayKeys way) {
         List<DpfKey> keys = keys(way, party, geometry.domain().depth());
         List<WayScan.Chunk> chunks = new ArrayList<>();
-        long next = 0;
         for (ChunkRange range : way.getChunksList()) {
-            long first = Integer.toUnsignedLong(range.getFirst());
-            long end = first + Integer.toUnsignedLong(range.getCount());
-            if (end == first || first < next || end > geometry.chunksPerWay()) {
-                throw QueryCheck.invalid("chunks: a range is empty, overlaps or precedes the previous one, or is"
-                        + " past the end of the way");
+            for (int i = 0; i < range.getCount(); i++) {
+                chunks.add(chunk(way.getWay(), range.getFirst() + i));
             }
-            for (long index = first; index < end; index++) {
-                chunks.add(chunk(way.getWay(), (int) index));
-            }
-            next = end;
         }
         ways.add(new WayScan(way.getWay(), keys, chunks, code(way)));
     }

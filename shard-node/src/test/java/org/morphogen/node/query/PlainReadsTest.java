@@ -31,6 +31,7 @@ import org.morphogen.protocol.v1.PlainRequest;
 import org.morphogen.protocol.v1.PlainResponse;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.row.BytesN;
+import org.morphogen.server.fairness.Peer;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.KeyInWays;
 import org.morphogen.transport.TlsSettings;
@@ -128,14 +129,14 @@ class PlainReadsTest {
     @Test
     void aFullQueueIsBusyUntilAReadEnds() {
         PlainReads reads = new PlainReads(1);
-        reads.run(1, () -> {
-            assertThatThrownBy(() -> reads.run(1, PlainResponse::getDefaultInstance))
+        reads.run(Peer.LOCAL, 1, () -> false, () -> {
+            assertThatThrownBy(() -> reads.run(Peer.LOCAL, 1, () -> false, PlainResponse::getDefaultInstance))
                     .isInstanceOfSatisfying(
                             MorphogenException.class,
                             e -> assertThat(e.reason()).isEqualTo(FailureReason.BUSY));
             return PlainResponse.getDefaultInstance();
         });
-        reads.run(1, PlainResponse::getDefaultInstance);
+        reads.run(Peer.LOCAL, 1, () -> false, PlainResponse::getDefaultInstance);
         assertThat(reads.answered()).isEqualTo(2);
     }
 }

@@ -29,6 +29,7 @@ import org.morphogen.coordinator.generation.view.NodeAddress;
 import org.morphogen.coordinator.generation.view.ServedView;
 import org.morphogen.coordinator.generation.view.ViewBuilder;
 import org.morphogen.coordinator.generation.view.ViewVersion;
+import org.morphogen.coordinator.generation.view.WholeWays;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -203,7 +204,7 @@ final class ViewPublisher {
                 .values()
                 .forEach(node -> addresses.put(
                         node.registration().nodeId(),
-                        new NodeAddress(node.registration().endpoint(), "", false, false)));
+                        new NodeAddress(node.registration().endpoint())));
         store.view().getServing().getShardsList().stream()
                 .flatMap(shard -> shard.getReplicasList().stream())
                 .forEach(replica -> addresses.put(
@@ -212,7 +213,8 @@ final class ViewPublisher {
                                 replica.getEndpoint(),
                                 replica.getWebEndpoint(),
                                 replica.getLanes(),
-                                replica.getFolds())));
+                                replica.getFolds(),
+                                replica.getForwards())));
         now.nodes()
                 .values()
                 .forEach(node -> node.status()
@@ -224,7 +226,8 @@ final class ViewPublisher {
                                                 : status.getClientEndpoint(),
                                         status.getWebEndpoint(),
                                         status.getLanes(),
-                                        status.getFolds()))));
+                                        status.getFolds(),
+                                        status.getForwards()))));
         return addresses;
     }
 
@@ -251,6 +254,7 @@ final class ViewPublisher {
                         .toBuilder()
                         .setStalled(stall.sentence())
                         .setStallCode(stall.code());
+        WholeWays.markCutOff(built, node -> now.reachedBy(node, record.generation()));
         return built.setHeadSince(headSince(built))
                 .addAllChangeLists(changeLists.digests(built.getWindowList(), store.view()))
                 .build();

@@ -2,6 +2,7 @@ package org.morphogen.coordinator.generation.nodes;
 
 import java.util.List;
 import org.morphogen.coordinator.cluster.membership.MissingChunks;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
@@ -9,6 +10,7 @@ import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.HeldShard;
 import org.morphogen.protocol.v1.HoldRequest;
+import org.morphogen.protocol.v1.RoutingTable;
 import org.morphogen.snapshot.ChunkId;
 
 /**
@@ -19,13 +21,15 @@ import org.morphogen.snapshot.ChunkId;
  * @param chunks ascending, at least one
  * @param before the chunks in the version before, which the node may still know; empty if unknown
  * @param shards the shards that the chunks belong to
+ * @param whole the assignment of all nodes
  */
 public record NodeAssignment(
         GenerationRecord record,
         long assignmentVersion,
         List<ChunkId> chunks,
         List<ChunkId> before,
-        List<ShardRecord> shards) {
+        List<ShardRecord> shards,
+        AssignmentRecord whole) {
     /** Whether the node's report {@code held} shows that it knows this assignment and works on it. */
     public boolean isKnown(GenerationStatus held) {
         return held.getSnapshotDigest().equals(DeltaCodec.bytes(record.digest()))
@@ -60,7 +64,7 @@ public record NodeAssignment(
         return isKnown(held) && held.getChunksReady() == chunks.size();
     }
 
-    HoldRequest request(String nodeId, int party, long term, List<String> sources) {
+    HoldRequest request(String nodeId, int party, long term, List<String> sources, RoutingTable routes) {
         HoldRequest.Builder request = HoldRequest.newBuilder()
                 .setTerm(term)
                 .setParty(party)
@@ -68,7 +72,8 @@ public record NodeAssignment(
                 .setSnapshotDigest(DeltaCodec.bytes(record.digest()))
                 .setBaseEpoch(record.base().binding())
                 .setAssignmentVersion(assignmentVersion)
-                .addAllSources(sources);
+                .addAllSources(sources)
+                .setRoutingTable(routes);
         chunks.forEach(chunk -> request.addChunks(DeltaCodec.write(chunk)));
         shards.forEach(shard -> request.addShards(shard(shard, nodeId)));
         return request.build();

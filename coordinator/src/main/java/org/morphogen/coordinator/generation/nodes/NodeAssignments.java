@@ -43,7 +43,8 @@ public final class NodeAssignments {
                                     store.earlierAssignment(record.generation())
                                             .map(before -> before.chunksOf(nodeId))
                                             .orElse(List.of()),
-                                    assignment.shardsOf(nodeId))));
+                                    assignment.shardsOf(nodeId),
+                                    assignment)));
         }
         Map<Long, Recorded> recorded = new HashMap<>();
         store.all().forEach(record -> recorded.put(record.generation(), Recorded.of(record, store)));

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.generation.nodes;
 
 import java.util.List;
+import org.morphogen.protocol.v1.RoutingTable;
 
 /** A command that the leader sends to a node: to hold or to drop a generation. */
 sealed interface NodeInstruction {
@@ -13,7 +14,8 @@ sealed interface NodeInstruction {
      * Commands a node to hold chunks of a generation; {@code sources} are the addresses of coordinators from which it
      * can copy them.
      */
-    record Hold(String nodeId, NodeAssignment assignment, List<String> sources) implements NodeInstruction {
+    record Hold(String nodeId, NodeAssignment assignment, List<String> sources, RoutingTable routes)
+            implements NodeInstruction {
         @Override
         public long generation() {
             return assignment.record().generation();

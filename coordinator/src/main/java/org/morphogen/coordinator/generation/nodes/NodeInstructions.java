@@ -17,11 +17,16 @@ import org.morphogen.coordinator.cluster.membership.NodeLink;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.membership.NodeWatch;
 import org.morphogen.coordinator.cluster.membership.TermCheck;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.generation.LeaderTimings;
+import org.morphogen.coordinator.generation.view.ViewBuilder;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.DropRequest;
+import org.morphogen.protocol.v1.NodeStatus;
+import org.morphogen.protocol.v1.RoutingTable;
+import org.morphogen.server.cluster.EntryShards;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +46,7 @@ public final class NodeInstructions {
     private final Executor loop;
     private final Consumer<MorphogenException> onStaleTerm;
     private final Set<String> busy = new HashSet<>();
+    private final Map<ReplicaRecord, String> endpoints = new HashMap<>();
     private final Map<NodeInstruction, Long> sentNanos = new HashMap<>();
     private final Map<NodeGeneration, List<String>> sentSources = new HashMap<>();
     private final Map<NodeGeneration, String> refusals = new HashMap<>();
@@ -69,6 +75,9 @@ public final class NodeInstructions {
         sentNanos.values().removeIf(sent -> now.nanos() - sent >= resendPause.toNanos());
         sentSources.keySet().removeIf(key -> isObsolete(key, now));
         refusals.keySet().removeIf(key -> isObsolete(key, now));
+        endpoints
+                .keySet()
+                .removeIf(holder -> now.assignments().forNode(holder.nodeId()).isEmpty());
         for (NodeObservation observation : now.nodes().values()) {
             String nodeId = observation.registration().nodeId();
             if (observation.status().isPresent() && !busy.contains(nodeId)) {
@@ -103,11 +112,27 @@ public final class NodeInstructions {
                 .forEach(generation -> instructions.add(new NodeInstruction.Drop(
                         nodeId, generation, now.assignments().hasFailed(generation))));
         for (NodeAssignment assignment : now.assignments().forNode(nodeId)) {
-            if (needsHold(assignment, observation, sources)) {
-                instructions.add(new NodeInstruction.Hold(nodeId, assignment, sources));
+            RoutingTable routes = ViewBuilder.routingTable(assignment.whole(), holder -> endpoint(holder, now));
+            if (needsHold(assignment, observation, sources) || lacks(routes, assignment, observation)) {
+                instructions.add(new NodeInstruction.Hold(nodeId, assignment, sources, routes));
             }
         }
         return instructions;
+    }
+
+    /** Returns where a node is registered, or else was last. ZooKeeper may have lost it while other nodes have not. */
+    private String endpoint(ReplicaRecord holder, PartyObservation now) {
+        Optional.ofNullable(now.nodes().get(holder.nodeId()))
+                .ifPresent(node -> endpoints.put(holder, node.registration().endpoint()));
+        return endpoints.getOrDefault(holder, holder.endpoint());
+    }
+
+    private static boolean lacks(RoutingTable routes, NodeAssignment assignment, NodeObservation observation) {
+        return observation.status().filter(NodeStatus::getForwards).isPresent()
+                && observation
+                        .held(assignment.record().generation())
+                        .filter(held -> !held.getRoutingDigest().equals(EntryShards.digest(routes)))
+                        .isPresent();
     }
 
     /**
@@ -138,7 +163,8 @@ public final class NodeInstructions {
     private CompletableFuture<?> call(NodeLink link, NodeInstruction instruction) {
         return switch (instruction) {
             case NodeInstruction.Hold hold ->
-                link.hold(hold.assignment().request(hold.nodeId(), party, term, hold.sources()), deadline);
+                link.hold(
+                        hold.assignment().request(hold.nodeId(), party, term, hold.sources(), hold.routes()), deadline);
             case NodeInstruction.Drop drop ->
                 link.drop(
                         DropRequest.newBuilder()

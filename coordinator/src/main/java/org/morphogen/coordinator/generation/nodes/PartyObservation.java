@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.generation.nodes;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -7,6 +8,8 @@ import org.morphogen.coordinator.cluster.membership.NodeAdmission;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.GenerationStatus;
+import org.morphogen.protocol.v1.NodeStatus;
 
 /**
  * The party as its leader sees it at one moment.
@@ -33,6 +36,19 @@ public record PartyObservation(
     /** Whether every registered node has been asked for its status. */
     public boolean complete() {
         return nodes.values().stream().allMatch(NodeObservation::polled);
+    }
+
+    /** Whether all nodes that answer can forward queries. Until then, clients pay for every way that is divided. */
+    boolean allForward() {
+        return nodes.values().stream().flatMap(node -> node.status().stream()).allMatch(NodeStatus::getForwards);
+    }
+
+    /** Returns the ids of the nodes to which a node can forward the queries of a generation. */
+    public List<String> reachedBy(String nodeId, long generation) {
+        return Optional.ofNullable(nodes.get(nodeId))
+                .flatMap(node -> node.held(generation))
+                .<List<String>>map(GenerationStatus::getReachedList)
+                .orElse(List.of());
     }
 
     /** Whether there is a node that answers but does not know yet all chunks that it has to hold. */

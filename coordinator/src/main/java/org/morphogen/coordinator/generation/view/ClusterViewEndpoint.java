@@ -51,7 +51,7 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
 
     @Override
     public void get(GetViewRequest request, StreamObserver<ClusterView> reply) {
-        reply.onNext(view.current());
+        reply.onNext(view.forClients());
         reply.onCompleted();
     }
 

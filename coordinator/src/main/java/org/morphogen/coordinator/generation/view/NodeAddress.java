@@ -7,5 +7,11 @@ package org.morphogen.coordinator.generation.view;
  * @param webEndpoint host:port for web pages; empty if they do not reach it
  * @param lanes whether it takes queries with lanes
  * @param folds whether it takes queries with folds
+ * @param forwards whether it forwards queries
  */
-public record NodeAddress(String endpoint, String webEndpoint, boolean lanes, boolean folds) {}
+public record NodeAddress(String endpoint, String webEndpoint, boolean lanes, boolean folds, boolean forwards) {
+    /** Creates the address of a node that has not said what it can do. */
+    public NodeAddress(String endpoint) {
+        this(endpoint, "", false, false, false);
+    }
+}

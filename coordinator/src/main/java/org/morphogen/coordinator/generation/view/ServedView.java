@@ -42,6 +42,9 @@ public final class ServedView implements ViewSource {
      */
     private final Broadcast<ClusterView> views = new Broadcast<>(Integer.MAX_VALUE);
 
+    /** The newest view with its real shards, for this party's own use. */
+    private volatile Optional<ClusterView> published = Optional.empty();
+
     private final ScheduledThreadPoolExecutor storing = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("view-storage").factory());
     private Optional<ClusterView> last;
@@ -85,7 +88,12 @@ public final class ServedView implements ViewSource {
      */
     @Override
     public ClusterView current() {
-        return views.newest().orElseThrow(() -> notRead());
+        return published.orElseThrow(() -> notRead());
+    }
+
+    /** Returns the same view as clients get it. */
+    ClusterView forClients() {
+        return views.newest().orElseThrow(this::notRead);
     }
 
     @Override
@@ -111,9 +119,7 @@ public final class ServedView implements ViewSource {
     /** Marks the view while ZooKeeper is away, so that clients prefer another coordinator. */
     public synchronized void pollZooKeeper() {
         pollsWithoutZooKeeper = mirror.connected() ? 0 : Math.min(pollsWithoutZooKeeper + 1, POLLS_UNTIL_AWAY);
-        views.newest()
-                .filter(sent -> sent.getZookeeperAway() != isZooKeeperAway())
-                .ifPresent(this::publish);
+        published.filter(sent -> sent.getZookeeperAway() != isZooKeeperAway()).ifPresent(this::publish);
     }
 
     public synchronized boolean isZooKeeperAway() {
@@ -121,7 +127,10 @@ public final class ServedView implements ViewSource {
     }
 
     private void publish(ClusterView view) {
-        views.publish(view.toBuilder().setZookeeperAway(isZooKeeperAway()).build());
+        ClusterView marked =
+                view.toBuilder().setZookeeperAway(isZooKeeperAway()).build();
+        published = Optional.of(marked);
+        views.publish(WholeWays.forClients(marked));
     }
 
     /** Sends a client the current cluster view, then newer ones. */
@@ -179,7 +188,7 @@ public final class ServedView implements ViewSource {
     }
 
     private void serveLast() {
-        if (views.newest().isEmpty()) {
+        if (published.isEmpty()) {
             publish(last.orElseGet(
                     () -> ClusterView.newBuilder().setParty(party).build()));
         }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.cluster.placement.ConsecutiveChunks;
 import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
@@ -14,6 +15,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.Replica;
+import org.morphogen.protocol.v1.RoutingTable;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.WayChunks;
@@ -87,15 +89,39 @@ public final class ViewBuilder {
                         range.getFirst() <= chunk.index() && chunk.index() - range.getFirst() < range.getCount());
     }
 
+    /**
+     * Returns what tells nodes where each chunk of a generation is.
+     *
+     * @param endpoint returns where members reach a node
+     */
+    public static RoutingTable routingTable(AssignmentRecord assignment, Function<ReplicaRecord, String> endpoint) {
+        RoutingTable.Builder table = RoutingTable.newBuilder();
+        for (ShardRecord record : assignment.shards()) {
+            Shard.Builder shard = withoutReplicas(record);
+            record.holders()
+                    .forEach(holder -> shard.addReplicas(Replica.newBuilder()
+                            .setNodeId(holder.nodeId())
+                            .setEndpoint(endpoint.apply(holder))
+                            .setReady(record.replicas().contains(holder))));
+            table.addShards(shard);
+        }
+        return table.getShardsCount() > 1 ? table.build() : RoutingTable.getDefaultInstance();
+    }
+
     private Shard shard(ShardRecord record) {
+        Shard.Builder shard = withoutReplicas(record);
+        record.replicas().forEach(replica -> shard.addReplicas(replica(replica, record)));
+        return shard.build();
+    }
+
+    private static Shard.Builder withoutReplicas(ShardRecord record) {
         Shard.Builder shard = Shard.newBuilder().setId(record.id());
         Map<String, List<ConsecutiveChunks>> byWay = new LinkedHashMap<>();
         record.runs()
                 .forEach(run -> byWay.computeIfAbsent(run.table() + "/" + run.way(), _ -> new ArrayList<>())
                         .add(run));
         byWay.values().forEach(runs -> shard.addChunks(way(runs)));
-        record.replicas().forEach(replica -> shard.addReplicas(replica(replica, record)));
-        return shard.build();
+        return shard;
     }
 
     private static WayChunks way(List<ConsecutiveChunks> runs) {
@@ -108,14 +134,14 @@ public final class ViewBuilder {
     }
 
     private Replica replica(ReplicaRecord record, ShardRecord shard) {
-        NodeAddress address =
-                addresses.getOrDefault(record.nodeId(), new NodeAddress(record.endpoint(), "", false, false));
+        NodeAddress address = addresses.getOrDefault(record.nodeId(), new NodeAddress(record.endpoint()));
         return Replica.newBuilder()
                 .setNodeId(record.nodeId())
                 .setEndpoint(address.endpoint())
                 .setWebEndpoint(address.webEndpoint())
                 .setLanes(address.lanes())
                 .setFolds(address.folds())
+                .setForwards(address.forwards())
                 .setReady(ready.test(record.nodeId(), shard))
                 .build();
     }

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.generation.view.ViewBuilder;
+import org.morphogen.coordinator.generation.view.WholeWays;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -16,7 +18,8 @@ import org.morphogen.snapshot.Manifest;
 
 /**
  * Which chunk is looked up at which addresses in one round of probes: a short chunk of each shard, at every ready replica of
- * either party that holds it. So each replica is asked, and each answer has one of the other party to add up with.
+ * either party that holds it. So each replica is asked, and each answer has one of the other party to add up with. This party's
+ * entry nodes are also asked for a chunk that they have to forward.
  */
 record ProbePlan(List<Lookup> lookups) {
     /** The other party's view must not make this coordinator call any number of addresses. */
@@ -35,7 +38,16 @@ record ProbePlan(List<Lookup> lookups) {
         }
 
         Stream<Query> queries(ChunkId chunk) {
-            return shards().filter(shard -> ViewBuilder.holds(shard, chunk))
+            return queries(chunk, shards());
+        }
+
+        /** Returns this party's shards as clients get them. */
+        Stream<Shard> entries() {
+            return isOwn ? WholeWays.forClients(generation).getShardsList().stream() : Stream.empty();
+        }
+
+        Stream<Query> queries(ChunkId chunk, Stream<Shard> shards) {
+            return shards.filter(shard -> ViewBuilder.holds(shard, chunk))
                     .limit(1)
                     .flatMap(shard -> shard.getReplicasList().stream())
                     .filter(Replica::getReady)
@@ -62,20 +74,36 @@ record ProbePlan(List<Lookup> lookups) {
         List<ChunkId> chunks = new ArrayList<>();
         for (Shard shard : sides.stream().flatMap(Side::shards).toList()) {
             if (chunks.stream().noneMatch(chunk -> ViewBuilder.holds(shard, chunk))) {
-                shortChunk(manifest, shard).ifPresent(chunks::add);
+                shortChunk(manifest, shard, _ -> true).ifPresent(chunks::add);
             }
         }
-        return new ProbePlan(chunks.stream()
+        Stream<Lookup> held = chunks.stream()
                 .map(chunk -> new Lookup(
                         chunk,
-                        sides.stream().flatMap(side -> side.queries(chunk)).toList()))
-                .toList());
+                        sides.stream().flatMap(side -> side.queries(chunk)).toList()));
+        Stream<Lookup> forwarded = sides.stream()
+                .flatMap(side -> side.entries().flatMap(entry -> forwardedChunk(manifest, side, entry).stream()))
+                .map(chunk -> new Lookup(
+                        chunk,
+                        sides.stream()
+                                .flatMap(side -> side.queries(chunk, side.isOwn() ? side.entries() : side.shards()))
+                                .toList()));
+        return new ProbePlan(Stream.concat(held, forwarded).toList());
+    }
+
+    private static Optional<ChunkId> forwardedChunk(Manifest manifest, Side side, Shard entry) {
+        return shortChunk(
+                manifest,
+                entry,
+                chunk -> side.shards()
+                        .noneMatch(real -> real.getId() == entry.getId() && ViewBuilder.holds(real, chunk)));
     }
 
     /** Only the last chunk of a way can be shorter than the others, and so only the last of a range. */
-    private static Optional<ChunkId> shortChunk(Manifest manifest, Shard shard) {
+    private static Optional<ChunkId> shortChunk(Manifest manifest, Shard shard, Predicate<ChunkId> wanted) {
         return shard.getChunksList().stream()
                 .flatMap(way -> way.getRangesList().stream().flatMap(range -> last(manifest, way, range).stream()))
+                .filter(wanted)
                 .min(Comparator.comparingLong(chunk ->
                         manifest.table(chunk.table()).orElseThrow().geometry().bytes(chunk.index())));
     }

@@ -1,11 +1,17 @@
 package org.morphogen.server.fairness;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.OriginalCaller;
 
 /**
  * The client of one connection. A server divides its resources among callers first, then among each caller's addresses, then
@@ -13,6 +19,9 @@ import java.util.function.BooleanSupplier;
  * since one machine may use all of it. At an onion service, a caller is a circuit. Immutable.
  */
 public final class Peer {
+    /** Begins at random, so that the connections of different nodes have different numbers. */
+    private static final AtomicLong CONNECTIONS = new AtomicLong(new SecureRandom().nextLong());
+
     /** Stands for the client where there is no connection. */
     public static final Peer LOCAL = of(InetAddress.getLoopbackAddress());
 
@@ -40,10 +49,35 @@ public final class Peer {
 
     /** Returns the client of a new connection, whose certificate may cease to count while it is connected. */
     public static Peer of(InetAddress address, BooleanSupplier certified) {
+        return of(address, CONNECTIONS.incrementAndGet(), certified);
+    }
+
+    private static Peer of(InetAddress address, long connection, BooleanSupplier certified) {
         return new Peer(
-                List.of(prefix(address, IPV6_CALLER_BYTES), prefix(address, IPV6_ADDRESS_BYTES), new Object()),
+                List.of(prefix(address, IPV6_CALLER_BYTES), prefix(address, IPV6_ADDRESS_BYTES), connection),
                 address,
                 certified);
+    }
+
+    /** Returns the client that a node of this party names. Fails with REQUEST_INVALID. */
+    public static Peer forwarded(OriginalCaller caller) {
+        try {
+            InetAddress address = InetAddress.getByAddress(caller.getAddress().toByteArray());
+            Peer peer = of(address, caller.getConnection(), caller::getCertified);
+            return caller.getToken().isEmpty() ? peer : peer.withToken(caller.getToken());
+        } catch (UnknownHostException _) {
+            throw FailureReason.REQUEST_INVALID.because("caller: its address must have 4 or 16 bytes.");
+        }
+    }
+
+    /** Returns the message from which another node makes the same client with {@link #forwarded}. */
+    public OriginalCaller toMessage() {
+        return OriginalCaller.newBuilder()
+                .setAddress(ByteString.copyFrom(address.getAddress()))
+                .setToken(path.getFirst() instanceof String token ? token : "")
+                .setConnection(path.getLast() instanceof Long connection ? connection : 0)
+                .setCertified(isCertified())
+                .build();
     }
 
     private static Object prefix(InetAddress address, int ipv6Bytes) {

@@ -97,7 +97,7 @@ public final class Connection {
                 Instant.now().plus(CHECKED_FOR));
     }
 
-    private static List<X509Certificate> certificates(SSLSession session) {
+    static List<X509Certificate> certificates(SSLSession session) {
         try {
             Certificate[] sent = session.getPeerCertificates();
             return Arrays.stream(sent).map(X509Certificate.class::cast).toList();

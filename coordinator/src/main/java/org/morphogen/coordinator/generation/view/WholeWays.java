@@ -1,0 +1,111 @@
+package org.morphogen.coordinator.generation.view;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.morphogen.protocol.v1.ChunkRange;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.Replica;
+import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.protocol.v1.Shard;
+import org.morphogen.protocol.v1.WayChunks;
+import org.morphogen.server.cluster.EntryShards;
+
+/**
+ * Derives the view that clients get from the one with the real shards. In it each entry shard has its ways whole, so that a
+ * client sends each key once and gets each row once. Stateless.
+ */
+public final class WholeWays {
+    private WholeWays() {}
+
+    static ClusterView forClients(ClusterView stored) {
+        ClusterView.Builder view = stored.toBuilder().clearEarlier();
+        if (stored.hasServing()) {
+            view.setServing(forClients(stored.getServing()));
+        }
+        stored.getEarlierList().forEach(earlier -> view.addEarlier(forClients(earlier)));
+        return view.build();
+    }
+
+    /** Clients get the real shards while a node cannot forward, or all ready entry nodes of a way are cut off. They then sum. */
+    public static ServedGeneration forClients(ServedGeneration stored) {
+        List<Shard> real = stored.getShardsList();
+        List<Shard> shards = real.stream().allMatch(WholeWays::canForward)
+                ? real.stream()
+                        .filter(shard -> !EntryShards.waysOf(shard).isEmpty())
+                        .map(entry -> whole(entry, EntryShards.behind(entry, real)))
+                        .toList()
+                : real;
+        return stored.toBuilder()
+                .clearShards()
+                .addAllShards(shards.stream().map(WholeWays::withoutOwnFields).toList())
+                .build();
+    }
+
+    private static boolean canForward(Shard shard) {
+        List<Replica> ready =
+                shard.getReplicasList().stream().filter(Replica::getReady).toList();
+        return shard.getReplicasList().stream().allMatch(Replica::getForwards)
+                && (ready.isEmpty() || !ready.stream().allMatch(Replica::getCutOff));
+    }
+
+    private static Shard whole(Shard entry, List<Shard> behind) {
+        Shard.Builder whole = entry.toBuilder().clearChunks();
+        for (WayChunks way : EntryShards.waysOf(entry)) {
+            int count = Stream.concat(Stream.of(entry), behind.stream())
+                    .flatMap(shard -> shard.getChunksList().stream())
+                    .filter(part -> EntryShards.isSameWay(way, part))
+                    .flatMap(part -> part.getRangesList().stream())
+                    .mapToInt(ChunkRange::getCount)
+                    .sum();
+            whole.addChunks(way.toBuilder()
+                    .clearRanges()
+                    .addRanges(ChunkRange.newBuilder().setCount(count)));
+        }
+        boolean isHeld = behind.stream()
+                .allMatch(shard -> shard.getReplicasList().stream().anyMatch(Replica::getReady));
+        List<Replica> holders = behind.stream()
+                .flatMap(shard -> shard.getReplicasList().stream())
+                .toList();
+        for (Replica.Builder replica : whole.getReplicasBuilderList()) {
+            replica.setReady(replica.getReady() && isHeld && !replica.getCutOff())
+                    .setLanes(replica.getLanes() && holders.stream().allMatch(Replica::getLanes))
+                    .setFolds(replica.getFolds() && holders.stream().allMatch(Replica::getFolds));
+        }
+        return whole.build();
+    }
+
+    private static Shard withoutOwnFields(Shard shard) {
+        Shard.Builder sent = shard.toBuilder();
+        sent.getReplicasBuilderList().forEach(replica -> replica.clearForwards().clearCutOff());
+        return sent.build();
+    }
+
+    /**
+     * Marks the ready entry nodes that reach none of the ready holders of some part of their ways.
+     *
+     * @param reached returns the ids of the nodes that a node reaches
+     */
+    public static void markCutOff(ServedGeneration.Builder stored, Function<String, Collection<String>> reached) {
+        List<Shard> real = List.copyOf(stored.getShardsList());
+        for (int i = 0; i < real.size(); i++) {
+            List<Shard> behind = EntryShards.behind(real.get(i), real);
+            for (Replica.Builder replica : stored.getShardsBuilder(i).getReplicasBuilderList()) {
+                String node = replica.getNodeId();
+                replica.setCutOff(replica.getReady()
+                        && replica.getForwards()
+                        && behind.stream().anyMatch(shard -> isOutOfReach(shard, node, reached.apply(node))));
+            }
+        }
+    }
+
+    private static boolean isOutOfReach(Shard shard, String from, Collection<String> reached) {
+        List<String> ready = shard.getReplicasList().stream()
+                .filter(Replica::getReady)
+                .map(Replica::getNodeId)
+                .toList();
+        return !ready.isEmpty() && !ready.contains(from) && Collections.disjoint(ready, reached);
+    }
+}
