@@ -19,7 +19,7 @@ import { urlIn } from './separation.js';
 import { firstAnswer } from './side-by-side.js';
 import { stretched } from './tor.js';
 import type { Replica } from '../view/view.js';
-import { shuffled } from '../read/batch.js';
+import { randomFraction } from '../read/batch.js';
 
 const IDLE_MILLIS = 60_000;
 const MAX_ATTEMPTS = 3;
@@ -38,6 +38,8 @@ export interface Query {
 export class Nodes {
   private readonly streams = new Map<string, NodeStream>();
   private readonly avoided = new AvoidedNodes();
+  /** Spreads clients over the replicas. */
+  private readonly usualFirst = Math.floor(randomFraction() * 2 ** 30);
   private readonly hedging: Hedging;
   private readonly pool: ConnectionPool;
   private isClosed = false;
@@ -53,7 +55,7 @@ export class Nodes {
   }
 
   /**
-   * Returns the replicas to ask, one after another: in random order, but those with a connection first, and those that
+   * Returns the replicas to ask, one after another: from a random one on, but those with a connection first, and those that
    * failed recently last. If the view calls none ready, all of them, because it may be older than what they hold.
    *
    * @param first for a wave: which replica to begin with, counted round
@@ -64,8 +66,9 @@ export class Nodes {
     const ready = reachable.filter(({ isReady }) => isReady);
     const rank = (web: string) =>
       this.avoided.contains(web) ? 2 : first !== undefined || this.streams.has(web) ? 0 : 1;
-    const all = [...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))].sort();
-    return (first === undefined ? shuffled(all) : all.map((_, i) => all[(first + i) % all.length]))
+    // In the view's order, one number uses all nodes of a party.
+    const all = [...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))];
+    return all.map((_, i) => all[((first ?? this.usualFirst) + i) % all.length])
       .sort((one, other) => rank(one) - rank(other))
       .slice(0, MAX_ATTEMPTS);
   }

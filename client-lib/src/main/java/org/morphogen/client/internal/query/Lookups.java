@@ -147,8 +147,11 @@ public final class Lookups {
             TableLookup question = TableLookup.of(plan, table, chosen, generator, random);
             questions.add(isWave ? question.withKeys() : question);
         }
-        ReplicaChoice replicas =
-                isWave ? new ReplicaChoice(ReplicaOrder.from(waveReplica.getAsInt()), choice.maxAttempts()) : choice;
+        ReplicaChoice replicas = new ReplicaChoice(
+                isWave
+                        ? ReplicaOrder.from(waveReplica.getAsInt())
+                        : choice.order().forRoundTrip(),
+                choice.maxAttempts());
         return onSent -> ask(overflows.of(view, view.epoch(block)), questions, replicas, onSent);
     }
 
