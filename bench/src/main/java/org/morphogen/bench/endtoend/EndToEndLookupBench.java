@@ -11,18 +11,20 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.scan.CarouselBench;
+import org.morphogen.coordinator.generation.view.WholeWays;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
 
 /**
- * Measures questions that are sent over loopback gRPC to a shard node of a real party: lookups in one table, or in one table
- * after the other. The node runs in its own process and holds one shard.
+ * Measures questions that are sent over loopback gRPC to the shard nodes of a real party: lookups in one table, or in one table
+ * after the other. Each node runs in its own process.
  */
 public final class EndToEndLookupBench implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
@@ -33,28 +35,44 @@ public final class EndToEndLookupBench implements AutoCloseable {
     private final LookupLoad load;
 
     /**
-     * Starts one party with one shard node and waits until it serves. The other party is not started: in production it
-     * runs on other machines, and here it would take half of the cores.
+     * The party to start, which has one replica.
+     *
+     * @param nodeSettings further lines for each node's settings
+     */
+    public record Party(Path launcher, int nodes, String nodeSettings) {}
+
+    /**
+     * Starts one party and waits until it serves. The other party is not started: in production it runs on other machines,
+     * and here it would take half of the cores.
      *
      * @param folder a new folder for all files of the processes
      * @param tables the tables in which each question looks something up, in this order
      */
-    public EndToEndLookupBench(Path folder, String engine, List<RandomTable> tables) throws IOException {
+    public EndToEndLookupBench(Path folder, Party plan, List<RandomTable> tables) throws IOException {
         long bytes = tables.stream().mapToLong(RandomTable::bytes).sum();
-        ByteSize memory = new ByteSize(bytes + (64L << 20));
-        cluster = new LocalCluster(new ClusterPlan(ClusterPlan.ownLauncher(), folder, 1, 1, memory));
+        ByteSize memory = new ByteSize(bytes + bytes / 8 + (64L << 20));
+        cluster = new LocalCluster(new ClusterPlan(plan.launcher(), folder, plan.nodes(), 1, memory));
         LocalParty party = cluster.party(0);
-        Files.writeString(party.nodeSettings(0), "engine: " + engine + "\ncheckRate: 0\n", StandardOpenOption.APPEND);
+        for (int node = 0; node < plan.nodes(); node++) {
+            Files.writeString(
+                    party.nodeSettings(node), plan.nodeSettings() + "\ncheckRate: 0\n", StandardOpenOption.APPEND);
+        }
+        Files.writeString(party.coordinatorSettings(), "probe: {parties: none}\n", StandardOpenOption.APPEND);
         Path snapshot = party.snapshots().resolve(SNAPSHOT);
         Manifest manifest = RandomSnapshot.write(snapshot, tables);
         party.start();
         try (PartyAdminClient admin = new PartyAdminClient(party)) {
-            admin.awaitNodes(1, READY_TIMEOUT);
+            admin.awaitNodes(plan.nodes(), READY_TIMEOUT);
             admin.publish(SNAPSHOT, progress -> {});
             admin.awaitAllReplicasReady(READY_TIMEOUT);
-            var serving = admin.status().getView().getServing();
-            String address = serving.getShards(0).getReplicas(0).getEndpoint();
-            load = new LookupLoad(Endpoint.parse(address), TlsSettings.NONE, tables, manifest, serving);
+            ServedGeneration serving =
+                    WholeWays.forClients(admin.status().getView().getServing());
+            load = new LookupLoad(
+                    shard -> Endpoint.parse(shard.getReplicas(0).getEndpoint()),
+                    TlsSettings.NONE,
+                    tables,
+                    manifest,
+                    serving);
         }
     }
 
@@ -69,6 +87,16 @@ public final class EndToEndLookupBench implements AutoCloseable {
     /** Returns the median time of a few scans in this process, in milliseconds, while the node answers no lookups. */
     public double bareScanMillis(CarouselBench.SingleQueryScans bare) throws Exception {
         return Iterations.run(1, 5, bare::scan, bare::scan).subjectMillis().median();
+    }
+
+    /** Makes one lookup, and fails unless it is answered. */
+    public boolean oneLookup() throws Exception {
+        return load.oneLookup();
+    }
+
+    /** Returns how many lookups are answered in a second, from the first query of a full load to its last answer. */
+    public double drainedPerSecond(Duration time) throws InterruptedException {
+        return load.drainedPerSecond(time);
     }
 
     /** Returns how many lookups the node answers in a second at full load. */

@@ -4,57 +4,78 @@ import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.epoch.Epoch;
-import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.protocol.v1.Shard;
+import org.morphogen.protocol.v1.WayChunks;
 import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
 
-/** Random lookups at one address of a shard node that holds all tables. */
+/** Random lookups at one party, sent to the shards of a client's view. */
 final class LookupLoad implements AutoCloseable {
     static final int ANSWER_SECONDS = 60;
 
     private static final int STREAMS = 4;
     private static final int IN_FLIGHT = 192;
-    private static final int WAYS = 3;
+
     private static final int DIFFERENT_QUESTIONS = 512;
 
-    private final QuerySender sender;
-    /** Different questions; each is a message for each table, sent when the one before is answered. */
-    private final List<List<QueryRequest>> questions = new ArrayList<>();
+    private final Map<Integer, QuerySender> senders = new HashMap<>();
 
-    /** Connects to the node. Each question looks something up in each of the tables, in their order. */
-    LookupLoad(Endpoint node, TlsSettings tls, List<RandomTable> tables, Manifest manifest, ServedGeneration serving) {
+    /** Different questions. Each has a round trip for each table, which begins when the one before is answered. */
+    private final List<List<List<Query>>> questions = new ArrayList<>();
+
+    private record Query(QuerySender sender, QueryRequest request) {}
+
+    /** Connects to the shards at these addresses. Each question looks something up in each of the tables, in their order. */
+    LookupLoad(
+            Function<Shard, Endpoint> address,
+            TlsSettings tls,
+            List<RandomTable> tables,
+            Manifest manifest,
+            ServedGeneration serving) {
+        serving.getShardsList()
+                .forEach(shard -> senders.put(shard.getId(), new QuerySender(address.apply(shard), tls, STREAMS)));
         for (int i = 0; i < DIFFERENT_QUESTIONS; i++) {
-            questions.add(question(tables, manifest, serving));
+            questions.add(tables.stream()
+                    .map(table -> roundTrip(
+                            table, manifest.table(table.name()).orElseThrow().geometry(), serving))
+                    .toList());
         }
-        sender = new QuerySender(node, tls, STREAMS);
     }
 
-    private static List<QueryRequest> question(List<RandomTable> tables, Manifest manifest, ServedGeneration serving) {
-        List<QueryRequest> messages = new ArrayList<>();
-        for (int i = 0; i < tables.size(); i++) {
-            messages.add(lookup(tables.get(i), manifest.tables().get(i).geometry(), serving));
-        }
-        return messages;
+    private List<Query> roundTrip(RandomTable table, ChunkGeometry geometry, ServedGeneration serving) {
+        return serving.getShardsList().stream()
+                .map(shard -> new Query(
+                        Objects.requireNonNull(senders.get(shard.getId())), lookup(table, geometry, serving, shard)))
+                .filter(query -> query.request().getWaysCount() > 0)
+                .toList();
     }
 
-    private static QueryRequest lookup(RandomTable table, ChunkGeometry geometry, ServedGeneration serving) {
+    private static QueryRequest lookup(
+            RandomTable table, ChunkGeometry geometry, ServedGeneration serving, Shard shard) {
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
         EpochBinding epoch = serving.getHead();
         QueryRequest.Builder request = QueryRequest.newBuilder()
@@ -62,10 +83,11 @@ final class LookupLoad implements AutoCloseable {
                 .setEpoch(epoch.getEpoch())
                 .setEpochMark(epoch.getDigest().substring(0, Epoch.MARK_BYTES))
                 .setTable(table.name());
-        for (int way = 0; way < WAYS; way++) {
-            WayKeys.Builder keys = WayKeys.newBuilder()
-                    .setWay(way)
-                    .addChunks(ChunkRange.newBuilder().setCount(geometry.chunksPerWay()));
+        for (WayChunks way : shard.getChunksList()) {
+            if (!way.getTable().equals(table.name())) {
+                continue;
+            }
+            WayKeys.Builder keys = WayKeys.newBuilder().setWay(way.getWay()).addAllChunks(way.getRangesList());
             for (int i = 0; i < table.keysPerWay(); i++) {
                 long row = ThreadLocalRandom.current().nextLong(geometry.rowsPerWay());
                 var key = generator.generate(geometry.domain(), row).party0();
@@ -81,14 +103,30 @@ final class LookupLoad implements AutoCloseable {
         ask(questions.get(ThreadLocalRandom.current().nextInt(questions.size())), whenDone);
     }
 
-    private void ask(List<QueryRequest> messages, Consumer<Boolean> whenDone) {
-        sender.send(messages.getFirst(), answered -> {
-            if (answered && messages.size() > 1) {
-                ask(messages.subList(1, messages.size()), whenDone);
-            } else {
-                whenDone.accept(answered);
-            }
-        });
+    private void ask(List<List<Query>> roundTrips, Consumer<Boolean> whenDone) {
+        AtomicInteger open = new AtomicInteger(roundTrips.getFirst().size());
+        AtomicBoolean allAnswered = new AtomicBoolean(true);
+        roundTrips
+                .getFirst()
+                .forEach(query -> query.sender().send(query.request(), answered -> {
+                    allAnswered.compareAndSet(true, answered);
+                    if (open.decrementAndGet() > 0) {
+                        return;
+                    }
+                    if (allAnswered.get() && roundTrips.size() > 1) {
+                        ask(roundTrips.subList(1, roundTrips.size()), whenDone);
+                    } else {
+                        whenDone.accept(allAnswered.get());
+                    }
+                }));
+    }
+
+    private String lastFailure() {
+        return senders.values().stream().map(QuerySender::lastFailure).collect(Collectors.joining());
+    }
+
+    private int unanswered() {
+        return senders.values().stream().mapToInt(QuerySender::unanswered).sum();
     }
 
     /** Makes one lookup, and fails unless it is answered. */
@@ -96,7 +134,7 @@ final class LookupLoad implements AutoCloseable {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         ask(answered::complete);
         if (!answered.get(ANSWER_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("a lookup failed: " + sender.lastFailure());
+            throw new IllegalStateException("a lookup failed: " + lastFailure());
         }
         return true;
     }
@@ -142,7 +180,7 @@ final class LookupLoad implements AutoCloseable {
 
     void awaitAnswers() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ANSWER_SECONDS);
-        while (sender.unanswered() > 0) {
+        while (unanswered() > 0) {
             if (System.nanoTime() > end) {
                 throw timeout();
             }
@@ -151,12 +189,12 @@ final class LookupLoad implements AutoCloseable {
     }
 
     private IllegalStateException timeout() {
-        return new IllegalStateException(sender.unanswered() + " lookups are unanswered after " + ANSWER_SECONDS
-                + " s: " + sender.lastFailure());
+        return new IllegalStateException(
+                unanswered() + " lookups are unanswered after " + ANSWER_SECONDS + " s: " + lastFailure());
     }
 
     @Override
     public void close() {
-        sender.close();
+        senders.values().forEach(QuerySender::close);
     }
 }

@@ -60,7 +60,9 @@ public final class RandomSnapshot {
     private static TableManifest write(Path folder, RandomTable table) throws IOException {
         int rowBytes = table.rowBytes();
         long rowsPerWay = Math.max(LEAF_ROWS, table.bytes() / WAYS / rowBytes / LEAF_ROWS * LEAF_ROWS);
-        ChunkGeometry geometry = new ChunkGeometry(rowBytes, rowsPerWay, ChunkGeometry.largestChunkRows(rowBytes));
+        int chunkRows = Math.clamp(
+                Long.highestOneBit(table.chunkBytes() / rowBytes), LEAF_ROWS, ChunkGeometry.largestChunkRows(rowBytes));
+        ChunkGeometry geometry = new ChunkGeometry(rowBytes, rowsPerWay, chunkRows);
         List<ChunkEntry> entries = new ArrayList<>();
         for (int way = 0; way < WAYS; way++) {
             for (int index = 0; index < geometry.chunksPerWay(); index++) {

@@ -39,7 +39,7 @@ import org.morphogen.trie.TrieKind;
  * @param counts how many slots each contract has, numbered from 0
  * @param prepared number of further contracts, the last ones, whose storage has one slot too many for a single group
  */
-record GeneratedState(int accounts, SlotCounts counts, int prepared) {
+public record GeneratedState(int accounts, SlotCounts counts, int prepared) {
     private static final int CODE_BYTES = 4000;
     /**
      * What contracts do: they return the balance of the holder that is the first argument, from the mapping at slot 0, and the
@@ -57,7 +57,7 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
      * Returns a state with {@code accounts} accounts, and about {@code slots} slots beside those of the prepared
      * contracts.
      */
-    static GeneratedState of(int accounts, int slots, int prepared) {
+    public static GeneratedState of(int accounts, int slots, int prepared) {
         return new GeneratedState(accounts, SlotCounts.of(Math.max(1, slots)), prepared);
     }
 
@@ -143,7 +143,7 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
     }
 
     /** Writes the state as geth exports it, with code and these further accounts, and closes the stream. */
-    void write(OutputStream out, List<RealAccount> real) throws IOException {
+    public void write(OutputStream out, List<RealAccount> real) throws IOException {
         List<RealAccount> sorted = real.stream()
                 .sorted(Comparator.comparing(RealAccount::key, Arrays::compareUnsigned))
                 .toList();

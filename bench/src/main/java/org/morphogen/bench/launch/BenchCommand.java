@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
             LightClientCommand.class,
             CrowdCommand.class,
             SizingCommand.class,
+            ShardsCommand.class,
             BrowserCommand.class,
             TransportCommand.class,
             RoundsCommand.class,

@@ -18,6 +18,7 @@ import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.coordinator.building.state.StateTables;
+import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
@@ -107,7 +108,10 @@ final class EndToEndLookupCommand implements Callable<Integer> {
         int threads = Runtime.getRuntime().availableProcessors();
         CarouselBench.Load bareLoad =
                 new CarouselBench.Load(WAYS, tables.getLast().rowBytes(), 1, bytes, threads, report.rounds());
-        try (EndToEndLookupBench bench = new EndToEndLookupBench(folder, engine.name(), tables);
+        try (EndToEndLookupBench bench = new EndToEndLookupBench(
+                        folder,
+                        new EndToEndLookupBench.Party(ClusterPlan.ownLauncher(), 1, "engine: " + engine.name()),
+                        tables);
                 RandomMatrix matrix = bareLoad.matrix(engine);
                 CarouselBench.SingleQueryScans bare =
                         new CarouselBench.SingleQueryScans(matrix, bareLoad, threads, engine)) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
@@ -17,9 +16,9 @@ import org.morphogen.bench.sizing.HalfHour;
 import org.morphogen.bench.sizing.SimulatedCrowd;
 import org.morphogen.bench.sizing.SimulatedServer;
 import org.morphogen.bench.sizing.SimulatedState;
-import org.morphogen.bench.sizing.SimulatedState.Levels;
 import org.morphogen.bench.wallet.Mainnet;
-import org.morphogen.bench.wallet.Table;
+import org.morphogen.bench.wave.WaveModel;
+import org.morphogen.bench.wave.WaveModel.Levels;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import picocli.CommandLine.Command;
@@ -30,8 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sizing",
         description = {
-            "Simulates wallets at one node, with its real scheduler on a virtual clock. Measures nothing.",
-            "Finds how many the node supports, and compares that with wallets of release 0.6.0.",
+            "Simulates wallets at a party's busiest node, with the real placement and scheduler on a virtual clock. Measures nothing.",
+            "Finds how many the party supports, and compares that with wallets of release 0.6.0.",
             "Each iteration is one small wave. The defaults are mainnet, and a guess at a server with 96 cores and GFNI."
         },
         mixinStandardHelpOptions = true)
@@ -58,8 +57,15 @@ final class SizingCommand implements Callable<Integer> {
             paramLabel = "GB",
             split = ",",
             description = "Account branches, account groups, slot branches, slot groups and code (${DEFAULT-VALUE}).")
-    private List<Double> tables =
-            Stream.of(Table.values()).map(Mainnet::gigabytes).toList();
+    private List<Double> tables = WaveModel.MAINNET.gigabytes();
+
+    @Option(
+            names = "--servers",
+            paramLabel = "N",
+            defaultValue = "1",
+            description =
+                    "Equal servers among which a coordinator divides the tables. The other options describe one of them.")
+    private int servers;
 
     @Option(
             names = "--bandwidth",
@@ -101,7 +107,7 @@ final class SizingCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         check();
-        SimulatedState state = state(levels());
+        SimulatedState state = new SimulatedState(model(levels()), server(), servers);
         double lone = new SimulatedCrowd(state, server(), HalfHour.CURRENT)
                 .run(1, LONE_WAVES)
                 .medianSeconds();
@@ -139,21 +145,21 @@ final class SizingCommand implements Callable<Integer> {
                         Optional.of(Goal.atLeast(1.5)),
                         old.wallets() + " wallets; p99 " + detail(old.outcome()))));
         Optional<Goal> goal = Optional.of(Goal.atMost(0.6));
-        rows.add(keyBytes("a new unlisted call", state, now.unlistedCall(), before.unlistedCall(), goal));
-        rows.add(keyBytes("a real estimate", state, now.estimate(), before.estimate(), Optional.empty()));
-        rows.add(keyBytes("the half hour", state, now.waves(), before.waves(), Optional.empty()));
+        rows.add(keyBytes("a new unlisted call", now.unlistedCall(), before.unlistedCall(), goal));
+        rows.add(keyBytes("a real estimate", now.estimate(), before.estimate(), Optional.empty()));
+        rows.add(keyBytes("the half hour", now.waves(), before.waves(), Optional.empty()));
         if (!levels().equals(Levels.USUAL)) {
-            rows.add(overUsualLevels(state, now.estimate()));
+            rows.add(overUsualLevels(now.estimate()));
         }
         return rows;
     }
 
-    private Result overUsualLevels(SimulatedState state, List<WaveShape> estimate) {
+    private Result overUsualLevels(List<WaveShape> estimate) {
         boolean hasGoal = Math.max(levels().accounts(), levels().slots()) <= 10;
         return arithmetic(
                 "a real estimate: arithmetic over that with 8 levels, computed",
-                state.keyBytes(estimate),
-                state(Levels.USUAL).keyBytes(estimate),
+                model(levels()).keyBytes(estimate),
+                model(Levels.USUAL).keyBytes(estimate),
                 Optional.of(Goal.atMost(1.04)).filter(_ -> hasGoal));
     }
 
@@ -161,14 +167,16 @@ final class SizingCommand implements Callable<Integer> {
         return new Levels(levels.getFirst(), levels.getLast());
     }
 
-    private SimulatedState state(Levels ofTries) {
-        return new SimulatedState(tables, server(), !withoutFolds, ofTries);
+    private WaveModel model(Levels ofTries) {
+        return new WaveModel(tables, ofTries, !withoutFolds);
     }
 
-    private static Result keyBytes(
-            String name, SimulatedState state, List<WaveShape> now, List<WaveShape> before, Optional<Goal> goal) {
+    private Result keyBytes(String name, List<WaveShape> now, List<WaveShape> before, Optional<Goal> goal) {
         return arithmetic(
-                name + ": arithmetic over 0.6.0's, computed", state.keyBytes(now), state.keyBytes(before), goal);
+                name + ": arithmetic over 0.6.0's, computed",
+                model(levels()).keyBytes(now),
+                model(levels()).keyBytes(before),
+                goal);
     }
 
     private static Result arithmetic(String name, double work, double oldWork, Optional<Goal> goal) {
@@ -215,6 +223,7 @@ final class SizingCommand implements Callable<Integer> {
         requireWithin("--arithmetic", arithmetic, 10, 1_000_000);
         requireWithin("--p99", maxP99Seconds, 0.01, 60);
         requireWithin("--greedy", greedy, 0, 64);
+        requireWithin("--servers", servers, 1, 256);
     }
 
     private static void requireWithin(String option, double value, double min, int max) {

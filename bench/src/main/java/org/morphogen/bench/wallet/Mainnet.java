@@ -1,12 +1,9 @@
 package org.morphogen.bench.wallet;
 
+import java.util.List;
 import java.util.stream.Stream;
-import org.morphogen.addressing.Folds;
-import org.morphogen.addressing.LaneChoice;
-import org.morphogen.coordinator.building.state.StateTables;
-import org.morphogen.dpf.DpfDomain;
-import org.morphogen.dpf.DpfKeyCodec;
-import org.morphogen.transport.Limits;
+import org.morphogen.bench.wave.Table;
+import org.morphogen.bench.wave.WaveModel;
 
 /**
  * Computes what observed waves would take with mainnet's tables, on the home line and an idle server like the default one of
@@ -26,16 +23,11 @@ public final class Mainnet {
     private static final int LEAVES_PER_PAUSE = 16;
     private static final int SLOTS_PER_FIRST_PAUSE = 32;
     private static final int LARGE_ACCOUNTS = 16;
-    private static final int WAYS = 3;
     private static final int PARTIES = 2;
     private static final double BYTES_PER_MEGABIT = 1e6 / Byte.SIZE;
 
     /** What some lookups in one table cost. The bytes are those of both parties. */
-    private record Load(double upBytes, double downBytes, int keysPerRow) {
-        Load plus(Load more) {
-            return new Load(upBytes + more.upBytes, downBytes + more.downBytes, keysPerRow + more.keysPerRow);
-        }
-    }
+    private record Load(double upBytes, double downBytes, int keysPerRow) {}
 
     private Mainnet() {}
 
@@ -112,45 +104,21 @@ public final class Mainnet {
         return Stream.of(Table.values()).filter(table -> wave.lookups(table) > 0);
     }
 
-    /** Chooses messages, folds and lanes as a client does. */
     private static Load load(Table table, int lookups) {
-        if (lookups > LaneChoice.MAX_LOOKUPS) {
-            return load(table, Limits.MAX_KEYS_PER_WAY).plus(load(table, lookups - Limits.MAX_KEYS_PER_WAY));
-        }
-        int rowBytes = rowBytes(table);
-        long rows =
-                DpfDomain.ROWS_PER_LEAF * (long) Math.ceil(bytes(table) / WAYS / rowBytes / DpfDomain.ROWS_PER_LEAF);
-        return Folds.of(lookups, rows, rowBytes)
-                .map(folds -> message(rows, lookups, folds.answerBytes(), folds.folds()))
-                .or(() -> LaneChoice.of(lookups, rows, rowBytes)
-                        .map(line -> message(rows, line.lanes() * line.keysPerLane(), rowBytes, line.lanes())))
-                .orElseGet(() -> message(rows, lookups, rowBytes, lookups));
-    }
-
-    private static Load message(long rows, int keys, int answerBytes, int keysPerRow) {
-        double sent = (double) PARTIES * WAYS * keys;
-        return new Load(sent * DpfKeyCodec.encodedBytes(new DpfDomain(rows).depth()), sent * answerBytes, keysPerRow);
+        List<WaveModel.Message> messages = WaveModel.MAINNET.messages(table, lookups);
+        return new Load(
+                PARTIES
+                        * messages.stream()
+                                .mapToDouble(WaveModel.Message::upBytes)
+                                .sum(),
+                PARTIES
+                        * messages.stream()
+                                .mapToDouble(WaveModel.Message::downBytes)
+                                .sum(),
+                messages.stream().mapToInt(WaveModel.Message::keysPerRow).sum());
     }
 
     private static double bytes(Table table) {
-        return 1e9 * gigabytes(table);
-    }
-
-    public static double gigabytes(Table table) {
-        return switch (table) {
-            case ACCOUNT_BRANCHES -> 0.8;
-            case ACCOUNT_GROUPS -> 26.3;
-            case SLOT_BRANCHES -> 5.4;
-            case SLOT_GROUPS -> 87;
-            case CODE -> 21.2;
-        };
-    }
-
-    private static int rowBytes(Table table) {
-        return switch (table) {
-            case ACCOUNT_BRANCHES, SLOT_BRANCHES -> StateTables.BRANCHES.rowBytes();
-            case ACCOUNT_GROUPS, SLOT_GROUPS -> StateTables.GROUPS.rowBytes();
-            case CODE -> StateTables.CODE_PAGES.rowBytes();
-        };
+        return 1e9 * table.mainnetGigabytes();
     }
 }

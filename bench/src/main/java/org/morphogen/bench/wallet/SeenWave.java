@@ -2,19 +2,13 @@ package org.morphogen.bench.wallet;
 
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.morphogen.bench.wave.Table;
+import org.morphogen.bench.wave.WaveModel;
 
 /** A wave's capacity, as its queries show it. */
 public record SeenWave(int accounts, int slots, int codePages) {
-    private static final int LEVELS = 8;
-
     int lookups(Table table) {
-        return switch (table) {
-            case ACCOUNT_BRANCHES -> LEVELS * accounts;
-            case ACCOUNT_GROUPS -> accounts;
-            case SLOT_BRANCHES -> LEVELS * slots;
-            case SLOT_GROUPS -> slots;
-            case CODE -> codePages;
-        };
+        return WaveModel.Levels.USUAL.lookups(table, accounts, slots, codePages);
     }
 
     int roundTrips() {

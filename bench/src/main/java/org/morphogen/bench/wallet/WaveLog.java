@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.morphogen.bench.wave.Table;
 
 /**
  * Groups the queries to one node into waves, by the order of their tables. Waves may overlap, and a wave may have several

@@ -144,6 +144,37 @@ class BenchCommandTest {
     }
 
     @Test
+    void speedUpsOnMainnetAreComputedAndPlotted() {
+        Path plot = folder.resolve("shards.svg");
+        int code = run("shards", "--parts=computed", "--svg=" + plot);
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("12 nodes, mainnet", "grown from one")
+                .doesNotContain("missed");
+        assertThat(plot).content().contains("6 nodes");
+    }
+
+    /** Counts do not depend on the machine, so they must reach their goals. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @Tag("long")
+    void realPartiesDivideEachRead(int replicas) {
+        int code = run("shards", "--parts=counted", "--nodes=3", "--accounts=20000", "--replicas=" + replicas);
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("3 nodes, counted: an estimate's scans")
+                .doesNotContain("missed");
+    }
+
+    @Test
+    @Tag("long")
+    void twoNodesAreTimedAgainstOne() {
+        int code = run("shards", "--parts=timed", "--nodes=2", "--memory=32MiB", "--seconds=1", "--iterations=1");
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("2 nodes over one", "saturated throughput");
+    }
+
+    @Test
     void aSimulatedServerCarriesFewWalletsAndNotVeryMany() {
         int code = run(
                 "sizing",

@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.bench.sizing.SimulatedCrowd.Outcome;
-import org.morphogen.bench.sizing.SimulatedState.Levels;
 import org.morphogen.bench.wallet.Mainnet;
-import org.morphogen.bench.wallet.Table;
+import org.morphogen.bench.wave.WaveModel;
+import org.morphogen.bench.wave.WaveModel.Levels;
 import org.morphogen.client.proof.WaveShape;
 
 class SizingTest {
     /** These tables are too small for lanes, so each lookup is one key. */
-    private final SimulatedState state =
-            new SimulatedState(List.of(0.05, 0.2, 0.1, 0.3, 0.15), new SimulatedServer(10, 200), false, Levels.USUAL);
+    private final WaveModel model = new WaveModel(List.of(0.05, 0.2, 0.1, 0.3, 0.15), Levels.USUAL, false);
+
+    private final SimulatedState state = new SimulatedState(model, new SimulatedServer(10, 200), 1);
 
     /** Each wallet adds a millisecond. */
     private static Optional<Integer> capacity(int saturating, double maxP99Seconds) {
@@ -39,6 +39,14 @@ class SizingTest {
     }
 
     @Test
+    void eachOfThreeServersHasAThirdOfTheArithmetic() {
+        List<WaveShape> waves = HalfHour.CURRENT.waves();
+
+        assertThat(new SimulatedState(model, new SimulatedServer(10, 200), 3).keyBytes(waves))
+                .isCloseTo(model.keyBytes(waves) / 3, withinPercentage(0.1));
+    }
+
+    @Test
     void aNinthLevelAddsLittleArithmeticOnMainnet() {
         SimulatedState deep = mainnet(new Levels(9, 9));
         List<WaveShape> estimate = HalfHour.CURRENT.estimate();
@@ -50,8 +58,7 @@ class SizingTest {
 
     private static SimulatedState mainnet(Levels levels) {
         SimulatedServer server = new SimulatedServer(Mainnet.BANDWIDTH, Mainnet.ARITHMETIC);
-        return new SimulatedState(
-                Stream.of(Table.values()).map(Mainnet::gigabytes).toList(), server, true, levels);
+        return new SimulatedState(new WaveModel(WaveModel.MAINNET.gigabytes(), levels, true), server, 1);
     }
 
     @Test

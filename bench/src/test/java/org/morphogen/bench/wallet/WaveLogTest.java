@@ -1,14 +1,15 @@
 package org.morphogen.bench.wallet;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.morphogen.bench.wallet.Table.ACCOUNT_BRANCHES;
-import static org.morphogen.bench.wallet.Table.ACCOUNT_GROUPS;
-import static org.morphogen.bench.wallet.Table.CODE;
-import static org.morphogen.bench.wallet.Table.SLOT_BRANCHES;
-import static org.morphogen.bench.wallet.Table.SLOT_GROUPS;
+import static org.morphogen.bench.wave.Table.ACCOUNT_BRANCHES;
+import static org.morphogen.bench.wave.Table.ACCOUNT_GROUPS;
+import static org.morphogen.bench.wave.Table.CODE;
+import static org.morphogen.bench.wave.Table.SLOT_BRANCHES;
+import static org.morphogen.bench.wave.Table.SLOT_GROUPS;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.morphogen.bench.wave.Table;
 
 class WaveLogTest {
     private long now;

@@ -1,0 +1,279 @@
+package org.morphogen.bench.launch;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.morphogen.bench.endtoend.EndToEndLookupBench;
+import org.morphogen.bench.endtoend.RandomTable;
+import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.shards.CountedParties;
+import org.morphogen.bench.shards.CountedParties.Cost;
+import org.morphogen.bench.shards.CountedParties.Costs;
+import org.morphogen.bench.shards.TimedParties;
+import org.morphogen.bench.sizing.HalfHour;
+import org.morphogen.bench.wave.PlacedTables;
+import org.morphogen.bench.wave.WaveModel;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.settings.ByteSize;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code morphogen bench shards}: shows what further nodes do for a read. */
+@Command(
+        name = "shards",
+        description = {
+            "Compares real parties of several nodes with those of one.",
+            "Counts the busiest node's scanned bytes in each round trip, and the client's bytes. Where each node can have"
+                    + " a core, it also times reads."
+        },
+        mixinStandardHelpOptions = true)
+final class ShardsCommand implements Callable<Integer> {
+    private static final int MAX_NODES = 26;
+    private static final Map<Integer, Double> COMPUTED_GOALS = new TreeMap<>(Map.of(3, 2.8, 6, 5.2, 12, 9.5));
+    private static final double GROWN = 0.9;
+    private static final Map<Integer, Double> COUNTED_GOALS = Map.of(3, 2.7, 6, 5.0);
+    private static final List<WaveShape> ACCOUNT = List.of(new WaveShape(1, 0, 0));
+
+    enum Part {
+        COMPUTED,
+        COUNTED,
+        TIMED
+    }
+
+    @Option(
+            names = "--parts",
+            paramLabel = "PART",
+            split = ",",
+            defaultValue = "computed,counted,timed",
+            description = "What to run (${DEFAULT-VALUE}).")
+    private Set<Part> parts = Set.of();
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "2,3,6",
+            description = "Nodes of the parties that are compared with one node (${DEFAULT-VALUE}).")
+    private List<Integer> sizes = List.of();
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Of the counted parties (${DEFAULT-VALUE}).")
+    private int replicas;
+
+    @Option(
+            names = "--accounts",
+            paramLabel = "N",
+            defaultValue = "200000",
+            description = "Of the counted parties' state, which has four times as many slots (${DEFAULT-VALUE}).")
+    private int accounts;
+
+    @Option(
+            names = "--memory",
+            paramLabel = "SIZE",
+            defaultValue = "4GB",
+            description =
+                    "Size of the timed tables. The run takes twice that in memory, and four times on disk (${DEFAULT-VALUE}).")
+    private String memory = "";
+
+    @Option(names = "--seconds", defaultValue = "5", description = "Duration of each load (${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Option(
+            names = "--against",
+            paramLabel = "LAUNCHER",
+            description = "Another build, from 0.7.0 on. Also count with its client library, and time its single node.")
+    private Optional<Path> against = Optional.empty();
+
+    @Option(names = "--servers", paramLabel = "LAUNCHER", description = "Count and time the parties of another build.")
+    private Optional<Path> servers = Optional.empty();
+
+    @Mixin
+    private ReportOptions report = new ReportOptions();
+
+    private final List<Result> results = new ArrayList<>();
+
+    @Override
+    public Integer call() throws Exception {
+        check();
+        List<String> classPaths = classPaths();
+        Path folder = Files.createTempDirectory("morphogen-bench-");
+        try {
+            if (parts.contains(Part.COMPUTED)) {
+                COMPUTED_GOALS.forEach(this::compute);
+            }
+            if (parts.contains(Part.COUNTED)) {
+                count(new CountedParties(folder, accounts), classPaths);
+            }
+            if (parts.contains(Part.TIMED)) {
+                time(folder);
+            }
+        } finally {
+            WorkFolder.remove(folder);
+        }
+        report.show("one node", results);
+        return 0;
+    }
+
+    private void check() {
+        if (replicas < 1 || sizes.stream().anyMatch(nodes -> nodes < Math.max(2, replicas) || nodes > MAX_NODES)) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--nodes must be 2 to " + MAX_NODES + ", and no fewer than --replicas, which must be at least 1.");
+        }
+        if (accounts < 1000 || accounts > 1_000_000 || seconds < 1) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--accounts must be 1000 to 1000000, and --seconds at least 1.");
+        }
+        var _ = ByteSize.parse(memory);
+    }
+
+    /** Returns this build's class path, and then that of the other build's libraries with this benchmark. */
+    private List<String> classPaths() throws IOException, URISyntaxException {
+        String own = System.getProperty("java.class.path");
+        if (against.isEmpty()) {
+            return List.of(own);
+        }
+        Path launcher = against.get().toAbsolutePath();
+        Path libraries = Stream.of("deploy/target/morphogen/lib", "../lib")
+                .map(launcher::resolveSibling)
+                .filter(Files::isDirectory)
+                .findFirst()
+                .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
+                        "--against: " + launcher + " has no libraries. Run it once with --version, which builds it."));
+        Path bench = Path.of(
+                getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
+        return List.of(own, libraries.toRealPath() + "/*" + File.pathSeparator + bench);
+    }
+
+    private void compute(int nodes, double goal) {
+        PlacedTables published = PlacedTables.published(WaveModel.MAINNET, nodes);
+        PlacedTables grown = PlacedTables.grown(WaveModel.MAINNET, nodes);
+        List<WaveShape> estimate = HalfHour.CURRENT.estimate();
+        String name = nodes + " nodes, mainnet, computed: ";
+        add(name + "an account's scans", published.speedUp(ACCOUNT), Optional.of(Goal.atLeast(goal)), "");
+        add(name + "an estimate's", published.speedUp(estimate), Optional.of(Goal.atLeast(goal)), "");
+        add("  grown from one: an account's", grown.speedUp(ACCOUNT), Optional.of(Goal.atLeast(GROWN * goal)), "");
+        add("  grown from one: an estimate's", grown.speedUp(estimate), Optional.of(Goal.atLeast(GROWN * goal)), "");
+    }
+
+    private void count(CountedParties parties, List<String> classPaths) throws IOException, InterruptedException {
+        report.progress("counting at one node");
+        List<Costs> alone = parties.count(launcher(), 1, 1, classPaths);
+        for (int nodes : sizes) {
+            report.progress("counting at " + nodes + " nodes");
+            List<Costs> costs = parties.count(launcher(), nodes, replicas, classPaths);
+            for (int client = 0; client < costs.size(); client++) {
+                String name = nodes + " nodes, " + (client == 0 ? "counted: " : "its client: ");
+                Optional<Goal> goal =
+                        Optional.ofNullable(COUNTED_GOALS.get(nodes)).map(Goal::atLeast);
+                add(
+                        name + "an account's",
+                        alone.get(client).account(),
+                        costs.get(client).account(),
+                        goal);
+                add(
+                        name + "an estimate's",
+                        alone.get(client).estimate(),
+                        costs.get(client).estimate(),
+                        goal);
+            }
+        }
+    }
+
+    private void add(String name, Cost alone, Cost cost, Optional<Goal> goal) {
+        add(
+                name + " scans",
+                (double) alone.scannedBytes() / cost.scannedBytes(),
+                goal,
+                new ByteSize(cost.scannedBytes()).display() + " at the busiest nodes");
+        add(
+                "  the client's bytes",
+                (double) cost.clientBytes() / alone.clientBytes(),
+                Optional.of(Goal.atMost(1.05)),
+                cost.clientBytes() + " bytes");
+    }
+
+    private void add(String name, double ratio, Optional<Goal> goal, String detail) {
+        results.add(Result.ratio(name, Spread.of(List.of(ratio)), goal, detail));
+    }
+
+    private Path launcher() {
+        return servers.orElseGet(ClusterPlan::ownLauncher);
+    }
+
+    private void time(Path folder) throws Exception {
+        int cores = Runtime.getRuntime().availableProcessors();
+        for (int nodes : sizes) {
+            if (nodes <= cores) {
+                int threads = cores / nodes;
+                time(
+                        folder,
+                        nodes + " nodes over one with as many threads: ",
+                        new EndToEndLookupBench.Party(launcher(), 1, "scanThreads: " + nodes * threads),
+                        new EndToEndLookupBench.Party(launcher(), nodes, "scanThreads: " + threads),
+                        List.of(Goal.atMost(1.2), Goal.atLeast(0.85)));
+            }
+        }
+        if (against.isPresent()) {
+            time(
+                    folder,
+                    "one node over the other build's: ",
+                    new EndToEndLookupBench.Party(against.get(), 1, ""),
+                    new EndToEndLookupBench.Party(launcher(), 1, ""),
+                    List.of());
+        }
+    }
+
+    /** @param goals for the time and the throughput, or none */
+    private void time(
+            Path parent, String name, EndToEndLookupBench.Party one, EndToEndLookupBench.Party other, List<Goal> goals)
+            throws Exception {
+        report.progress("timing " + name.replace(": ", ""));
+        Path folder = Files.createTempDirectory(parent, "timed-");
+        List<RandomTable> tables = TimedParties.tables(ByteSize.parse(memory).bytes());
+        try (EndToEndLookupBench baseline = new EndToEndLookupBench(folder.resolve("baseline"), one, tables);
+                EndToEndLookupBench subject = new EndToEndLookupBench(folder.resolve("subject"), other, tables)) {
+            TimedParties.Comparison found =
+                    TimedParties.compare(baseline, subject, report.rounds(), Duration.ofSeconds(seconds));
+            Spread before = found.lone().baselineMillis();
+            results.add(Result.ratio(
+                    name + "time",
+                    found.lone().subjectInBaselines(),
+                    goals.stream().findFirst(),
+                    String.format(
+                            Locale.ROOT,
+                            "a lone read; the baseline's takes %.0f ms (%.0f to %.0f)",
+                            before.median(),
+                            before.least(),
+                            before.most())));
+            results.add(Result.ratio(
+                    "  saturated throughput",
+                    found.throughput(),
+                    goals.stream().skip(1).findFirst(),
+                    String.format(
+                            Locale.ROOT, "the baseline answers %.0f accounts a second", found.baselinePerSecond())));
+        } finally {
+            WorkFolder.remove(folder);
+        }
+    }
+}
