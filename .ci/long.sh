@@ -19,7 +19,7 @@ Without a PART, all but soak run. Each of those takes under an hour on two cores
   parties      parties of real processes lose disks and ZooKeeper, heal, renew and catch up
   accidents    two parties recover by themselves from full disks, hangs, damaged files and long absences
   lost-rows    parties meet disks that are mounted late, and come back from their backups
-  partitions   the manual's cluster, on hosts of its own, loses machines and links, and is upgraded
+  partitions   the manual's cluster, on hosts of its own, loses machines and links; clusters are upgraded and divided
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   large-blocks parties and wallets follow 300 blocks full of logs, at their default heaps
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
@@ -94,10 +94,10 @@ run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
         gpu-*) run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=${part#*-}" "$@" ;;
-        parties) run_its "*IT,!AccidentsIT,!LostRowsIT,!PartitionsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        parties) run_its "*IT,!AccidentsIT,!DividedPartyIT,!LostRowsIT,!PartitionsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
         lost-rows) run_its LostRowsIT "$@" ;;
-        partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT "-Dreleased=$released" "$@" ;;
+        partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT,DividedPartyIT "-Dreleased=$released" "$@" ;;
         chains) run_its "$chains" "$@" ;;
         # These servers live long enough for the second compiler to pay.
         large-blocks) run_its 'WalletsIT#largeBlocks' -Dtest.jvm.compilers=-XX:+TieredCompilation "$@" ;;

@@ -9,10 +9,14 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
@@ -34,6 +38,7 @@ import org.morphogen.deploy.ethereum.GenesisFileWriter;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.Shard;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -48,7 +53,7 @@ final class Demo implements AutoCloseable {
     private static final String SNAPSHOT = "genesis";
 
     /** Number of rows in each chunk. It is small, so that even this small table is spread over all nodes. */
-    private static final int CHUNK_ROWS = 1024;
+    private static final int CHUNK_ROWS = 128;
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
@@ -56,6 +61,10 @@ final class Demo implements AutoCloseable {
     private final DemoPrinter story;
     private final ChainChoice choice;
     private final LocalCluster cluster;
+
+    /** The real shards of both parties, each on one node. */
+    private final List<Shard> shards = new ArrayList<>();
+
     private @Nullable DemoChain openChain;
     private Optional<DemoEndpoint> endpoint = Optional.empty();
     private Optional<LyingParty> liar = Optional.empty();
@@ -232,10 +241,11 @@ final class Demo implements AutoCloseable {
         }
     }
 
-    private static void publish(LocalParty party) {
+    private void publish(LocalParty party) {
         try (PartyAdminClient admin = new PartyAdminClient(party)) {
             admin.publish(SNAPSHOT, progress -> {});
             admin.awaitAllReplicasReady(READY_TIMEOUT);
+            shards.addAll(admin.status().getView().getServing().getShardsList());
         }
     }
 
@@ -267,8 +277,7 @@ final class Demo implements AutoCloseable {
         return lines;
     }
 
-    private static LookupLine line(
-            DemoAccount question, ProvenAccount lookup, double millis, List<ReceivedMessage> seen) {
+    private LookupLine line(DemoAccount question, ProvenAccount lookup, double millis, List<ReceivedMessage> seen) {
         Optional<BigInteger> balance = lookup.leaf().map(AccountLeaf::balance);
         return new LookupLine(
                 question.address(),
@@ -278,7 +287,18 @@ final class Demo implements AutoCloseable {
                 lookup.asOf().block().number(),
                 balance.equals(question.balance()),
                 millis,
-                seen);
+                seen,
+                scannedChunks(seen));
+    }
+
+    private Map<String, Integer> scannedChunks(List<ReceivedMessage> seen) {
+        Set<String> tables = seen.stream().map(ReceivedMessage::table).collect(Collectors.toSet());
+        Map<String, Integer> chunks = new TreeMap<>();
+        shards.forEach(shard -> shard.getChunksList().stream()
+                .filter(way -> tables.contains(way.getTable()))
+                .flatMap(way -> way.getRangesList().stream())
+                .forEach(range -> chunks.merge(shard.getReplicas(0).getNodeId(), range.getCount(), Integer::sum)));
+        return chunks;
     }
 
     /**

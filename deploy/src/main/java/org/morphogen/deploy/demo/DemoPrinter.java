@@ -100,6 +100,11 @@ final class DemoPrinter {
                     message.keys() == 1 ? "" : "s",
                     message.firstBytes());
         }
+        say(
+                "     chunks scanned: %s",
+                line.scannedChunks().entrySet().stream()
+                        .map(node -> node.getValue() + " by " + node.getKey())
+                        .collect(Collectors.joining(", ")));
         say("");
     }
 
@@ -153,7 +158,8 @@ final class DemoPrinter {
                 report.sameShape()
                         ? "Each node got messages of the same size for every lookup; the keys look random."
                         : "WRONG: the message sizes depended on the lookup.");
-        say("   Each node read all of its rows for every lookup. So neither party alone can know what was asked.");
+        say(
+                "   For every lookup, the nodes of each party together read all rows. So neither party alone can know what was asked.");
     }
 
     void printPage(String where) {

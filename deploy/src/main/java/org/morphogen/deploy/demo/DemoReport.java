@@ -1,6 +1,7 @@
 package org.morphogen.deploy.demo;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.morphogen.deploy.demo.DemoChain.LiveNode;
 
@@ -50,6 +51,7 @@ record DemoReport(
      * @param expected whether the answer matches the published genesis allocation
      * @param millis duration of the lookup
      * @param seen messages that the shard nodes of both parties received
+     * @param scannedChunks how many chunks of those tables each node holds and so has scanned, by its id
      */
     record LookupLine(
             String address,
@@ -59,7 +61,8 @@ record DemoReport(
             long blockNumber,
             boolean expected,
             double millis,
-            List<ReceivedMessage> seen) {}
+            List<ReceivedMessage> seen,
+            Map<String, Integer> scannedChunks) {}
 
     /**
      * An account after a block that the parties applied while lookups ran.

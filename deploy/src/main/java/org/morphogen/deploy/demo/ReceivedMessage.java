@@ -10,11 +10,12 @@ import org.morphogen.protocol.v1.WayKeys;
  *
  * @param party 0 or 1
  * @param node id of the node
+ * @param table the table that the message asks for
  * @param messageBytes length of the message
  * @param keys number of DPF keys in the message
  * @param firstBytes start of the first key's root seed in hex; random bytes
  */
-record ReceivedMessage(int party, String node, int messageBytes, int keys, String firstBytes) {
+record ReceivedMessage(int party, String node, String table, int messageBytes, int keys, String firstBytes) {
     static final Comparator<ReceivedMessage> ORDER = Comparator.comparingInt(ReceivedMessage::party)
             .thenComparing(ReceivedMessage::node)
             .thenComparingInt(ReceivedMessage::messageBytes);
@@ -27,11 +28,11 @@ record ReceivedMessage(int party, String node, int messageBytes, int keys, Strin
                 request.getWaysList().stream().mapToInt(WayKeys::getKeysCount).sum();
         byte[] key = request.getWays(0).getKeys(0).toByteArray();
         String shown = HexFormat.of().formatHex(key, SEED_OFFSET, SEED_OFFSET + SHOWN_BYTES);
-        return new ReceivedMessage(party, node, request.getSerializedSize(), keys, shown);
+        return new ReceivedMessage(party, node, request.getTable(), request.getSerializedSize(), keys, shown);
     }
 
     /** Returns this message without the random bytes. The result must be the same whichever account is looked up. */
     ReceivedMessage shape() {
-        return new ReceivedMessage(party, node, messageBytes, keys, "");
+        return new ReceivedMessage(party, node, table, messageBytes, keys, "");
     }
 }

@@ -3,8 +3,6 @@ package org.morphogen.deploy.chain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.lang.reflect.Field;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,11 +24,10 @@ import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
+import org.morphogen.deploy.cluster.NodeMemory;
 import org.morphogen.deploy.cluster.PartyParts;
-import org.morphogen.node.ShardNode;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.generation.HeldGenerations;
-import org.morphogen.node.memory.ChunkLease;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.row.Account32;
@@ -78,7 +75,7 @@ class WrongRowsTest {
             parts.startCoordinator();
             for (int node = 0; node < replicas; node++) {
                 append(cluster.party(number).nodeSettings(node), "checkRate: 0\n");
-                nodes.get(number).add(generations(parts.startNode(node)));
+                nodes.get(number).add(NodeMemory.generations(parts.startNode(node)));
             }
             Progress.publish(cluster.party(number), chain, replicas);
         }
@@ -166,31 +163,16 @@ class WrongRowsTest {
     }
 
     private void change(int party, int node, Consumer<byte[]> change) {
-        try (ChunkLease lease =
-                chunk(nodes.get(party).get(node)).flatMap(LiveChunk::lease).orElseThrow()) {
-            int rowBytes = lease.rows().rowBytes();
-            byte[] rows = new byte[(int) lease.rows().bytes()];
-            lease.rows().read(0, lease.rows().rows(), rows, 0);
+        int rowBytes = new Account32().rowBytes();
+        NodeMemory.change(nodes.get(party).get(node), CHUNK, rows -> {
             byte[] row = Arrays.copyOfRange(rows, ROW * rowBytes, (ROW + 1) * rowBytes);
             change.accept(row);
             System.arraycopy(row, 0, rows, ROW * rowBytes, rowBytes);
-            lease.rows().write(ByteBuffer.wrap(rows), 0);
-        }
+        });
     }
 
     private static Optional<LiveChunk> chunk(HeldGenerations node) {
         return node.find(1).flatMap(held -> held.chunk(CHUNK));
-    }
-
-    /** Memory fails without a call, so the test reaches behind the node's methods. */
-    private static HeldGenerations generations(ShardNode node) throws ReflectiveOperationException {
-        return (HeldGenerations) field(field(node, "condition"), "generations");
-    }
-
-    private static Object field(Object of, String name) throws ReflectiveOperationException {
-        Field field = of.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(of);
     }
 
     private static void append(Path settings, String lines) throws Exception {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,13 +79,41 @@ final class GethParties implements AutoCloseable {
             Optional<Long> loadCheckBlocks,
             String... options)
             throws IOException, InterruptedException {
+        this(
+                new ClusterPlan(launcher, folder, 1, 1, new ByteSize(64 << 20)),
+                OptionalInt.empty(),
+                processes,
+                genesis,
+                settings,
+                loadCheckBlocks,
+                options);
+    }
+
+    /** Starts parties of several nodes, whose tables have the smallest chunks. */
+    GethParties(ClusterPlan plan, Set<String> processes, GethGenesis genesis, String settings)
+            throws IOException, InterruptedException {
+        this(plan, OptionalInt.of(128), processes, genesis, settings, Optional.empty());
+    }
+
+    private GethParties(
+            ClusterPlan plan,
+            OptionalInt chunkRows,
+            Set<String> processes,
+            GethGenesis genesis,
+            String settings,
+            Optional<Long> loadCheckBlocks,
+            String... options)
+            throws IOException, InterruptedException {
         this.options =
                 Stream.concat(Stream.of("--gcmode=archive"), Stream.of(options)).toList();
-        gethFolder = folder.resolve("geth");
+        gethFolder = plan.folder().resolve("geth");
         Path state = Geth.init(program(), gethFolder, genesis);
-        ByteSize memory = new ByteSize(Math.max(64 << 20, 4 * Files.size(state)));
-        cluster =
-                RunningCluster.startInJvmBut(processes, new ClusterPlan(launcher, folder, 1, 1, memory), settings, "");
+        ByteSize memory = new ByteSize(Math.max(plan.nodeMemory().bytes(), 4 * Files.size(state)));
+        cluster = RunningCluster.startInJvmBut(
+                processes,
+                new ClusterPlan(plan.launcher(), plan.folder(), plan.nodesPerParty(), plan.replicas(), memory),
+                settings,
+                "");
         try {
             listen = cluster.freeEndpoint();
             geth = startGeth();
@@ -95,13 +124,23 @@ final class GethParties implements AutoCloseable {
                     List.of(),
                     Optional.empty(),
                     LoadFactor.DEFAULT,
-                    OptionalInt.empty(),
+                    chunkRows,
                     Manifest.DEFAULT_RENEW_BLOCKS,
                     loadCheckBlocks));
         } catch (IOException | RuntimeException e) {
             cluster.close();
             throw e;
         }
+    }
+
+    /** Adds so many accounts of one wei that a way of their groups has several chunks of 128 rows. */
+    static GethGenesis withManyAccounts(GethGenesis genesis) {
+        IntStream.range(0, 80_000).forEach(number -> genesis.account(madeAccount(number), BigInteger.ONE));
+        return genesis;
+    }
+
+    static String madeAccount(int number) {
+        return "0xacc0%036x".formatted(number);
     }
 
     /** Returns geth's program, or skips the test. */

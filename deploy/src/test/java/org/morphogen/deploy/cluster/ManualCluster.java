@@ -158,7 +158,7 @@ final class ManualCluster {
     void setUp(Path genesis) throws Exception {
         machine("coordinator-a")
                 .paste(
-                        "mkdir /var/lib/morphogen/snapshots; morphogen snapshot build --state '%s' --ethereum-node http://%s --out /var/lib/morphogen/snapshots/mainnet"
+                        "mkdir /var/lib/morphogen/snapshots; morphogen snapshot build --state '%s' --ethereum-node http://%s --chunk-rows 128 --out /var/lib/morphogen/snapshots/mainnet"
                                 .formatted(genesis, GETH));
         desk.paste(indented("certificates make --folder pki "));
         desk.paste("cd pki; " + indented("/dev/urandom"));
@@ -202,6 +202,9 @@ final class ManualCluster {
         ObjectNode settings = YAML.readValue(text.replaceAll("(?m)^# ( *[a-z]\\w*:)", "$1"), ObjectNode.class);
         if (COORDINATORS.contains(host)) {
             settings.put("replicas", 2).put("ethereumNode", "http://" + GETH).put("joinToken", folder + "/join-token");
+        } else if (host.equals("node-c")) {
+            // Three equal nodes would hold one way each, and forward nothing.
+            settings.put("memory", "700MiB");
         }
         YAML.writeValue(machine(host).home().resolve(role(host) + ".yaml").toFile(), settings);
         machine(host)
@@ -236,12 +239,25 @@ final class ManualCluster {
         machine(host).switchOff(requireAlive(running.remove(host)));
     }
 
-    /** Ends all cuts, and starts what does not run. */
+    /** Stops a server's process without ending it, so that its connections stay open. */
+    void freeze(String host) throws Exception {
+        signal(host, "-STOP");
+    }
+
+    private void signal(String host, String signal) throws Exception {
+        Process server = requireAlive(running.get(host)).process();
+        for (ProcessHandle process : Stream.concat(Stream.of(server.toHandle()), server.descendants())
+                .toList()) {
+            ClosedNetwork.run(List.of("sh", "-c", "kill " + signal + " " + process.pid()));
+        }
+    }
+
+    /** Ends all cuts and hangs, and starts what does not run. */
     void repair() throws Exception {
         for (String host : ALL) {
             machine(host).reconnect();
             if (running.containsKey(host)) {
-                requireAlive(running.get(host));
+                signal(host, "-CONT");
             } else {
                 start(host);
             }
@@ -281,6 +297,19 @@ final class ManualCluster {
         return Launched.inJvm(
                 ClosedNetwork.with(List.of("admin", "--config=" + desk.home() + "/pki/admin.yaml"), arguments)
                         .toArray(String[]::new));
+    }
+
+    /** Returns how many subqueries a node has sent to others. */
+    double forwardedBy(String node) throws Exception {
+        String settings = Files.readString(machine(node).home().resolve("node.yaml"));
+        String script = "fetch('http://%s/metrics').then((reply) => reply.text()).then(console.log)"
+                .formatted(YAML.readTree(settings).path("httpListen").asText());
+        return machine(node)
+                .paste("node -e \"" + script + "\"")
+                .lines()
+                .filter(line -> line.startsWith("morphogen_forwarded_sent_total"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     String otherAdmin(String arguments) throws Exception {

@@ -74,6 +74,7 @@ class PartitionsIT {
             stage.readers.startWithOneName();
             stage.readers.startWithTheSharedName();
             assertThat(stage.cluster.admin("status").out()).contains(ManualCluster.list(443), ManualCluster.list(8443));
+            stage.awaitDividedWays();
             String selection = Files.readString(folder.resolve("faults"));
             for (Fault fault : stage.faults()) {
                 if (fault.name().matches(selection)) {
@@ -104,6 +105,7 @@ class PartitionsIT {
                 stage.cluster.start(host);
                 System.out.println(host + " upgraded: " + stage.readers.awaitFresh());
             }
+            stage.awaitDividedWays();
             stage.finish();
             assertThat(stage.cluster.desk.paste("'%s/morphogen' query %s %s %s"
                             .formatted(
@@ -167,7 +169,7 @@ class PartitionsIT {
 
         Stage(Path folder, Path release) throws Exception {
             cluster = new ManualCluster(folder, ManualCluster::nameOf);
-            for (String host : ManualCluster.ALL) {
+            for (String host : ClosedNetwork.with(ManualCluster.ALL, ManualCluster.OTHER_PARTY)) {
                 cluster.install(host, release);
             }
             chain = new PaymentChain(folder.resolve("geth"), ManualCluster.GETH);
@@ -211,6 +213,12 @@ class PartitionsIT {
                             "node-from-private",
                             "NODE_MISSING",
                             (_, node) -> cluster.machine(node).cut(SimulatedMachine.PRIVATE_NETWORK)),
+                    new Fault(
+                            "node-from-peers",
+                            "LINK_CUT",
+                            (_, node) -> cluster.machine(node).cut(nodes)),
+                    new Fault("node-hangs", "NODE_", (_, _) -> cluster.freeze("node-b")),
+                    new Fault("holder-off", "NODE_MISSING", (_, _) -> cluster.switchOff("node-c")),
                     new Fault(
                             "node-from-public",
                             "CLIENT_PORT_UNREACHABLE",
@@ -260,6 +268,11 @@ class PartitionsIT {
             readers.awaitEach(block -> Math.abs(block - last) <= 1);
             cluster.repair();
             System.out.println("quorum back: seconds until fresh answers " + readers.awaitFresh());
+        }
+
+        /** Waits until the three nodes form a ring, whose first node has to ask the others for some chunks. */
+        void awaitDividedWays() {
+            await().atMost(Waits.TIMEOUT).until(() -> cluster.forwardedBy("node-a") > 0);
         }
 
         void awaitHealth() {

@@ -5,6 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.CoordinatorSettings;
@@ -20,6 +23,7 @@ public final class PartyParts implements AutoCloseable {
 
     private final LocalParty party;
     private final Deque<Runnable> running = new ArrayDeque<>();
+    private final Map<String, ShardNode> nodes = new HashMap<>();
 
     /** Starts nothing yet. Makes the coordinator follow the chain of this execution client. */
     public PartyParts(LocalParty party, String ethereumNode) throws IOException {
@@ -90,7 +94,12 @@ public final class PartyParts implements AutoCloseable {
     public ShardNode startNode(int index) {
         ShardNode node = ShardNode.start(SettingsFile.load(party.nodeSettings(index), NodeSettings.class));
         running.push(node::close);
+        nodes.put(party.nodeId(index), node);
         return node;
+    }
+
+    ShardNode node(String id) {
+        return Objects.requireNonNull(nodes.get(id));
     }
 
     /** Stops the process that was started last. */

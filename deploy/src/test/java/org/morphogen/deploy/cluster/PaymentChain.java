@@ -27,7 +27,7 @@ final class PaymentChain {
     PaymentChain(Path folder, Endpoint listen) throws IOException, InterruptedException {
         this.folder = folder;
         this.listen = listen;
-        genesis = Geth.init(GethParties.program(), folder, new GethGenesis());
+        genesis = Geth.init(GethParties.program(), folder, GethParties.withManyAccounts(new GethGenesis()));
         geth = start();
     }
 

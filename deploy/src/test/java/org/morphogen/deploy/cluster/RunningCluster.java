@@ -30,6 +30,7 @@ import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.fixture.Waits;
+import org.morphogen.node.ShardNode;
 import org.morphogen.party.process.ChildProcess;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -130,6 +131,10 @@ final class RunningCluster implements AutoCloseable {
 
     LocalParty party(int number) {
         return cluster.party(number);
+    }
+
+    ShardNode nodeInJvm(int party, String id) {
+        return inJvm.get(party).node(id);
     }
 
     List<ChildProcess> processes() {

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.client.MorphogenClient;
 import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.Genesis;
@@ -58,6 +59,21 @@ class TracesIT {
             assertThat(collector.everything().toLowerCase(Locale.ROOT))
                     .contains("morphogen")
                     .doesNotContain(account.replace("0x", ""));
+        }
+    }
+
+    @Test
+    void forwardedQueriesAppearAsCallsBetweenNodes() throws Exception {
+        try (TraceCollector collector = new TraceCollector()) {
+            ClusterPlan plan = new ClusterPlan(launcher(collector), folder, 2, 1, new ByteSize(64 << 20));
+            try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of("node-0a", "node-0b"), plan, "", "")) {
+                cluster.publishGenesis();
+                try (MorphogenClient client = cluster.connect()) {
+                    new GenesisLookups(client, 4).once();
+                }
+                cluster.party(0).nodeProcess(1).orElseThrow().stop();
+                await().untilAsserted(() -> assertThat(collector.everything()).contains("ForwardService/Forward"));
+            }
         }
     }
 

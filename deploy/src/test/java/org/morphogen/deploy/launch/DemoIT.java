@@ -138,6 +138,11 @@ class DemoIT {
         JsonNode report = new ObjectMapper().readTree(demo.out());
         assertThat(report.get("accounts").asLong()).isEqualTo(8_893);
         assertThat(report.get("sameShape").asBoolean()).isTrue();
+        assertThat(report.get("lookups")).allSatisfy(lookup -> {
+            assertThat(lookup.get("scannedChunks")).hasSize(4).allMatch(chunks -> chunks.asInt() > 0);
+            assertThat(lookup.get("seen").findValuesAsText("node"))
+                    .contains("node-0a", "node-0b", "node-1a", "node-1b");
+        });
         assertThat(report.get("processes")).hasSize(8);
         assertThat(report.get("lookups"))
                 .hasSize(4)
