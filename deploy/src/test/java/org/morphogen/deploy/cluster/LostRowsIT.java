@@ -39,6 +39,7 @@ class LostRowsIT {
     private PartyService b;
 
     @BeforeEach
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void pair() throws Exception {
         parties = running.add(new AgedParties(folder, folder.resolve("b")));
         a = parties.a;
