@@ -107,7 +107,9 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
     public void hold(HoldRequest request, StreamObserver<HoldResponse> caller) {
         answer(caller, () -> {
             ChunkRoutes routes = new ChunkRoutes(request.getRoutingTable());
-            generations.hold(term(request.getTerm()), HoldRequestReader.read(request));
+            // A node that has to refuse further chunks still needs to know where the others are.
+            generations.route(term(request.getTerm()), request.getGeneration(), routes);
+            generations.hold(request.getTerm(), HoldRequestReader.read(request));
             generations.route(request.getTerm(), request.getGeneration(), routes);
             return HoldResponse.getDefaultInstance();
         });

@@ -127,7 +127,7 @@ public final class ScatterGather {
                     throw e;
                 }
                 if (running.isEmpty() && unasked.isEmpty()) {
-                    throw mostUseful(failures);
+                    throw preferred(failures);
                 }
             }
         }
@@ -146,7 +146,7 @@ public final class ScatterGather {
                 .orElse(request);
     }
 
-    private static MorphogenException mostUseful(List<MorphogenException> failures) {
+    private static MorphogenException preferred(List<MorphogenException> failures) {
         return PREFERRED.stream()
                 .flatMap(reason -> failures.stream().filter(failure -> failure.reason() == reason))
                 .findFirst()

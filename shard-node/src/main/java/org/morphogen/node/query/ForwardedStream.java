@@ -2,10 +2,11 @@ package org.morphogen.node.query;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayDeque;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,12 +23,17 @@ import org.morphogen.server.fairness.Peer;
  * request is admitted or refused as its client's. gRPC calls this class from one thread at a time, scans from any.
  */
 final class ForwardedStream implements StreamObserver<ForwardedRequest> {
+    /** Far more than an entry node has open, so only one that has stopped reading leaves as many unread. */
+    private static final int MAX_WAITING = 1 << 16;
+
+    private static final Duration RETRY_AFTER = Duration.ofMillis(250);
+
     private final ServerCallStreamObserver<ForwardedAnswer> entry;
     private final ShardHolder own;
     private final LongAdder received;
     private final FairShares.Share unread;
     private final Map<Long, CompletableFuture<ForwardedAnswer>> running = new ConcurrentHashMap<>();
-    private final Queue<ForwardedAnswer> waiting = new ArrayDeque<>();
+    private final SequencedMap<Long, ForwardedAnswer> waiting = new LinkedHashMap<>();
     private long waitingBytes;
     private int unanswered;
     private boolean isFinishing;
@@ -55,9 +61,10 @@ final class ForwardedStream implements StreamObserver<ForwardedRequest> {
     public void onNext(ForwardedRequest request) {
         long id = request.getId();
         if (request.getCancel()) {
-            Optional.ofNullable(running.get(id))
-                    .ifPresent(answer -> answer.complete(
-                            ShardHolder.failure(FailureReason.QUERY_CANCELLED.because("The request was cancelled."))));
+            ForwardedAnswer cancelled =
+                    ShardHolder.failure(FailureReason.QUERY_CANCELLED.because("The request was cancelled."));
+            Optional.ofNullable(running.get(id)).ifPresent(answer -> answer.complete(cancelled));
+            replace(id, cancelled);
             return;
         }
         CompletableFuture<ForwardedAnswer> answer = start(request);
@@ -110,24 +117,52 @@ final class ForwardedStream implements StreamObserver<ForwardedRequest> {
 
     private synchronized void deliver(ForwardedAnswer answer) {
         unanswered--;
-        if (!ended) {
-            waiting.add(answer);
-            waitingBytes += answer.getSerializedSize();
-            write();
+        if (ended) {
+            return;
         }
+        // The answers to pings share an id, and one is enough.
+        if (waiting.putIfAbsent(answer.getId(), answer) == null) {
+            waitingBytes += payloadBytes(answer);
+        }
+        write();
+        // Ending the call would let one client fail the requests of all others.
+        if (!unread.resize(waitingBytes)) {
+            replace(
+                    answer.getId(),
+                    ShardHolder.failure(FailureReason.BUSY
+                            .because("The link between two nodes is full.")
+                            .retryAfter(RETRY_AFTER)));
+        }
+        if (waiting.size() > MAX_WAITING) {
+            endAsTooSlow();
+        }
+    }
+
+    /** Drops the rows of an answer that has not been sent yet. */
+    private synchronized void replace(long id, ForwardedAnswer failure) {
+        ForwardedAnswer answer =
+                waiting.replace(id, failure.toBuilder().setId(id).build());
+        if (answer != null) {
+            waitingBytes -= payloadBytes(answer);
+            var _ = unread.resize(waitingBytes);
+        }
+    }
+
+    private static int payloadBytes(ForwardedAnswer answer) {
+        return answer.hasFailure() ? 0 : answer.getSerializedSize();
     }
 
     private synchronized void write() {
         while (!ended && !waiting.isEmpty() && entry.isReady()) {
-            waitingBytes -= waiting.element().getSerializedSize();
-            entry.onNext(waiting.remove());
+            ForwardedAnswer answer = waiting.pollFirstEntry().getValue();
+            waitingBytes -= payloadBytes(answer);
+            entry.onNext(answer);
             unread.touch();
+            var _ = unread.resize(waitingBytes);
         }
         if (!ended && isFinishing && unanswered == 0 && waiting.isEmpty()) {
             end();
             entry.onCompleted();
-        } else if (!unread.resize(waitingBytes)) {
-            endAsTooSlow();
         }
     }
 

@@ -3,7 +3,6 @@ package org.morphogen.node.query;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +25,7 @@ final class PlainMerge {
     private final List<KeyInWays> keys;
 
     /** For each shard, the ways to look at, by the key's place in the request. */
-    private final Map<Shard, SortedMap<Integer, Integer>> byShard = new IdentityHashMap<>();
+    private final IdentityHashMap<Shard, SortedMap<Integer, Integer>> byShard = new IdentityHashMap<>();
 
     private final PlainResponse.Builder merged = PlainResponse.newBuilder();
 

@@ -69,7 +69,11 @@ final class QueryCheck {
 
     /** Checks what can be checked of a query without its chunks and its epoch, and returns its table. */
     TableManifest table(QueryRequest request) {
-        return table(generation(generations, request.getGeneration()), request);
+        TableManifest table = table(generation(generations, request.getGeneration()), request);
+        checkMark(request.getEpochMark());
+        int depth = table.geometry().domain().depth();
+        request.getWaysList().forEach(way -> ScanRequestBuilder.keys(way, party, depth));
+        return table;
     }
 
     private static TableManifest table(HeldGeneration generation, QueryRequest request) {
@@ -148,14 +152,18 @@ final class QueryCheck {
 
     /** Keeps the queried epoch readable until the returned pin is closed. */
     static EpochTimeline.Pin epoch(HeldGeneration generation, long number, ByteString mark) {
-        if (mark.size() != Epoch.MARK_BYTES) {
-            throw invalid("epoch_mark: must be " + Epoch.MARK_BYTES + " bytes");
-        }
+        checkMark(mark);
         return generation
                 .epochs()
                 .orElseThrow(() -> FailureReason.NOT_SERVING.because(
                         "generation: this node does not know its epochs (it may still be loading)."))
                 .pin(number, mark.toByteArray());
+    }
+
+    static void checkMark(ByteString mark) {
+        if (mark.size() != Epoch.MARK_BYTES) {
+            throw invalid("epoch_mark: must be " + Epoch.MARK_BYTES + " bytes");
+        }
     }
 
     private static void checkWays(QueryRequest request, TableManifest table) {

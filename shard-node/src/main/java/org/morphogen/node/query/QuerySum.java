@@ -34,9 +34,9 @@ final class QuerySum {
 
     /** @param holders returns the holders of a shard, in the order in which to ask them */
     List<Subquery> subqueries(ChunkRoutes routes, Function<Shard, List<ShardHolder>> holders) {
-        Map<Shard, QueryRequest.Builder> byShard = new IdentityHashMap<>();
+        IdentityHashMap<Shard, QueryRequest.Builder> byShard = new IdentityHashMap<>();
         for (WayKeys way : query.getWaysList()) {
-            Map<Shard, WayKeys.Builder> ofWay = new IdentityHashMap<>();
+            IdentityHashMap<Shard, WayKeys.Builder> ofWay = new IdentityHashMap<>();
             for (ChunkRange range : way.getChunksList()) {
                 for (ChunkRoutes.Run run : routes.divide(query.getTable(), way.getWay(), range)) {
                     ofWay.computeIfAbsent(run.shard(), _ -> withoutChunks(way)).addChunks(run.range());

@@ -3,6 +3,7 @@ package org.morphogen.node.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
@@ -21,10 +22,12 @@ import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.ForwardServiceGrpc;
 import org.morphogen.protocol.v1.ForwardedAnswer;
 import org.morphogen.protocol.v1.ForwardedRequest;
+import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
+import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
 /** A link to a fake node that answers only while the test lets it. */
@@ -107,6 +110,17 @@ class HolderLinkTest {
         hangs = false;
         assertThat(ask().join().hasRows()).isTrue();
         assertThat(link.state()).isEqualTo(HolderLink.State.REACHED);
+    }
+
+    @Test
+    void aRequestThatWouldEndTheCallIsNotSent() {
+        ForwardedRequest longest = ForwardedRequest.newBuilder()
+                .setQuery(QueryRequest.newBuilder()
+                        .setRound(ByteString.copyFrom(new byte[Limits.MAX_REQUEST_BYTES - 10])))
+                .build();
+        assertThat(link.ask(Peer.LOCAL, longest).join().getFailure().getReason())
+                .isEqualTo("REQUEST_TOO_LARGE");
+        assertThat(ask().join().hasRows()).isTrue();
     }
 
     @Test

@@ -207,7 +207,12 @@ class ForwardingTest {
         QueryRequest.Builder longest = keys.to(0, 1, List.of(TestQuery.range(4, 4)));
         longest.setEpochMark(ByteString.copyFrom(
                 new byte[Limits.MAX_REQUEST_BYTES - longest.build().getSerializedSize()]));
-        assertThat(refusal(longest)).isEqualTo("REQUEST_TOO_LARGE");
+        assertThat(refusal(longest)).isEqualTo("REQUEST_INVALID");
+        QueryRequest.Builder junk = keys.to(0, 1, List.of(TestQuery.range(4, 4)));
+        junk.getWaysBuilder(0).setKeys(0, ByteString.copyFrom(new byte[900_000]));
+        long sent = party.node(0).links().counts().sent().sum();
+        assertThat(refusal(junk)).isEqualTo("KEY_MALFORMED");
+        assertThat(party.node(0).links().counts().sent().sum()).isEqualTo(sent);
         assertThat(client.ask(query(2)).getRows()).isEqualTo(right);
     }
 
