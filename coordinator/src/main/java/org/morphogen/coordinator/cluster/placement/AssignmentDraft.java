@@ -2,6 +2,7 @@ package org.morphogen.coordinator.cluster.placement;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -105,6 +106,17 @@ final class AssignmentDraft {
         return held(node).mapToLong(DraftShard::bytes).sum();
     }
 
+    /** Returns the load without the shards of which the node is a surplus replica. */
+    long neededLoad(PlannedNode node) {
+        return held(node)
+                .filter(shard -> shard.replicas().stream()
+                        .filter(id -> stays(node(id), shard))
+                        .limit(replicas)
+                        .anyMatch(node.nodeId()::equals))
+                .mapToLong(DraftShard::bytes)
+                .sum();
+    }
+
     long free(PlannedNode node) {
         return node.roomBytes() - load(node);
     }
@@ -124,6 +136,11 @@ final class AssignmentDraft {
                         .filter(shard -> shard.replicas().contains(node.nodeId()))
                         .count()
                 > 1;
+    }
+
+    /** Whether a node shares another shard with a holder of this one. Of three nodes, such a pair would leave the third alone. */
+    boolean isPairedWith(PlannedNode node, DraftShard shard) {
+        return held(node).anyMatch(other -> !Collections.disjoint(other.replicas(), shard.replicas()));
     }
 
     /** Whether a node holds one shard only, for which enough others answer. */

@@ -118,7 +118,7 @@ final class EvenLoad {
     }
 
     /** Adds the wanted nodes that have room. The others come last, and so are the surplus once those are ready. */
-    private static Change change(List<String> present, List<String> wanted, SizedChunk chunk, Map<String, Long> free) {
+    private Change change(List<String> present, List<String> wanted, SizedChunk chunk, Map<String, Long> free) {
         List<String> others =
                 present.stream().filter(node -> !wanted.contains(node)).toList();
         if (present.containsAll(wanted)) {
@@ -131,8 +131,15 @@ final class EvenLoad {
             return new Change(present, List.of());
         }
         added.forEach(node -> free.merge(node, -chunk.bytes(), Long::sum));
-        Stream<String> holding = wanted.stream().filter(node -> present.contains(node) || added.contains(node));
-        return new Change(Stream.concat(holding, others.stream()).toList(), List.of());
+        List<String> holding = wanted.stream()
+                .filter(node -> present.contains(node) || added.contains(node))
+                .toList();
+        Comparator<String> apartFirst = Comparator.comparing(
+                other -> holding.stream().map(draft::node).anyMatch(draft.node(other)::sharesZone));
+        return new Change(
+                Stream.concat(holding.stream(), others.stream().sorted(apartFirst))
+                        .toList(),
+                List.of());
     }
 
     /** Makes a node that holds nothing a further replica of some shard, preferably of one with few. */

@@ -69,14 +69,23 @@ public final class Placement {
 
     /** Returns ways to group the nodes, also without some of the smallest, which can slow a group down or fill it up. */
     private static Stream<List<NodeGroup>> groupings(List<NodeCapacity> nodes, int replicas, int tries) {
-        return Stream.of(LARGEST_FIRST, EMPTIEST_FIRST)
-                .map(order -> nodes.stream().sorted(order).toList())
+        List<NodeCapacity> bySize = nodes.stream().sorted(LARGEST_FIRST).toList();
+        return Stream.of(bySize, nodes.stream().sorted(EMPTIEST_FIRST).toList(), alternatingZones(bySize))
                 .flatMap(ordered -> IntStream.iterate(ordered.size(), count -> count >= replicas, count -> count - 1)
                         .limit(tries)
                         .mapToObj(count -> ordered.subList(0, count)))
                 .distinct()
                 .flatMap(some -> groupings(some, replicas, nodes.size() > replicas))
                 .distinct();
+    }
+
+    /** Otherwise the first groups could use up all zones but one. */
+    private static List<NodeCapacity> alternatingZones(List<NodeCapacity> ordered) {
+        return ordered.stream()
+                .sorted(Comparator.comparingLong(node -> ordered.subList(0, ordered.indexOf(node)).stream()
+                        .filter(node::sharesZone)
+                        .count()))
+                .toList();
     }
 
     /**

@@ -76,7 +76,8 @@ public record RebalancePlanner(
                 .min(Comparator.<PlannedNode>comparingLong(candidate -> draft.inZone(candidate, shard))
                         .thenComparing(candidate -> !draft.isIdle(candidate))
                         .thenComparing(candidate -> !draft.isSpare(candidate))
-                        .thenComparingLong(draft::load)
+                        .thenComparingLong(draft::neededLoad)
+                        .thenComparing(candidate -> draft.isPairedWith(candidate, shard))
                         .thenComparing(PlannedNode::nodeId));
         node.ifPresent(found -> shard.add(found.nodeId()));
         return node.isPresent() || emptySpareNode(draft, shard) || addToSeveral(draft, shard);

@@ -194,7 +194,7 @@ class DividedTablesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a b c, 2.8", "a a b b, 3.5", "a a b, 1.9", "a a b b c, 4.3"})
+    @CsvSource({"a b c, 2.8", "a a b b, 3.5", "a a b, 1.9", "a a b b c, 4.3", "a a a b b b c c c, 7"})
     void noRingPutsTwoReplicasIntoOneZone(String zones, double goal) {
         Stream.of(zones.split(" ")).forEach(zone -> add(AMPLE, zone));
         AssignmentRecord placed = rest(publish(2), 2);
@@ -205,6 +205,35 @@ class DividedTablesTest {
                         .extracting(replica -> Objects.requireNonNull(nodes.get(replica.nodeId()))
                                 .zone())
                         .doesNotHaveDuplicates());
+    }
+
+    /** As after a rolling publication, on nodes with room for three quarters of the tables. */
+    @Test
+    void aSecondReplicaClosesTheRing() {
+        add(3, TOTAL * 3 / 4);
+        assertSpeedUp(rest(publish(1), 2), 2, 2.8);
+    }
+
+    @Test
+    void aMoveInSeveralStepsKeepsEachChunkInTwoZones() {
+        for (String zone : List.of("a", "b", "a", "b")) {
+            add(TOTAL * 52 / 100, zone);
+        }
+        AssignmentRecord present = publish(2);
+        add(TOTAL * 52 / 100, "a");
+        add(TOTAL * 52 / 100, "b");
+        RebalancePlanner planner = new RebalancePlanner(CHUNKS, nodes, 2);
+        for (Optional<AssignmentRecord> next = Optional.of(present);
+                next.isPresent();
+                next = planner.after(present, (_, _) -> true, true)) {
+            present = next.get().withoutFormer();
+            assertThat(present.shards())
+                    .allSatisfy(shard -> assertThat(shard.replicas())
+                            .map(replica -> Objects.requireNonNull(nodes.get(replica.nodeId()))
+                                    .zone())
+                            .contains("a", "b"));
+        }
+        assertSpeedUp(present, 2, 5.2);
     }
 
     @Test
