@@ -54,7 +54,7 @@ class CoordinatorTest {
 
         assertThat(party.publish("first").getPhase().name()).isEqualTo("SERVING");
 
-        ClusterView view = party.awaitView("c1", now -> ready(now).size() == 4);
+        ClusterView view = party.awaitView("c1", now -> ready(now).size() == 8);
         ServedGeneration serving = view.getServing();
         assertThat(serving.getGeneration()).isEqualTo(1);
         assertThat(serving.getSnapshotDigest().toByteArray())
@@ -62,7 +62,7 @@ class CoordinatorTest {
         assertThat(serving.getHead().getEpoch()).isZero();
         assertThat(serving.getHead().getBlockNumber()).isEqualTo(7);
         assertThat(serving.getHead()).isEqualTo(serving.getBaseEpoch());
-        assertThat(serving.getShardsList()).hasSize(2);
+        assertThat(serving.getShardsList()).hasSize(4);
         assertThat(serving.getShardsList().stream()
                         .flatMap(shard -> shard.getChunksList().stream())
                         .flatMap(way -> way.getRangesList().stream())

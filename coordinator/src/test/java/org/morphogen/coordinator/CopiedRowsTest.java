@@ -41,7 +41,7 @@ class CopiedRowsTest {
         party.startCoordinator("c1");
         party.startNodes("n1", "n2", "n3", "n4");
         party.publish("first");
-        party.awaitView("c1", view -> TestParty.ready(view).size() == 4);
+        party.awaitView("c1", view -> TestParty.ready(view).size() == 8);
         party.killCoordinator("c1");
     }
 

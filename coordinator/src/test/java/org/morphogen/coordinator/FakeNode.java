@@ -65,6 +65,7 @@ import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.cluster.ClusterIdHeader;
+import org.morphogen.server.cluster.EntryShards;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.NodeRegistration;
@@ -186,6 +187,7 @@ public final class FakeNode implements AutoCloseable {
                 .setNodeId(nodeId)
                 .setState(NodeStatus.State.valueOf(state))
                 .setEngine("fake")
+                .setForwards(true)
                 .setWindowEpochs(statedWindow)
                 .setNewestTerm(newestTerm)
                 .setClusterId(cluster.map(ClusterId::hex).orElse(""))
@@ -378,6 +380,7 @@ public final class FakeNode implements AutoCloseable {
                 .setSnapshotDigest(
                         ByteString.copyFrom(command.getSnapshotDigest().toByteArray()))
                 .setAssignmentVersion(command.getAssignmentVersion())
+                .setRoutingDigest(EntryShards.digest(command.getRoutingTable()))
                 .setChunksWanted(command.getChunksCount())
                 .setChunksDigest(DeltaCodec.bytes(ChunkId.digest(command.getChunksList().stream()
                         .map(chunk -> new ChunkId(chunk.getTable(), chunk.getWay(), chunk.getIndex()))

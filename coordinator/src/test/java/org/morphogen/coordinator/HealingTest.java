@@ -7,6 +7,7 @@ import static org.morphogen.coordinator.TestParty.ready;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +21,7 @@ import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PlanRequest;
 import org.morphogen.protocol.v1.PlanResponse;
 import org.morphogen.protocol.v1.Replica;
+import org.morphogen.protocol.v1.StatusRequest;
 
 /** The leader moves chunks when nodes are lost, drained and added. */
 @Tag("slow")
@@ -47,12 +49,11 @@ final class HealingTest {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3", "n4");
         party.publish("first");
         nodes.getFirst().kill();
-        ClusterView view = party.awaitView("c1", view(2, node -> !node.equals("n1")));
+        ClusterView view = awaitShards(view(2, node -> !node.equals("n1")));
         assertThat(ready(view)).doesNotContain("n1");
 
         nodes.getFirst().start();
-        party.awaitView(
-                "c1", view(2, node -> node.equals("n1")).or(now -> ready(now).contains("n1")));
+        awaitShards(view(2, node -> node.equals("n1")).or(now -> ready(now).contains("n1")));
     }
 
     @Test
@@ -68,11 +69,11 @@ final class HealingTest {
                 .allSatisfy(step -> assertThat(step.getFewestReplicas()).isGreaterThanOrEqualTo(2));
 
         drain("n2", false);
-        party.awaitView("c1", view(2, node -> !node.equals("n2")));
+        awaitShards(view(2, node -> !node.equals("n2")));
         awaitState("n2", NodeInfo.State.DRAINED);
 
         drain("n2", true);
-        party.awaitView("c1", view -> ready(view).contains("n2"));
+        awaitShards(view -> ready(view).contains("n2"));
     }
 
     @Test
@@ -83,7 +84,18 @@ final class HealingTest {
         String leader = party.awaitLeader();
         drain("n1", false);
         party.killCoordinator(leader);
-        party.awaitView(leader.equals("c1") ? "c2" : "c1", view(2, node -> !node.equals("n1")));
+        awaitShards(view(2, node -> !node.equals("n1")));
+    }
+
+    /** The status has the real shards, and the clients' view only the entry shards. */
+    private ClusterView awaitShards(Predicate<ClusterView> wanted) {
+        return awaitThat(
+                        "the shards",
+                        () -> Optional.of(party.admin()
+                                        .ask(stub -> stub.status(StatusRequest.getDefaultInstance()))
+                                        .getView())
+                                .filter(wanted))
+                .orElseThrow();
     }
 
     private void drain(String node, boolean undo) {

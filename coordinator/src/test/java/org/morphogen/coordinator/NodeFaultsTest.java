@@ -153,10 +153,10 @@ class NodeFaultsTest {
     }
 
     @Test
-    void aNodeThatCannotLoadIsLeftOutWhereEachChunkHasItsReplicasElsewhere() {
+    void aNodeThatCannotLoadTheNextGenerationIsLeftOutOfIt() {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3");
         party.publish("first");
-        party.awaitView("c1", view -> ready(view).size() == 3);
+        party.awaitView("c1", view -> ready(view).size() == 6);
         nodes.getFirst().setProblem("The disk /data is full; free 3 GiB.");
 
         PublishProgress published = party.pastTimeouts(() -> party.publishAgain("first"));
@@ -173,8 +173,8 @@ class NodeFaultsTest {
 
         party.pastTimeouts(() -> party.publish("first"));
 
-        ClusterView view = party.awaitView("c1", now -> ready(now).size() == 3);
-        assertThat(ready(view)).containsExactly("n2", "n3", "n4");
+        ClusterView view = party.awaitView("c1", now -> ready(now).size() == 6);
+        assertThat(ready(view)).containsExactly("n2", "n2", "n3", "n3", "n4", "n4");
         assertThat(view.getServing().getShardsList())
                 .allSatisfy(shard -> assertThat(shard.getReplicasList()).hasSizeGreaterThanOrEqualTo(2));
     }
@@ -184,7 +184,7 @@ class NodeFaultsTest {
         List<SizedChunk> chunks = SizedChunk.of(party.writeSnapshot("third", 3).manifest());
         long roomBytes = chunks.stream().mapToLong(SizedChunk::bytes).sum() * 4 / 5;
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3");
-        // With so little room each node stands in two of three shards.
+        // Each node stands in two of three shards.
         nodes.forEach(node -> node.setDiskFreeBytes(roomBytes));
         party.publish("third");
         party.awaitView("c1", view -> ready(view).size() == 6);

@@ -29,7 +29,8 @@ public final class WholeWays {
         return view.build();
     }
 
-    /** Clients get the real shards while a node cannot forward, or all ready entry nodes of a way are cut off. They then sum. */
+    /** Clients get the real shards while a node cannot forward, or a shard has no ready replica that is not cut off. They may
+     * reach what the party does not, and then sum by themselves. */
     public static ServedGeneration forClients(ServedGeneration stored) {
         List<Shard> real = stored.getShardsList();
         List<Shard> shards = real.stream().allMatch(WholeWays::canForward)
@@ -45,10 +46,8 @@ public final class WholeWays {
     }
 
     private static boolean canForward(Shard shard) {
-        List<Replica> ready =
-                shard.getReplicasList().stream().filter(Replica::getReady).toList();
         return shard.getReplicasList().stream().allMatch(Replica::getForwards)
-                && (ready.isEmpty() || !ready.stream().allMatch(Replica::getCutOff));
+                && shard.getReplicasList().stream().anyMatch(replica -> replica.getReady() && !replica.getCutOff());
     }
 
     private static Shard whole(Shard entry, List<Shard> behind) {
@@ -64,13 +63,11 @@ public final class WholeWays {
                     .clearRanges()
                     .addRanges(ChunkRange.newBuilder().setCount(count)));
         }
-        boolean isHeld = behind.stream()
-                .allMatch(shard -> shard.getReplicasList().stream().anyMatch(Replica::getReady));
         List<Replica> holders = behind.stream()
                 .flatMap(shard -> shard.getReplicasList().stream())
                 .toList();
         for (Replica.Builder replica : whole.getReplicasBuilderList()) {
-            replica.setReady(replica.getReady() && isHeld && !replica.getCutOff())
+            replica.setReady(replica.getReady() && !replica.getCutOff())
                     .setLanes(replica.getLanes() && holders.stream().allMatch(Replica::getLanes))
                     .setFolds(replica.getFolds() && holders.stream().allMatch(Replica::getFolds));
         }

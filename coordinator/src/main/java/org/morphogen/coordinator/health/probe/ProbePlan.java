@@ -68,7 +68,8 @@ record ProbePlan(List<Lookup> lookups) {
     /** @param generation the number that the address's party gives it */
     record Query(ClientAddress address, long generation) {}
 
-    record Lookup(ChunkId chunk, List<Query> queries) {}
+    /** @param isForwarded whether it is for this party's entry nodes, which fail if a holder does */
+    record Lookup(ChunkId chunk, List<Query> queries, boolean isForwarded) {}
 
     static ProbePlan of(Manifest manifest, List<Side> sides) {
         List<ChunkId> chunks = new ArrayList<>();
@@ -80,14 +81,16 @@ record ProbePlan(List<Lookup> lookups) {
         Stream<Lookup> held = chunks.stream()
                 .map(chunk -> new Lookup(
                         chunk,
-                        sides.stream().flatMap(side -> side.queries(chunk)).toList()));
+                        sides.stream().flatMap(side -> side.queries(chunk)).toList(),
+                        false));
         Stream<Lookup> forwarded = sides.stream()
                 .flatMap(side -> side.entries().flatMap(entry -> forwardedChunk(manifest, side, entry).stream()))
                 .map(chunk -> new Lookup(
                         chunk,
                         sides.stream()
                                 .flatMap(side -> side.queries(chunk, side.isOwn() ? side.entries() : side.shards()))
-                                .toList()));
+                                .toList(),
+                        true));
         return new ProbePlan(Stream.concat(held, forwarded).toList());
     }
 

@@ -2,6 +2,7 @@ package org.morphogen.coordinator.health.probe;
 
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,8 @@ final class ProbeRound {
     private final List<Answers> lookups = new ArrayList<>();
     private final Set<ClientAddress> tried = ConcurrentHashMap.newKeySet();
     private final Map<ClientAddress, MorphogenException> failures = new ConcurrentHashMap<>();
+
+    private final Map<ClientAddress, MorphogenException> forwardingFailures = new ConcurrentHashMap<>();
 
     private interface Probe {
         void run() throws InterruptedException;
@@ -56,7 +59,7 @@ final class ProbeRound {
     }
 
     void addView(ClientAddress coordinator) {
-        add(coordinator, () -> calls.readView(coordinator));
+        add(coordinator, failures, () -> calls.readView(coordinator));
     }
 
     void addLookup(ProbePlan.Lookup lookup, Manifest manifest, EpochBinding at, SecureRandom random) {
@@ -68,6 +71,7 @@ final class ProbeRound {
             ClientAddress node = query.address();
             add(
                     node,
+                    lookup.isForwarded() ? forwardingFailures : failures,
                     () -> answers.byAddress()
                             .put(
                                     node,
@@ -76,16 +80,16 @@ final class ProbeRound {
         }
     }
 
-    private void add(ClientAddress address, Probe probe) {
+    private void add(ClientAddress address, Map<ClientAddress, MorphogenException> failed, Probe probe) {
         tried.add(address);
         probes.add(() -> {
             try {
                 probe.run();
             } catch (MorphogenException e) {
-                failures.putIfAbsent(address, e);
+                failed.putIfAbsent(address, e);
             } catch (RuntimeException e) {
                 // The other party chooses its addresses, and must not be able to end the round with one.
-                failures.putIfAbsent(
+                failed.putIfAbsent(
                         address,
                         FailureReason.UNAVAILABLE
                                 .because(address.endpoint() + " cannot be called: " + e.getMessage())
@@ -110,8 +114,14 @@ final class ProbeRound {
         return tried;
     }
 
+    /** An entry node is not blamed while a node of its party fails by itself. */
     Map<ClientAddress, MorphogenException> failures() {
-        return failures;
+        Map<ClientAddress, MorphogenException> all = new HashMap<>(forwardingFailures);
+        all.keySet()
+                .removeIf(entry -> failures.keySet().stream()
+                        .anyMatch(other -> other.party() == entry.party() && other.kind() == ClientAddress.Kind.NODE));
+        all.putAll(failures);
+        return all;
     }
 
     /** Returns a table in which the parties' answers did not add up to rows with the right seals. */

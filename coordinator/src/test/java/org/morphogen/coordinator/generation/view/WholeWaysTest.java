@@ -84,15 +84,15 @@ class WholeWaysTest {
     }
 
     @Test
-    void anEntryNodeIsReadyOnlyWhileEveryPartHasAHolder() {
+    void aShardWithoutAReadyReplicaMeansTheRealShards() {
         stored.getShardsBuilder(1).getReplicasBuilder(0).setReady(false);
         assertThat(sentReplicas()).allMatch(Replica::getReady);
         stored.getShardsBuilder(1).getReplicasBuilder(1).setReady(false);
-        assertThat(sentReplicas()).map(Replica::getReady).containsExactly(false, false, true, true);
+        assertThat(sentReplicas()).map(Replica::getReady).containsExactly(true, true, false, false, true, true);
     }
 
     @Test
-    void andWhileItReachesOne() {
+    void anEntryNodeIsReadyOnlyWhileItReachesAHolderOfEveryPart() {
         cut(Set.of("a"), Set.of("c"));
         assertThat(sentReplicas()).allMatch(Replica::getReady);
         cut(Set.of("a"), Set.of("c", "d"));

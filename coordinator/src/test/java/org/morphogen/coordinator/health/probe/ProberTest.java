@@ -40,6 +40,7 @@ class ProberTest {
 
     private final Calls calls = new Calls();
     private ClusterView other = view(1, List.of(replica("other")));
+    private ClusterView own = view(0, List.of(replica("own").setWebEndpoint("own:8443")));
     private long nanos;
 
     @Test
@@ -136,6 +137,32 @@ class ProberTest {
         assertThat(calls.called).containsExactly("other0:443", "other9:443");
     }
 
+    @Test
+    void anEntryNodeIsProbedForWhatItForwardsAndNotBlamedForItsHolder() throws Exception {
+        ClusterView.Builder divided = view(0, List.of(replica("entry").setForwards(true))).toBuilder();
+        Shard.Builder behind = divided.getServing().getShards(0).toBuilder()
+                .setId(1)
+                .setReplicas(0, replica("holder").setForwards(true));
+        behind.getChunksBuilder(0).getRangesBuilder(0).setFirst(1).setCount(2);
+        divided.getServingBuilder()
+                .addShards(behind)
+                .getShardsBuilder(0)
+                .getChunksBuilder(0)
+                .getRangesBuilder(0)
+                .setCount(1);
+        own = divided.build();
+        calls.failingChunk = 2;
+        Prober prober = prober(ProbeSettings.Parties.OWN);
+
+        prober.poll();
+        pollAfter(prober, 1);
+
+        assertThat(calls.called).filteredOn("entry:443"::equals).hasSize(4);
+        assertThat(prober.results().failed().keySet())
+                .extracting(ClientAddress::id)
+                .containsExactly("holder");
+    }
+
     private void pollAfter(Prober prober, int seconds) throws InterruptedException {
         nanos += Duration.ofSeconds(seconds).toNanos();
         prober.poll();
@@ -143,7 +170,6 @@ class ProberTest {
 
     private Prober prober(ProbeSettings.Parties parties) {
         Manifest manifest = TestSnapshots.write(folder, "snapshot", 1).manifest();
-        ClusterView own = view(0, List.of(replica("own").setWebEndpoint("own:8443")));
         List<CoordinatorRegistration> coordinators =
                 List.of(new CoordinatorRegistration("c", "c:7100", "1.0", "c:443", "c:8443"));
         return new Prober(
@@ -183,10 +209,14 @@ class ProberTest {
     private static final class Calls implements ProbeCalls {
         private final List<String> called = new CopyOnWriteArrayList<>();
         private final Map<String, FailureReason> failing = new ConcurrentHashMap<>();
+        private volatile int failingChunk = -1;
 
         @Override
         public AnswerRows query(ClientAddress node, QueryRequest request) {
             readView(node);
+            if (request.getWays(0).getChunks(0).getFirst() == failingChunk) {
+                throw FailureReason.DEADLINE_PASSED.because("its holder hangs");
+            }
             return AnswerRows.getDefaultInstance();
         }
 
