@@ -68,7 +68,8 @@ export class Nodes {
       this.avoided.contains(web) ? 2 : first !== undefined || this.streams.has(web) ? 0 : 1;
     // In the view's order, one number uses all nodes of a party.
     const all = [...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))];
-    return all.map((_, i) => all[((first ?? this.usualFirst) + i) % all.length])
+    return all
+      .map((_, i) => all[((first ?? this.usualFirst) + i) % all.length])
       .sort((one, other) => rank(one) - rank(other))
       .slice(0, MAX_ATTEMPTS);
   }

@@ -91,7 +91,7 @@ final class ShardsCommand implements Callable<Integer> {
     @Option(
             names = "--memory",
             paramLabel = "SIZE",
-            defaultValue = "4GB",
+            defaultValue = "4GiB",
             description =
                     "Size of the timed tables. The run takes twice that in memory, and four times on disk (${DEFAULT-VALUE}).")
     private String memory = "";
@@ -144,7 +144,11 @@ final class ShardsCommand implements Callable<Integer> {
             throw FailureReason.SETTINGS_INVALID.because(
                     "--accounts must be 1000 to 1000000, and --seconds at least 1.");
         }
-        var _ = ByteSize.parse(memory);
+        try {
+            var _ = ByteSize.parse(memory);
+        } catch (IllegalArgumentException e) {
+            throw FailureReason.SETTINGS_INVALID.because("--memory: " + e.getMessage() + ".");
+        }
     }
 
     /** Returns this build's class path, and then that of the other build's libraries with this benchmark. */

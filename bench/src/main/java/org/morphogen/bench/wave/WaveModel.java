@@ -44,8 +44,11 @@ public record WaveModel(List<Double> gigabytes, Levels levels, boolean withFolds
 
     public ChunkGeometry geometry(Table table) {
         int rowBytes = table.rowBytes();
-        long leaves =
-                (long) Math.ceil(gigabytes.get(table.ordinal()) * 1e9 / WAYS / rowBytes / DpfDomain.ROWS_PER_LEAF);
+        long leaves = (long) Math.ceil(gigabytes.get(List.of(Table.values()).indexOf(table))
+                * 1e9
+                / WAYS
+                / rowBytes
+                / DpfDomain.ROWS_PER_LEAF);
         return new ChunkGeometry(rowBytes, leaves * DpfDomain.ROWS_PER_LEAF, ChunkGeometry.largestChunkRows(rowBytes));
     }
 

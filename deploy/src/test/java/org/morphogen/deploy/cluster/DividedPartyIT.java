@@ -38,6 +38,7 @@ import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.coordinator.generation.view.ViewBuilder;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.TestScript;
+import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.deploy.genesis.MainnetGenesis;
@@ -131,8 +132,7 @@ class DividedPartyIT {
 
     private static void requireUpkeep(GethParties parties, Endpoint metrics, Path backups) throws Exception {
         RunningCluster cluster = parties.cluster();
-        parties.geth().withdraw(Geth.SENDER, 1);
-        parties.requireGethsProofs(List.of(Geth.SENDER));
+        requireNewBalance(parties);
         cluster.awaitSameRows();
         await("audits")
                 .until(() -> page(metrics), page -> page.matches("(?s).*comparisons_total\\{[^}]*equal\"} [1-9].*"));
@@ -152,12 +152,23 @@ class DividedPartyIT {
         long block = parties.geth().head();
         for (int party = 0; party < 2; party++) {
             int number = party;
-            cluster.admin(party, "renew", "--block=" + block);
+            // After adopt, the coordinator is elected anew.
+            await("a leader").untilAsserted(() -> cluster.admin(number, "renew", "--block=" + block));
             await("a renewal")
                     .until(() -> parties.status(number).getView().getServing().getGeneration() > 1);
         }
+        requireNewBalance(parties);
+    }
+
+    private static void requireNewBalance(GethParties parties) {
         parties.geth().withdraw(Geth.SENDER, 1);
-        parties.requireGethsProofs(List.of(Geth.SENDER));
+        long block = parties.geth().head();
+        parties.cluster().awaitHead(0, block);
+        parties.cluster().awaitHead(1, block);
+        try (MorphogenClient client = parties.cluster().connect()) {
+            assertThat(client.atBlock(block).account(RICH).balance())
+                    .isEqualTo(Anvil.quantity(parties.geth().call("eth_getBalance", Geth.SENDER, "latest")));
+        }
     }
 
     /** A wallet keeps its replicas until an answer is wrong, so it meets at least one of the two holders while that is corrupt. */

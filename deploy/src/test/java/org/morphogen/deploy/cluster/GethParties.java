@@ -133,7 +133,7 @@ final class GethParties implements AutoCloseable {
         }
     }
 
-    /** Adds so many accounts of one wei that a way of their groups has several chunks of 128 rows. */
+    /** Adds 80,000 accounts of one wei, with which a way of their groups has several chunks of 128 rows. */
     static GethGenesis withManyAccounts(GethGenesis genesis) {
         IntStream.range(0, 80_000).forEach(number -> genesis.account(madeAccount(number), BigInteger.ONE));
         return genesis;
