@@ -84,8 +84,7 @@ final class FollowedParty implements AutoCloseable {
     private @Nullable ChainFollower leader;
 
     /**
-     * @param nodeCount number of nodes; an even number stand in one shard each, two for each shard; three stand in two
-     *     shards each
+     * @param nodeCount number of nodes; two share one shard, and more stand in two shards each
      */
     FollowedParty(Path folder, int nodeCount, long seed, int windowEpochs, Duration deadline) {
         this(folder, nodeCount, build(folder, accounts(seed)), BASE, seed, windowEpochs, deadline);

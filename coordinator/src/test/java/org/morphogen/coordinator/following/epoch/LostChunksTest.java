@@ -90,6 +90,7 @@ class LostChunksTest {
                     .flatMap(List::stream)
                     .filter(node -> !node.equals(late))
                     .map(node -> node.registration().endpoint())
+                    .distinct()
                     .toList();
             await().untilAsserted(() -> assertThat(late.donors()).isEqualTo(others));
         }
