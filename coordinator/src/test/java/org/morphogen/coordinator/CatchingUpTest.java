@@ -419,7 +419,8 @@ class CatchingUpTest {
         PublishProgress published = party.pastTimeouts(() -> party.publish("new"));
 
         assertThat(published.getGeneration()).isEqualTo(2);
-        assertThat(ready(awaitServed("c1", 2, 40))).containsExactly("n1", "n2");
+        assertThat(ready(awaitServed("c1", 2, 40))).containsOnly("n1", "n2");
+        party.awaitView("c1", view -> ready(view).equals(List.of("n1", "n2")));
         awaitThat(
                 "the drop",
                 () -> Optional.of(refusing)

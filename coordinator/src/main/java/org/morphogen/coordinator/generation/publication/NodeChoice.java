@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.cluster.placement.Placement;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.cluster.placement.SizedChunk;
 import org.morphogen.coordinator.generation.nodes.CandidateNodes;
@@ -110,6 +111,14 @@ final class NodeChoice {
     /** Whether each shard of the assignment keeps enough replicas without these nodes. */
     boolean canSpare(Set<String> nodes, AssignmentRecord before) {
         return before.without(nodes, replicas).isPresent();
+    }
+
+    /** Whether each shard keeps a replica without these nodes, and enough others are left to restore the rest. */
+    boolean othersCanHeal(Set<String> nodes, AssignmentRecord before) {
+        return before.without(nodes, 1)
+                .filter(left ->
+                        left.replicas().map(ReplicaRecord::nodeId).distinct().count() >= replicas)
+                .isPresent();
     }
 
     /**

@@ -293,15 +293,16 @@ final class Publication {
         minutesLeft = gap.minutes(Math.max(0, catchUp.target() - catchUp.block()), now.nanos());
         reportProgress(load.ready(), load.wanted(), catchUp.stalled().isEmpty() ? note() : stalled());
         Map<String, String> failing = catchUp.failingNodes(now.nanos(), timings.problemTimeout());
+        AssignmentRecord assignment = store.assignment(record.generation()).orElseThrow();
         if (load.unable().isEmpty()) {
             allThereNanos = now.nanos();
         }
         if (!load.unable().isEmpty()) {
             leaveOut(load.unable(), now);
-        } else if (!failing.isEmpty()
-                && nodes.canSpare(
-                        failing.keySet(), store.assignment(record.generation()).orElseThrow())) {
+        } else if (!failing.isEmpty() && nodes.canSpare(failing.keySet(), assignment)) {
             replaceNodes(failing, now);
+        } else if (!failing.isEmpty() && nodes.othersCanHeal(failing.keySet(), assignment)) {
+            goOnWith(nodes.withFewer(failing, assignment));
         } else if (load.complete() && (!followsChain || catchUp.isDone())) {
             serve();
         }
