@@ -220,7 +220,10 @@ public final class Renewal implements AutoCloseable {
         long requested = context.requested().getAsLong();
         dueAfter = load -> rule.block(requested, context.automatic(), load);
         OptionalLong due = dueAfter.apply(context.load().apply(serving.get().getGeneration()));
-        if (due.isPresent() && isMissed(serving.get(), due.getAsLong())) {
+        // A fetch would hold up a later renewal for hours.
+        if (due.isPresent()
+                && isMissed(serving.get(), due.getAsLong())
+                && !folders.hasBegun(insteadOf(serving.get(), due.getAsLong()))) {
             takeFromOtherParty(rule.now(), due.getAsLong());
         }
         OptionalLong block = due.isPresent() ? OptionalLong.of(reachable(serving.get(), due.getAsLong())) : due;
@@ -256,11 +259,10 @@ public final class Renewal implements AutoCloseable {
      * A block that an administrator has named stays.
      */
     private long reachable(ServedGeneration serving, long due) {
-        long oldest = serving.getWindow(0).getBlockNumber();
         if (!isMissed(serving, due) || due == context.requested().getAsLong()) {
             return due;
         }
-        long instead = next(serving).insteadOf(due, oldest);
+        long instead = insteadOf(serving, due);
         if (lastSkipped != due) {
             lastSkipped = due;
             LOG.warn(skipped(due, instead));
@@ -270,6 +272,14 @@ public final class Renewal implements AutoCloseable {
 
     private boolean isMissed(ServedGeneration serving, long due) {
         return due < serving.getWindow(0).getBlockNumber() && !folders.hasBegun(due);
+    }
+
+    /** Returns the block of the renewal that stands in for a missed one. A large build outlasts the window. */
+    private long insteadOf(ServedGeneration serving, long missed) {
+        NextSnapshot rule = next(serving);
+        long ahead = rule.insteadOf(missed, serving.getWindow(0).getBlockNumber());
+        long passed = ahead - rule.now().renewBlocks();
+        return folders.hasBegun(passed) ? passed : ahead;
     }
 
     private void takeFromOtherParty(Manifest served, long block) throws IOException {
@@ -381,14 +391,7 @@ public final class Renewal implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> missed(block));
         report(block, Phase.SAVING, "copying chunks", 0, 0);
-        // This renewal supersedes one that was missed, whose download must not keep it from the disk.
-        List<Path> superseded = folders.allFetched();
-        budget(next(serving).now())
-                .requireDiskForAll(
-                        superseded.stream().mapToLong(RenewalFolders::bytesIn).sum());
-        for (Path download : superseded) {
-            WorkFolder.remove(download);
-        }
+        makeRoom(next(serving).now());
         LOG.info("Copying what the party serves at block {}, to build the next generation from it", block);
         CopiedBlock now = watched(DeltaCodec.read(at).block());
         copyingSinceNanos = Optional.of(clock.nanos());
@@ -407,6 +410,17 @@ public final class Renewal implements AutoCloseable {
                             () -> closed || isReplaced(now));
         } finally {
             copyingSinceNanos = Optional.empty();
+        }
+    }
+
+    /** A renewal supersedes one that was missed, whose download must not keep it from the disk. */
+    private void makeRoom(Manifest served) throws IOException {
+        RenewalBudget budget = budget(served);
+        List<Path> superseded = budget.hasDiskForAll() ? List.of() : folders.allFetched();
+        budget.requireDiskForAll(
+                superseded.stream().mapToLong(RenewalFolders::bytesIn).sum());
+        for (Path download : superseded) {
+            WorkFolder.remove(download);
         }
     }
 

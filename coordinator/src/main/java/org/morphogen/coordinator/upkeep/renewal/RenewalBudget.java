@@ -15,6 +15,10 @@ record RenewalBudget(long matrixBytes, long freeDiskBytes, long heapBytes) {
     private static final int ROW_BYTES_PER_HEAP_BYTE = 18;
     private static final long HEAP_PER_THREAD = 200 << 20;
 
+    boolean hasDiskForAll() {
+        return freeDiskBytes >= COPIES * matrixBytes;
+    }
+
     /** Fails with STORAGE_FAILED unless the whole renewal fits, which has written this much. */
     void requireDiskForAll(long writtenBytes) {
         requireDisk(COPIES * matrixBytes - writtenBytes);

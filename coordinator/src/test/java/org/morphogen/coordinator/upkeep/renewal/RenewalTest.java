@@ -263,6 +263,32 @@ class RenewalTest {
     }
 
     @Test
+    void aDownloadStaysWhereTheDiskHasRoomForTheNextRenewal() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(DUE - 40, DUE));
+        Path download = Files.createDirectory(snapshots().resolve(".fetched-" + (DUE - 1)));
+
+        renewal.tryStep();
+
+        assertThat(renewal.status().getPhase()).isEqualTo(RenewalStatus.Phase.SAVING);
+        assertThat(download).isDirectory();
+    }
+
+    @Test
+    void theRenewalAfterAMissedOneGoesOnWhenItsBlockHasLeftTheWindow() throws IOException {
+        long later = DUE + RENEW_BLOCKS;
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        build(folder.resolve("export"), "renewed-" + later, later);
+        serve(chain.from(later + 100, later + 163));
+        offered = Optional.of(folder.resolve("export"));
+
+        renewal.tryStep();
+
+        assertThat(renewal.status().getBlock()).isEqualTo(later);
+        assertThat(renewal.status().getPhase()).isEqualTo(RenewalStatus.Phase.PUBLISHING);
+    }
+
+    @Test
     void aFetchThatTricklesIsReported() throws IOException {
         WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
         serve(chain.from(DUE + 100, DUE + 163));
