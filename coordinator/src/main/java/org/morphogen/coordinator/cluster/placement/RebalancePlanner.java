@@ -76,8 +76,12 @@ public record RebalancePlanner(
                 .min(Comparator.<PlannedNode>comparingLong(candidate -> draft.inZone(candidate, shard))
                         .thenComparing(candidate -> !draft.isIdle(candidate))
                         .thenComparing(candidate -> !draft.isSpare(candidate))
-                        .thenComparingLong(draft::neededLoad)
+                        // Two nodes that pair up leave a third without a partner, so small differences in load come
+                        // after that.
+                        .thenComparingLong(
+                                candidate -> Math.round((double) draft.neededLoad(candidate) / shard.bytes()))
                         .thenComparing(candidate -> draft.isPairedWith(candidate, shard))
+                        .thenComparingLong(draft::neededLoad)
                         .thenComparing(PlannedNode::nodeId));
         node.ifPresent(found -> shard.add(found.nodeId()));
         return node.isPresent() || emptySpareNode(draft, shard) || addToSeveral(draft, shard);

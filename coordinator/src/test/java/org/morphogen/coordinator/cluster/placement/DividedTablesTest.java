@@ -207,10 +207,11 @@ class DividedTablesTest {
                         .doesNotHaveDuplicates());
     }
 
-    /** As after a rolling publication, on nodes with room for three quarters of the tables. */
-    @Test
-    void aSecondReplicaClosesTheRing() {
-        add(3, TOTAL * 3 / 4);
+    /** As after a rolling publication, on nodes with room for these percentages of the tables. */
+    @ParameterizedTest
+    @CsvSource({"75, 75, 75", "75, 75, 80", "75, 80, 75", "80, 75, 75"})
+    void aSecondReplicaClosesTheRing(int first, int second, int third) {
+        IntStream.of(first, second, third).forEach(percent -> add(1, TOTAL * percent / 100));
         assertSpeedUp(rest(publish(1), 2), 2, 2.8);
     }
 
