@@ -74,12 +74,14 @@ final class NodesAtHead implements AutoCloseable {
 
     /**
      * Returns the nodes that answer but have not applied a delta since their last problem, by id, each with that
-     * problem.
+     * problem. A node that is reloading its chunks has not had the chance yet.
      */
     Map<String, String> failing(FollowedGeneration followed) {
         Map<String, String> failing = new HashMap<>();
         assigned(followed)
                 .filter(calls::answers)
+                .filter(node -> calls.held(node, followed.generation()).stream()
+                        .allMatch(held -> held.getChunksReady() == held.getChunksWanted()))
                 .forEach(node -> problems.latest(node).ifPresent(problem -> failing.put(node, problem)));
         return failing;
     }

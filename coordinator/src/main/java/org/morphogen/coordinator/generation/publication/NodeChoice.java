@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.generation.publication;
 
+import com.google.common.collect.Sets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -8,7 +9,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.coordinator.cluster.placement.Placement;
-import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.cluster.placement.SizedChunk;
 import org.morphogen.coordinator.generation.nodes.CandidateNodes;
@@ -113,12 +113,15 @@ final class NodeChoice {
         return before.without(nodes, replicas).isPresent();
     }
 
-    /** Whether each shard keeps a replica without these nodes, and enough others are left to restore the rest. */
-    boolean othersCanHeal(Set<String> nodes, AssignmentRecord before) {
-        return before.without(nodes, 1)
-                .filter(left ->
-                        left.replicas().map(ReplicaRecord::nodeId).distinct().count() >= replicas)
-                .isPresent();
+    /** Whether each shard keeps a replica without these nodes, and the others will have room to restore the rest. */
+    boolean othersCanHeal(
+            Set<String> nodes, AssignmentRecord before, PartyObservation now, Supplier<List<SizedChunk>> chunks) {
+        try {
+            var _ = place(CandidateNodes.emptied(now, Sets.union(nodes, unable.keySet())), chunks.get());
+            return before.without(nodes, 1).isPresent();
+        } catch (MorphogenException _) {
+            return false;
+        }
     }
 
     /**

@@ -301,7 +301,7 @@ final class Publication {
             leaveOut(load.unable(), now);
         } else if (!failing.isEmpty() && nodes.canSpare(failing.keySet(), assignment)) {
             replaceNodes(failing, now);
-        } else if (!failing.isEmpty() && nodes.othersCanHeal(failing.keySet(), assignment)) {
+        } else if (!failing.isEmpty() && nodes.othersCanHeal(failing.keySet(), assignment, now, this::chunksToMove)) {
             goOnWith(nodes.withFewer(failing, assignment));
         } else if (load.complete() && (!followsChain || catchUp.isDone())) {
             serve();
