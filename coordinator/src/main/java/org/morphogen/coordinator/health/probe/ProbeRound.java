@@ -114,12 +114,14 @@ final class ProbeRound {
         return tried;
     }
 
-    /** An entry node is not blamed while a node of its party fails by itself. */
+    /** An entry node is not blamed while a node of its party fails by itself, unless that is only at its port for browsers. */
     Map<ClientAddress, MorphogenException> failures() {
         Map<ClientAddress, MorphogenException> all = new HashMap<>(forwardingFailures);
         all.keySet()
                 .removeIf(entry -> failures.keySet().stream()
-                        .anyMatch(other -> other.party() == entry.party() && other.kind() == ClientAddress.Kind.NODE));
+                        .anyMatch(other -> other.party() == entry.party()
+                                && other.kind() == ClientAddress.Kind.NODE
+                                && !other.isWeb()));
         all.putAll(failures);
         return all;
     }

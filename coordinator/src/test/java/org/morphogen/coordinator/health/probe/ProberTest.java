@@ -139,10 +139,37 @@ class ProberTest {
 
     @Test
     void anEntryNodeIsProbedForWhatItForwardsAndNotBlamedForItsHolder() throws Exception {
+        divideTheWay();
+        calls.failingChunk = 2;
+        Prober prober = prober(ProbeSettings.Parties.OWN);
+        prober.poll();
+        pollAfter(prober, 1);
+
+        assertThat(calls.called).filteredOn("entry:443"::equals).hasSize(4);
+        assertThat(prober.results().failed().keySet())
+                .extracting(ClientAddress::id)
+                .containsOnly("holder");
+    }
+
+    @Test
+    void aPortForBrowsersExcusesNoEntryNode() throws Exception {
+        divideTheWay();
+        calls.failingChunk = 2;
+        calls.answersAlways = "holder:443";
+        Prober prober = prober(ProbeSettings.Parties.OWN);
+        prober.poll();
+        pollAfter(prober, 1);
+
+        assertThat(prober.results().failed().keySet())
+                .extracting(ClientAddress::endpoint)
+                .containsExactlyInAnyOrder("entry:443", "holder:8443");
+    }
+
+    private void divideTheWay() {
         ClusterView.Builder divided = view(0, List.of(replica("entry").setForwards(true))).toBuilder();
         Shard.Builder behind = divided.getServing().getShards(0).toBuilder()
                 .setId(1)
-                .setReplicas(0, replica("holder").setForwards(true));
+                .setReplicas(0, replica("holder").setForwards(true).setWebEndpoint("holder:8443"));
         behind.getChunksBuilder(0).getRangesBuilder(0).setFirst(1).setCount(2);
         divided.getServingBuilder()
                 .addShards(behind)
@@ -151,16 +178,6 @@ class ProberTest {
                 .getRangesBuilder(0)
                 .setCount(1);
         own = divided.build();
-        calls.failingChunk = 2;
-        Prober prober = prober(ProbeSettings.Parties.OWN);
-
-        prober.poll();
-        pollAfter(prober, 1);
-
-        assertThat(calls.called).filteredOn("entry:443"::equals).hasSize(4);
-        assertThat(prober.results().failed().keySet())
-                .extracting(ClientAddress::id)
-                .containsExactly("holder");
     }
 
     private void pollAfter(Prober prober, int seconds) throws InterruptedException {
@@ -210,11 +227,13 @@ class ProberTest {
         private final List<String> called = new CopyOnWriteArrayList<>();
         private final Map<String, FailureReason> failing = new ConcurrentHashMap<>();
         private volatile int failingChunk = -1;
+        private volatile String answersAlways = "";
 
         @Override
         public AnswerRows query(ClientAddress node, QueryRequest request) {
             readView(node);
-            if (request.getWays(0).getChunks(0).getFirst() == failingChunk) {
+            if (request.getWays(0).getChunks(0).getFirst() == failingChunk
+                    && !node.endpoint().equals(answersAlways)) {
                 throw FailureReason.DEADLINE_PASSED.because("its holder hangs");
             }
             return AnswerRows.getDefaultInstance();
