@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -19,6 +20,7 @@ import org.morphogen.runtime.lifecycle.PeriodicTask;
 /** Runs {@link Healing} and the exchange of tokens beside a party's servers. Thread-safe. */
 final class SelfHealing implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final int STEPS_BETWEEN_WARNINGS = 150;
 
     private final PartyOptions options;
     private final PartyFolder folder;
@@ -34,7 +36,7 @@ final class SelfHealing implements AutoCloseable {
     private final BlockingQueue<Optional<PartyStatus>> statuses = new SynchronousQueue<>();
 
     private volatile boolean hasRestartLoop;
-    private volatile boolean hasStepFailed;
+    private final AtomicInteger failedSteps = new AtomicInteger();
     /** The cluster and the generation whose manifests were last checked. */
     private String repaired = "";
 
@@ -102,7 +104,7 @@ final class SelfHealing implements AutoCloseable {
     /** Adds what the coordinator does not know. */
     PartyHealth complete(PartyHealth health) {
         return servers.areStopped()
-                ? PartyHealth.down(hasStepFailed ? PartyHealth.Code.CANNOT_HEAL : PartyHealth.Code.REJOINING)
+                ? PartyHealth.down(failedSteps.get() > 0 ? PartyHealth.Code.CANNOT_HEAL : PartyHealth.Code.REJOINING)
                 : health.with(PartyHealth.Code.CANNOT_HEAL, healing.isBlocked() || hasRestartLoop);
     }
 
@@ -139,14 +141,14 @@ final class SelfHealing implements AutoCloseable {
             }
             healing.step(status);
             if (servers.areStopped()) {
-                if (!hasStepFailed) {
+                if (failedSteps.get() == 0) {
                     progress.phase("Starting the servers again.");
                 }
                 servers.start();
             } else if (status.filter(SelfHealing::isWell).isPresent()) {
                 tidy(status.orElseThrow());
             }
-            hasStepFailed = false;
+            failedSteps.set(0);
         } catch (IOException | UncheckedIOException e) {
             noteFailure("The party cannot access its files: " + e + ".");
         } catch (MorphogenException e) {
@@ -154,11 +156,9 @@ final class SelfHealing implements AutoCloseable {
         }
     }
 
-    /** A start is tried at every step, and each failure may name another file. */
+    /** A start is tried at every step, and each failure may name another file. So the cause is told only every few minutes. */
     private void noteFailure(String problem) {
-        boolean isRepeated = hasStepFailed && servers.areStopped();
-        hasStepFailed = true;
-        if (!isRepeated) {
+        if (failedSteps.getAndIncrement() % STEPS_BETWEEN_WARNINGS == 0 || !servers.areStopped()) {
             progress.warnOnce(problem);
         }
     }
