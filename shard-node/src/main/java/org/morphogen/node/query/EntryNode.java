@@ -114,6 +114,7 @@ final class EntryNode {
         }
         TableManifest table =
                 QueryCheck.table(QueryCheck.generation(own.generations(), request.getGeneration()), request.getTable());
+        QueryCheck.checkMark(request.getEpochMark());
         List<KeyInWays> keys = PlainReading.keys(request, table);
         PlainMerge merge = new PlainMerge(request, keys, table, routes);
         if (merge.onlyShard().filter(this::holds).isPresent()) {
