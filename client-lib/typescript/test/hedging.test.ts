@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import { MorphogenError } from '../src/failure.js';
 import { AvoidedNodes } from '../src/transport/avoided-nodes.js';
 import { awaitRetry } from '../src/transport/busy-retries.js';
+import type { Door } from '../src/transport/call.js';
 import { Hedging } from '../src/transport/hedging.js';
+import { Nodes } from '../src/transport/nodes.js';
 import { firstAnswer, type Race } from '../src/transport/side-by-side.js';
 import { vectors } from './vectors.js';
 
@@ -46,6 +48,13 @@ for (const { name, steps } of shared.avoiding) {
         );
       }
     }
+  });
+}
+
+for (const { name, replicas, first, attempts } of shared.ordering) {
+  test(name, () => {
+    const listed = replicas.map((web: string) => ({ web, isReady: true }));
+    assert.deepEqual(new Nodes({ party: 0 } as Door, 'ws').attempts(listed, first), attempts);
   });
 }
 

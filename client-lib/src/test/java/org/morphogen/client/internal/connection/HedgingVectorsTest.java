@@ -16,15 +16,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.morphogen.client.internal.query.ReplicaOrder;
+import org.morphogen.client.internal.view.ShardReplica;
 import org.morphogen.transport.Endpoint;
 
 /** Replays the vectors that the TypeScript client replays too. */
 final class HedgingVectorsTest {
-    private static Stream<Named<List<JsonNode>>> cases(String kind) throws IOException {
+    private static Stream<JsonNode> vectors(String kind) throws IOException {
         return new JsonMapper()
                 .readTree(new File("../proto/src/test/resources/vectors/hedging.json"))
                 .get(kind)
-                .valueStream()
+                .valueStream();
+    }
+
+    private static Stream<Named<List<JsonNode>>> cases(String kind) throws IOException {
+        return vectors(kind)
                 .map(one -> Named.of(
                         one.get("name").asText(),
                         one.get("steps")
@@ -80,6 +86,24 @@ final class HedgingVectorsTest {
                                 .toList());
             }
         }
+    }
+
+    static Stream<Named<JsonNode>> ordering() throws IOException {
+        return vectors("ordering").map(one -> Named.of(one.get("name").asText(), one));
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void ordering(JsonNode vector) {
+        assertThat(ReplicaOrder.from(vector.get("first").asInt()).order(replicas(vector.get("replicas"))))
+                .isEqualTo(replicas(vector.get("attempts")));
+    }
+
+    private static List<ShardReplica> replicas(JsonNode names) {
+        return names.valueStream()
+                .map(JsonNode::asText)
+                .map(name -> new ShardReplica(name, node(name), true, true, true))
+                .toList();
     }
 
     private static Hedging.Shape shape(JsonNode pair) {

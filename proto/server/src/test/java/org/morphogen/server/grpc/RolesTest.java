@@ -36,6 +36,7 @@ import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
 import org.morphogen.protocol.v1.ChangeListServiceGrpc;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.ForwardServiceGrpc;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
 import org.morphogen.protocol.v1.PartServiceGrpc;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
@@ -62,6 +63,7 @@ final class RolesTest {
             Snapshot/Fetch          x        x       x       x      x      x    x           x
             Part/List               -        -       -       -      -      x    -           -
             Part/Fetch              -        -       -       -      -      x    -           -
+            Forward/Forward         -        -       -       -      -      x    -           -
             BlockArchive/Fetch      x        x       x       x      x      x    x           x
             Query/Query             x        x       x       x      x      x    x           x
             Query/Overflow          x        x       x       x      x      x    x           x
@@ -114,6 +116,7 @@ final class RolesTest {
             ChangeListServiceGrpc.getServiceDescriptor(),
             SnapshotServiceGrpc.getServiceDescriptor(),
             PartServiceGrpc.getServiceDescriptor(),
+            ForwardServiceGrpc.getServiceDescriptor(),
             BlockArchiveServiceGrpc.getServiceDescriptor(),
             QueryServiceGrpc.getServiceDescriptor(),
             RoundServiceGrpc.getServiceDescriptor(),
@@ -154,6 +157,7 @@ final class RolesTest {
                                 new RoundServiceGrpc.RoundServiceImplBase() {}),
                         List.of(
                                 new PartServiceGrpc.PartServiceImplBase() {},
+                                new ForwardServiceGrpc.ForwardServiceImplBase() {},
                                 new ChangeListServiceGrpc.ChangeListServiceImplBase() {},
                                 new AdminServiceGrpc.AdminServiceImplBase() {},
                                 new NodeControlServiceGrpc.NodeControlServiceImplBase() {}),
