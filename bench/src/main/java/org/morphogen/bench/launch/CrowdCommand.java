@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
                     + " closed loop.",
             "Sessions completed per second, times 1,800, give the number of wallets supported at that mean"
                     + " wave latency.",
-            "With one shard, it then tests greedy addresses, idle connections, a silent replica and coordinator, and"
-                    + " an overload.",
+            "With the first number of shards, it then tests greedy addresses, idle connections, a silent replica and"
+                    + " coordinator, and an overload.",
             "Needs Linux, and what 'bench wallet' needs."
         },
         mixinStandardHelpOptions = true)
@@ -95,7 +95,7 @@ final class CrowdCommand implements Callable<Integer> {
         try (WorkFolder work = WorkFolder.in(Path.of(System.getProperty("java.io.tmpdir")), "morphogen-bench-")) {
             for (int count : shards) {
                 Path own = Files.createDirectory(work.path().resolve("parties"));
-                boolean inFull = count == 1 && overloadSeconds > 0;
+                boolean inFull = count == shards.getFirst() && overloadSeconds > 0;
                 try (CrowdBench bench =
                         new CrowdBench(own, state.keep().orElse(work.path()), state.leaves(), count, inFull)) {
                     List<Trial> trials = closedLoops(bench, count, results);
