@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.deploy.TestLauncher;
-import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.fixture.SmallDisk;
 import org.morphogen.runtime.disk.WorkFolder;
@@ -109,18 +108,12 @@ class AccidentsIT {
     @Test
     @Tag("long")
     @EnabledIfSystemProperty(named = "released", matches = ".+")
-    void theAdviceLeadsThroughARenewalBesideTheLastReleaseAndALostFolder() throws Exception {
+    void aPartyRenewsBesideTheLastReleaseAndAdviceReplacesALostFolder() throws Exception {
         a.install(Path.of(System.getProperty("released"), "morphogen"));
         parties.age();
         parties.follow(1, a, b);
         long block = announceRenewal();
         parties.follow(6);
-        b.awaitLine("'morphogen admin --config " + b.file("admin.yaml") + " publish renewed-" + block + " --pause'");
-        a.awaitLine("RENEWAL_FAILED");
-        for (PartyService party : List.of(a, b)) {
-            Launched published = party.admin("publish", "renewed-" + block, "--pause");
-            assertThat(published.code()).as(published.err()).isZero();
-        }
         awaitGeneration(block);
 
         a.stop();
