@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +34,7 @@ public final class EndToEndLookupBench implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final LookupLoad load;
+    private final List<Endpoint> monitoring = new ArrayList<>();
 
     /**
      * The party to start, which has one replica.
@@ -41,6 +43,11 @@ public final class EndToEndLookupBench implements AutoCloseable {
      */
     public record Party(Path launcher, int nodes, String nodeSettings) {}
 
+    /** Puts a {@link RandomSnapshot} into a new folder. */
+    public interface SnapshotSource {
+        Manifest into(Path folder) throws IOException;
+    }
+
     /**
      * Starts one party and waits until it serves. The other party is not started: in production it runs on other machines,
      * and here it would take half of the cores.
@@ -48,18 +55,21 @@ public final class EndToEndLookupBench implements AutoCloseable {
      * @param folder a new folder for all files of the processes
      * @param tables the tables in which each question looks something up, in this order
      */
-    public EndToEndLookupBench(Path folder, Party plan, List<RandomTable> tables) throws IOException {
+    public EndToEndLookupBench(Path folder, Party plan, List<RandomTable> tables, SnapshotSource source)
+            throws IOException {
         long bytes = tables.stream().mapToLong(RandomTable::bytes).sum();
         ByteSize memory = new ByteSize(bytes + bytes / 8 + (64L << 20));
         cluster = new LocalCluster(new ClusterPlan(plan.launcher(), folder, plan.nodes(), 1, memory));
         LocalParty party = cluster.party(0);
         for (int node = 0; node < plan.nodes(); node++) {
+            monitoring.add(cluster.freeEndpoint());
             Files.writeString(
-                    party.nodeSettings(node), plan.nodeSettings() + "\ncheckRate: 0\n", StandardOpenOption.APPEND);
+                    party.nodeSettings(node),
+                    plan.nodeSettings() + "\ncheckRate: 0\nhttpListen: " + monitoring.getLast() + "\n",
+                    StandardOpenOption.APPEND);
         }
         Files.writeString(party.coordinatorSettings(), "probe: {parties: none}\n", StandardOpenOption.APPEND);
-        Path snapshot = party.snapshots().resolve(SNAPSHOT);
-        Manifest manifest = RandomSnapshot.write(snapshot, tables);
+        Manifest manifest = source.into(party.snapshots().resolve(SNAPSHOT));
         party.start();
         try (PartyAdminClient admin = new PartyAdminClient(party)) {
             admin.awaitNodes(plan.nodes(), READY_TIMEOUT);
@@ -87,6 +97,11 @@ public final class EndToEndLookupBench implements AutoCloseable {
     /** Returns the median time of a few scans in this process, in milliseconds, while the node answers no lookups. */
     public double bareScanMillis(CarouselBench.SingleQueryScans bare) throws Exception {
         return Iterations.run(1, 5, bare::scan, bare::scan).subjectMillis().median();
+    }
+
+    /** Returns where each node has its metrics. */
+    public List<Endpoint> monitoring() {
+        return List.copyOf(monitoring);
     }
 
     /** Makes one lookup, and fails unless it is answered. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 import org.morphogen.bench.endtoend.EndToEndLookupBench;
+import org.morphogen.bench.endtoend.RandomSnapshot;
 import org.morphogen.bench.endtoend.RandomTable;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
@@ -111,7 +112,8 @@ final class EndToEndLookupCommand implements Callable<Integer> {
         try (EndToEndLookupBench bench = new EndToEndLookupBench(
                         folder,
                         new EndToEndLookupBench.Party(ClusterPlan.ownLauncher(), 1, "engine: " + engine.name()),
-                        tables);
+                        tables,
+                        into -> RandomSnapshot.write(into, tables));
                 RandomMatrix matrix = bareLoad.matrix(engine);
                 CarouselBench.SingleQueryScans bare =
                         new CarouselBench.SingleQueryScans(matrix, bareLoad, threads, engine)) {

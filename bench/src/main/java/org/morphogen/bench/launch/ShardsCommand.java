@@ -16,7 +16,9 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.morphogen.bench.endtoend.EndToEndLookupBench;
+import org.morphogen.bench.endtoend.RandomSnapshot;
 import org.morphogen.bench.endtoend.RandomTable;
+import org.morphogen.bench.follow.FollowChainBench;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
@@ -32,6 +34,7 @@ import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
+import org.morphogen.snapshot.SnapshotDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +50,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class ShardsCommand implements Callable<Integer> {
     private static final int MAX_NODES = 26;
+    private static final String NOISE = "noise";
     private static final Map<Integer, Double> COMPUTED_GOALS = new TreeMap<>(Map.of(3, 2.8, 6, 5.2, 12, 9.5));
     private static final double GROWN = 0.9;
     private static final Map<Integer, Double> COUNTED_GOALS = Map.of(3, 2.7, 6, 5.0);
@@ -93,7 +97,7 @@ final class ShardsCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             defaultValue = "4GiB",
             description =
-                    "Size of the timed tables. The run takes twice that in memory, and four times on disk (${DEFAULT-VALUE}).")
+                    "Size of the timed tables. The run takes twice that in memory, and three times on disk (${DEFAULT-VALUE}).")
     private String memory = "";
 
     @Option(names = "--seconds", defaultValue = "5", description = "Duration of each load (${DEFAULT-VALUE}).")
@@ -226,6 +230,7 @@ final class ShardsCommand implements Callable<Integer> {
     }
 
     private void time(Path folder) throws Exception {
+        var _ = RandomSnapshot.write(folder.resolve(NOISE), timedTables());
         int cores = Runtime.getRuntime().availableProcessors();
         for (int nodes : sizes) {
             if (nodes <= cores) {
@@ -254,9 +259,15 @@ final class ShardsCommand implements Callable<Integer> {
             throws Exception {
         report.progress("timing " + name.replace(": ", ""));
         Path folder = Files.createTempDirectory(parent, "timed-");
-        List<RandomTable> tables = TimedParties.tables(ByteSize.parse(memory).bytes());
-        try (EndToEndLookupBench baseline = new EndToEndLookupBench(folder.resolve("baseline"), one, tables);
-                EndToEndLookupBench subject = new EndToEndLookupBench(folder.resolve("subject"), other, tables)) {
+        List<RandomTable> tables = timedTables();
+        SnapshotDirectory noise = SnapshotDirectory.open(parent.resolve(NOISE));
+        EndToEndLookupBench.SnapshotSource linked = into -> {
+            FollowChainBench.link(noise, into);
+            return noise.manifest();
+        };
+        try (EndToEndLookupBench baseline = new EndToEndLookupBench(folder.resolve("baseline"), one, tables, linked);
+                EndToEndLookupBench subject =
+                        new EndToEndLookupBench(folder.resolve("subject"), other, tables, linked)) {
             TimedParties.Comparison found =
                     TimedParties.compare(baseline, subject, report.rounds(), Duration.ofSeconds(seconds));
             Spread before = found.lone().baselineMillis();
@@ -274,10 +285,24 @@ final class ShardsCommand implements Callable<Integer> {
                     "  saturated throughput",
                     found.throughput(),
                     goals.stream().skip(1).findFirst(),
-                    String.format(
-                            Locale.ROOT, "the baseline answers %.0f accounts a second", found.baselinePerSecond())));
+                    describe(found.subject()) + "; the baseline: " + describe(found.baseline())));
         } finally {
             WorkFolder.remove(folder);
         }
+    }
+
+    private List<RandomTable> timedTables() {
+        return TimedParties.tables(ByteSize.parse(memory).bytes());
+    }
+
+    private static String describe(List<TimedParties.Load> loads) {
+        return String.format(
+                Locale.ROOT,
+                "%.0f accounts a second, scans busy %.2f, %.0f keys a pass",
+                Spread.of(loads.stream().map(TimedParties.Load::perSecond).toList())
+                        .median(),
+                Spread.of(loads.stream().map(TimedParties.Load::busy).toList()).median(),
+                Spread.of(loads.stream().map(TimedParties.Load::keysPerPass).toList())
+                        .median());
     }
 }

@@ -1,5 +1,6 @@
 package org.morphogen.bench.shards;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,8 +8,10 @@ import org.morphogen.bench.endtoend.EndToEndLookupBench;
 import org.morphogen.bench.endtoend.RandomTable;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.wallet.MeteredNode;
 import org.morphogen.bench.wave.Table;
 import org.morphogen.bench.wave.WaveModel;
+import org.morphogen.transport.Endpoint;
 
 /** Times accounts with their proofs at two parties in turn, with prepared keys. Only one of them works at a time. */
 public final class TimedParties {
@@ -21,7 +24,17 @@ public final class TimedParties {
     private TimedParties() {}
 
     /** The subject's figures over the baseline's. */
-    public record Comparison(Iterations lone, Spread throughput, double baselinePerSecond) {}
+    public record Comparison(Iterations lone, Spread throughput, List<Load> baseline, List<Load> subject) {}
+
+    /**
+     * One run at full load.
+     *
+     * @param busy the share of the time in which the scan threads worked
+     * @param keysPerPass how many keys shared a pass over memory, on average
+     */
+    public record Load(double perSecond, double busy, double keysPerPass) {}
+
+    private record Counters(long nanos, double busySeconds, double bytes, double keyBytes) {}
 
     /** Returns the two tables of accounts in mainnet's proportions, with this size together. */
     public static List<RandomTable> tables(long bytes) {
@@ -44,12 +57,41 @@ public final class TimedParties {
         var _ = subject.drainedPerSecond(WARM_UP);
         int lone = LONE_READS_PER_ITERATION * iterations;
         Iterations times = Iterations.run(lone, lone, baseline::oneLookup, subject::oneLookup);
-        List<Double> rates = new ArrayList<>();
+        List<Load> before = new ArrayList<>();
+        List<Load> after = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < iterations; i++) {
-            rates.add(baseline.drainedPerSecond(load));
-            ratios.add(subject.drainedPerSecond(load) / rates.getLast());
+            before.add(saturate(baseline, load));
+            after.add(saturate(subject, load));
+            ratios.add(after.getLast().perSecond() / before.getLast().perSecond());
         }
-        return new Comparison(times, Spread.of(ratios), Spread.of(rates).median());
+        return new Comparison(times, Spread.of(ratios), before, after);
+    }
+
+    private static Load saturate(EndToEndLookupBench party, Duration time) throws IOException, InterruptedException {
+        Counters first = counters(party);
+        double perSecond = party.drainedPerSecond(time);
+        Counters last = counters(party);
+        return new Load(
+                perSecond,
+                (last.busySeconds() - first.busySeconds()) / ((last.nanos() - first.nanos()) / 1e9),
+                (last.keyBytes() - first.keyBytes()) / (last.bytes() - first.bytes()));
+    }
+
+    private static Counters counters(EndToEndLookupBench party) throws IOException {
+        return new Counters(
+                System.nanoTime(),
+                sum(party, "morphogen_scan_busy_seconds_total")
+                        / party.monitoring().size(),
+                sum(party, "morphogen_scanned_bytes_total"),
+                sum(party, "morphogen_scanned_key_bytes_total"));
+    }
+
+    private static double sum(EndToEndLookupBench party, String metric) throws IOException {
+        double sum = 0;
+        for (Endpoint node : party.monitoring()) {
+            sum += new MeteredNode(0, node, node).metric(metric);
+        }
+        return sum;
     }
 }
