@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.morphogen.bench.measure.LoopbackCallers;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -26,7 +27,7 @@ final class BlockFollower implements AutoCloseable {
     BlockFollower(int wallet, Target target, Tally tally) {
         this.wallet = wallet;
         this.tally = tally;
-        channel = Target.channel(wallet, target.coordinator());
+        channel = LoopbackCallers.channel(wallet, target.coordinator());
         coordinator = ClusterViewServiceGrpc.newStub(channel);
         coordinator.watch(WatchViewRequest.newBuilder().setDifferences(true).build(), new Call<>() {
             @Override

@@ -6,6 +6,7 @@ import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.morphogen.bench.measure.LoopbackCallers;
 import org.morphogen.bench.wallet.MeteredNode;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
@@ -36,7 +37,7 @@ public record Newcomers(Duration client, Duration node, Duration administrator, 
         Duration status;
         try (IdleConnections _ = new IdleConnections(coordinator, idle)) {
             view = time(
-                    Target.channel(0, coordinator),
+                    LoopbackCallers.channel(0, coordinator),
                     channel -> ClusterViewServiceGrpc.newBlockingStub(channel)
                             .withDeadlineAfter(TIMEOUT)
                             .get(GetViewRequest.getDefaultInstance()));
@@ -50,7 +51,7 @@ public record Newcomers(Duration client, Duration node, Duration administrator, 
         try (IdleConnections _ = new IdleConnections(node.clients(), idle)) {
             long open = Math.round(node.metric("morphogen_connections_open"));
             return new Newcomers(
-                    longer(view, time(Target.channel(0, node.clients()), Newcomers::check)),
+                    longer(view, time(LoopbackCallers.channel(0, node.clients()), Newcomers::check)),
                     longer(fromNode, time(member(party.node(0)), Newcomers::check)),
                     status,
                     idle,

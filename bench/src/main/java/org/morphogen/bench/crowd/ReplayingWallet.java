@@ -16,6 +16,7 @@ import org.morphogen.bench.crowd.Script.Action;
 import org.morphogen.bench.crowd.Script.RoundTrip;
 import org.morphogen.bench.crowd.Script.Sent;
 import org.morphogen.bench.crowd.Script.Wave;
+import org.morphogen.bench.measure.LoopbackCallers;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -42,7 +43,7 @@ final class ReplayingWallet implements AutoCloseable {
         this.tally = tally;
         blocks = new BlockFollower(number, target, tally);
         nodes = target.nodes().stream()
-                .map(node -> new NodeConnection(Target.channel(number, node)))
+                .map(node -> new NodeConnection(LoopbackCallers.channel(number, node)))
                 .toList();
     }
 

@@ -1,31 +1,7 @@
 package org.morphogen.bench.crowd;
 
-import io.grpc.Attributes;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.List;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.Limits;
 
 /** Where wallets reach the party that is measured. */
-record Target(Endpoint coordinator, List<Endpoint> nodes) {
-    private static final int HOSTS = 250;
-
-    /** Returns a channel from a wallet's own loopback address, since a party tells callers apart by that. */
-    static ManagedChannel channel(int wallet, Endpoint to) {
-        InetSocketAddress own = new InetSocketAddress("127.1." + wallet / HOSTS + "." + (1 + wallet % HOSTS), 0);
-        return NettyChannelBuilder.forAddress(new InetSocketAddress(to.host(), to.port()))
-                .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
-                    @Override
-                    public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
-                        return own;
-                    }
-                })
-                .directExecutor()
-                .maxInboundMessageSize(Limits.MAX_MESSAGE_BYTES)
-                .usePlaintext()
-                .build();
-    }
-}
+record Target(Endpoint coordinator, List<Endpoint> nodes) {}

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.scan.CarouselBench;
@@ -33,6 +34,9 @@ public final class EndToEndLookupBench implements AutoCloseable {
     private static final String SNAPSHOT = "noise";
 
     private final LocalCluster cluster;
+    private final List<RandomTable> tables;
+    private final Manifest manifest;
+    private final ServedGeneration serving;
     private final LookupLoad load;
     private final List<Endpoint> monitoring = new ArrayList<>();
 
@@ -42,6 +46,12 @@ public final class EndToEndLookupBench implements AutoCloseable {
      * @param nodeSettings further lines for each node's settings
      */
     public record Party(Path launcher, int nodes, String nodeSettings) {}
+
+    /** Who sends a full load. A node schedules the queries of light callers by their age, and those of a heavy one by their cost. */
+    public enum Callers {
+        ONE,
+        MANY
+    }
 
     /** Puts a {@link RandomSnapshot} into a new folder. */
     public interface SnapshotSource {
@@ -57,6 +67,7 @@ public final class EndToEndLookupBench implements AutoCloseable {
      */
     public EndToEndLookupBench(Path folder, Party plan, List<RandomTable> tables, SnapshotSource source)
             throws IOException {
+        this.tables = tables;
         long bytes = tables.stream().mapToLong(RandomTable::bytes).sum();
         ByteSize memory = new ByteSize(bytes + bytes / 8 + (64L << 20));
         cluster = new LocalCluster(new ClusterPlan(plan.launcher(), folder, plan.nodes(), 1, memory));
@@ -69,21 +80,23 @@ public final class EndToEndLookupBench implements AutoCloseable {
                     StandardOpenOption.APPEND);
         }
         Files.writeString(party.coordinatorSettings(), "probe: {parties: none}\n", StandardOpenOption.APPEND);
-        Manifest manifest = source.into(party.snapshots().resolve(SNAPSHOT));
+        manifest = source.into(party.snapshots().resolve(SNAPSHOT));
         party.start();
         try (PartyAdminClient admin = new PartyAdminClient(party)) {
             admin.awaitNodes(plan.nodes(), READY_TIMEOUT);
             admin.publish(SNAPSHOT, progress -> {});
             admin.awaitAllReplicasReady(READY_TIMEOUT);
-            ServedGeneration serving =
-                    WholeWays.forClients(admin.status().getView().getServing());
-            load = new LookupLoad(
-                    shard -> Endpoint.parse(shard.getReplicas(0).getEndpoint()),
-                    TlsSettings.NONE,
-                    tables,
-                    manifest,
-                    serving);
+            serving = WholeWays.forClients(admin.status().getView().getServing());
         }
+        load = connect(Callers.ONE, tables);
+    }
+
+    private LookupLoad connect(Callers callers, List<RandomTable> asked) {
+        Function<Endpoint, QuerySender> sender = callers == Callers.MANY
+                ? LookupLoad::manyCallers
+                : node -> LookupLoad.oneCaller(node, TlsSettings.NONE);
+        return new LookupLoad(
+                shard -> sender.apply(Endpoint.parse(shard.getReplicas(0).getEndpoint())), asked, manifest, serving);
     }
 
     /**
@@ -104,14 +117,23 @@ public final class EndToEndLookupBench implements AutoCloseable {
         return List.copyOf(monitoring);
     }
 
+    /** Asks this many questions at full load, in other tables of the snapshot. */
+    public void warmUp(List<RandomTable> others, int questions) throws InterruptedException {
+        try (LookupLoad warming = connect(Callers.MANY, others)) {
+            warming.saturate(questions);
+        }
+    }
+
     /** Makes one lookup, and fails unless it is answered. */
     public boolean oneLookup() throws Exception {
         return load.oneLookup();
     }
 
     /** Returns how many lookups are answered in a second, from the first query of a full load to its last answer. */
-    public double drainedPerSecond(Duration time) throws InterruptedException {
-        return load.drainedPerSecond(time);
+    public double drainedPerSecond(Callers callers, Duration time) throws InterruptedException {
+        try (LookupLoad full = connect(callers, tables)) {
+            return full.drainedPerSecond(time);
+        }
     }
 
     /** Returns how many lookups the node answers in a second at full load. */

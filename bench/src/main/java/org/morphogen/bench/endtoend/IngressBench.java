@@ -67,9 +67,11 @@ public final class IngressBench implements AutoCloseable {
         Manifest manifest = RandomSnapshot.write(party.snapshots().resolve(SNAPSHOT), tables);
         ServedGeneration serving = serve(party);
         TlsSettings trust = new TlsSettings(Optional.empty(), Optional.empty(), files.trusted());
-        loads.put(Port.OWN_TLS, new LookupLoad(_ -> own, trust, tables, manifest, serving));
-        loads.put(Port.INGRESS, new LookupLoad(_ -> ingress, trust, tables, manifest, serving));
-        loads.put(Port.OWN_PLAIN, new LookupLoad(_ -> party.node(1), TlsSettings.NONE, tables, manifest, serving));
+        loads.put(Port.OWN_TLS, new LookupLoad(_ -> LookupLoad.oneCaller(own, trust), tables, manifest, serving));
+        loads.put(Port.INGRESS, new LookupLoad(_ -> LookupLoad.oneCaller(ingress, trust), tables, manifest, serving));
+        loads.put(
+                Port.OWN_PLAIN,
+                new LookupLoad(_ -> LookupLoad.oneCaller(party.node(1), TlsSettings.NONE), tables, manifest, serving));
     }
 
     private static TlsSettings makeCertificate(Path folder) throws IOException {

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import org.morphogen.bench.measure.LoopbackCallers;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.epoch.Epoch;
@@ -49,15 +50,23 @@ final class LookupLoad implements AutoCloseable {
 
     private record Query(QuerySender sender, QueryRequest request) {}
 
-    /** Connects to the shards at these addresses. Each question looks something up in each of the tables, in their order. */
+    /** Returns a sender that is one caller with a few connections. */
+    static QuerySender oneCaller(Endpoint node, TlsSettings tls) {
+        return new QuerySender(node, tls, STREAMS);
+    }
+
+    /** Returns a sender that is as many callers as there are questions in flight. */
+    static QuerySender manyCallers(Endpoint node) {
+        return new QuerySender(IN_FLIGHT, caller -> LoopbackCallers.channel(caller, node));
+    }
+
+    /** Connects to the shards. Each question looks something up in each of the tables, in their order. */
     LookupLoad(
-            Function<Shard, Endpoint> address,
-            TlsSettings tls,
+            Function<Shard, QuerySender> connect,
             List<RandomTable> tables,
             Manifest manifest,
             ServedGeneration serving) {
-        serving.getShardsList()
-                .forEach(shard -> senders.put(shard.getId(), new QuerySender(address.apply(shard), tls, STREAMS)));
+        serving.getShardsList().forEach(shard -> senders.put(shard.getId(), connect.apply(shard)));
         for (int i = 0; i < DIFFERENT_QUESTIONS; i++) {
             questions.add(tables.stream()
                     .map(table -> roundTrip(
@@ -146,7 +155,7 @@ final class LookupLoad implements AutoCloseable {
     double saturatedPerSecond(Duration warmUp, Duration time) throws InterruptedException {
         long counted = System.nanoTime() + warmUp.toNanos();
         long end = counted + time.toNanos();
-        return saturateUntil(end, now -> now >= counted && now < end) / (time.toNanos() / 1e9);
+        return saturateWhile(_ -> System.nanoTime() < end, now -> now >= counted && now < end) / (time.toNanos() / 1e9);
     }
 
     /**
@@ -155,15 +164,23 @@ final class LookupLoad implements AutoCloseable {
      */
     double drainedPerSecond(Duration time) throws InterruptedException {
         long begin = System.nanoTime();
-        long answered = saturateUntil(begin + time.toNanos(), _ -> true);
+        long answered = saturateWhile(_ -> System.nanoTime() - begin < time.toNanos(), _ -> true);
         return answered / ((System.nanoTime() - begin) / 1e9);
     }
 
-    /** Waits for the last answer, and returns how many came at times that count. */
-    private long saturateUntil(long end, LongPredicate counts) throws InterruptedException {
+    void saturate(int questions) throws InterruptedException {
+        var _ = saturateWhile(asked -> asked < questions, _ -> true);
+    }
+
+    /**
+     * Waits for the last answer, and returns how many came at times that count.
+     *
+     * @param goesOn is given the number of questions so far
+     */
+    private long saturateWhile(LongPredicate goesOn, LongPredicate counts) throws InterruptedException {
         AtomicLong done = new AtomicLong();
         Semaphore room = new Semaphore(IN_FLIGHT);
-        while (System.nanoTime() < end) {
+        for (long asked = 0; goesOn.test(asked); asked++) {
             room.acquire();
             ask(succeeded -> {
                 if (succeeded && counts.test(System.nanoTime())) {

@@ -6,10 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
@@ -24,11 +23,14 @@ final class QuerySender implements AutoCloseable {
     private final Map<Long, Consumer<Boolean>> inFlight = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
     private volatile String lastFailure = "";
-    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
 
     QuerySender(Endpoint node, TlsSettings tls, int streamCount) {
+        this(streamCount, _ -> GrpcChannels.channel(node, tls, Thread::startVirtualThread));
+    }
+
+    QuerySender(int streamCount, IntFunction<ManagedChannel> connect) {
         for (int i = 0; i < streamCount; i++) {
-            ManagedChannel channel = GrpcChannels.channel(node, tls, executor);
+            ManagedChannel channel = connect.apply(i);
             channels.add(channel);
             streams.add(QueryServiceGrpc.newStub(channel).query(new Answers()));
         }
@@ -59,7 +61,6 @@ final class QuerySender implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        executor.shutdownNow();
     }
 
     private final class Answers implements StreamObserver<QueryAnswer> {

@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
         description = {
             "Compares real parties of several nodes with those of one.",
             "Counts the busiest node's scanned bytes in each round trip, and the client's bytes. Where each node can have"
-                    + " a core, it also times reads."
+                    + " a core, it also times reads, which needs Linux."
         },
         mixinStandardHelpOptions = true)
 final class ShardsCommand implements Callable<Integer> {
@@ -100,7 +100,7 @@ final class ShardsCommand implements Callable<Integer> {
                     "Size of the timed tables. The run takes twice that in memory, and three times on disk (${DEFAULT-VALUE}).")
     private String memory = "";
 
-    @Option(names = "--seconds", defaultValue = "5", description = "Duration of each load (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "12", description = "Duration of each load (${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
@@ -230,7 +230,7 @@ final class ShardsCommand implements Callable<Integer> {
     }
 
     private void time(Path folder) throws Exception {
-        var _ = RandomSnapshot.write(folder.resolve(NOISE), timedTables());
+        var _ = RandomSnapshot.write(folder.resolve(NOISE), TimedParties.withWarmUp(timedTables()));
         int cores = Runtime.getRuntime().availableProcessors();
         for (int nodes : sizes) {
             if (nodes <= cores) {
@@ -281,11 +281,11 @@ final class ShardsCommand implements Callable<Integer> {
                             before.median(),
                             before.least(),
                             before.most())));
-            results.add(Result.ratio(
+            add(
                     "  saturated throughput",
-                    found.throughput(),
-                    goals.stream().skip(1).findFirst(),
-                    describe(found.subject()) + "; the baseline: " + describe(found.baseline())));
+                    found.manyCallers(),
+                    goals.stream().skip(1).findFirst());
+            add("  the same, all from one caller", found.oneCaller(), Optional.empty());
         } finally {
             WorkFolder.remove(folder);
         }
@@ -293,6 +293,14 @@ final class ShardsCommand implements Callable<Integer> {
 
     private List<RandomTable> timedTables() {
         return TimedParties.tables(ByteSize.parse(memory).bytes());
+    }
+
+    private void add(String name, TimedParties.Throughput found, Optional<Goal> goal) {
+        results.add(Result.ratio(
+                name,
+                found.ratio(),
+                goal,
+                describe(found.subject()) + "; the baseline: " + describe(found.baseline())));
     }
 
     private static String describe(List<TimedParties.Load> loads) {

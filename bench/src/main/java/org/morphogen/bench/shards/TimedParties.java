@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.morphogen.bench.endtoend.EndToEndLookupBench;
+import org.morphogen.bench.endtoend.EndToEndLookupBench.Callers;
 import org.morphogen.bench.endtoend.RandomTable;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Spread;
@@ -16,6 +18,16 @@ import org.morphogen.transport.Endpoint;
 /** Times accounts with their proofs at two parties in turn, with prepared keys. Only one of them works at a time. */
 public final class TimedParties {
     private static final Duration WARM_UP = Duration.ofSeconds(10);
+    /**
+     * Large tables answer so few questions that the JIT compiler would take a third of a core for minutes, in each node. These
+     * small ones take the same paths.
+     */
+    private static final List<RandomTable> WARM_UP_TABLES = List.of(
+            new RandomTable(
+                    "warm-up-branches", Table.ACCOUNT_BRANCHES.rowBytes(), 0, WaveModel.Levels.USUAL.accounts()),
+            new RandomTable("warm-up-groups", Table.ACCOUNT_GROUPS.rowBytes(), 3 << 20, 1, 1));
+
+    private static final int WARM_UP_QUESTIONS = 30_000;
     private static final int LONE_READS_PER_ITERATION = 10;
 
     /** Mainnet's account groups have about eight chunks in a way. */
@@ -24,7 +36,9 @@ public final class TimedParties {
     private TimedParties() {}
 
     /** The subject's figures over the baseline's. */
-    public record Comparison(Iterations lone, Spread throughput, List<Load> baseline, List<Load> subject) {}
+    public record Comparison(Iterations lone, Throughput manyCallers, Throughput oneCaller) {}
+
+    public record Throughput(Spread ratio, List<Load> baseline, List<Load> subject) {}
 
     /**
      * One run at full load.
@@ -51,26 +65,43 @@ public final class TimedParties {
                 new RandomTable("groups", Table.ACCOUNT_GROUPS.rowBytes(), bytes - branchBytes, 1, chunkBytes));
     }
 
+    /** Returns the tables that the snapshot needs. */
+    public static List<RandomTable> withWarmUp(List<RandomTable> tables) {
+        return Stream.concat(tables.stream(), WARM_UP_TABLES.stream()).toList();
+    }
+
     public static Comparison compare(
             EndToEndLookupBench baseline, EndToEndLookupBench subject, int iterations, Duration load) throws Exception {
-        var _ = baseline.drainedPerSecond(WARM_UP);
-        var _ = subject.drainedPerSecond(WARM_UP);
+        for (EndToEndLookupBench party : List.of(baseline, subject)) {
+            party.warmUp(WARM_UP_TABLES, WARM_UP_QUESTIONS);
+            var _ = party.drainedPerSecond(Callers.MANY, WARM_UP);
+        }
         int lone = LONE_READS_PER_ITERATION * iterations;
         Iterations times = Iterations.run(lone, lone, baseline::oneLookup, subject::oneLookup);
+        return new Comparison(
+                times,
+                throughput(baseline, subject, Callers.MANY, iterations, load),
+                throughput(baseline, subject, Callers.ONE, iterations, load));
+    }
+
+    private static Throughput throughput(
+            EndToEndLookupBench baseline, EndToEndLookupBench subject, Callers callers, int iterations, Duration load)
+            throws IOException, InterruptedException {
         List<Load> before = new ArrayList<>();
         List<Load> after = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < iterations; i++) {
-            before.add(saturate(baseline, load));
-            after.add(saturate(subject, load));
+            before.add(saturate(baseline, callers, load));
+            after.add(saturate(subject, callers, load));
             ratios.add(after.getLast().perSecond() / before.getLast().perSecond());
         }
-        return new Comparison(times, Spread.of(ratios), before, after);
+        return new Throughput(Spread.of(ratios), before, after);
     }
 
-    private static Load saturate(EndToEndLookupBench party, Duration time) throws IOException, InterruptedException {
+    private static Load saturate(EndToEndLookupBench party, Callers callers, Duration time)
+            throws IOException, InterruptedException {
         Counters first = counters(party);
-        double perSecond = party.drainedPerSecond(time);
+        double perSecond = party.drainedPerSecond(callers, time);
         Counters last = counters(party);
         return new Load(
                 perSecond,

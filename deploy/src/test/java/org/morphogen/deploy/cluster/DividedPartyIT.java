@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,9 +155,14 @@ class DividedPartyIT {
             int number = party;
             // After adopt, the coordinator is elected anew.
             await("a leader").untilAsserted(() -> cluster.admin(number, "renew", "--block=" + block));
-            await("a renewal")
-                    .until(() -> parties.status(number).getView().getServing().getGeneration() > 1);
         }
+        // A renewal builds only once enough blocks have followed its own.
+        await("a renewal").pollInterval(Duration.ofSeconds(1)).until(() -> {
+            parties.geth().withdraw(Geth.SENDER, 1);
+            return IntStream.range(0, 2)
+                    .allMatch(party ->
+                            parties.status(party).getView().getServing().getGeneration() > 1);
+        });
         requireNewBalance(parties);
     }
 
