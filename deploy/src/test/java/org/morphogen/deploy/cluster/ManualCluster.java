@@ -212,13 +212,13 @@ final class ManualCluster {
                         + indented("sudo install").replace("node-a", host));
     }
 
-    /** Has a one-machine party join, by the cluster's list of names. */
-    void startOtherParty() throws IOException {
+    /** Has a one-machine party join the cluster by this name. */
+    void startOtherParty(String name) throws IOException {
         machine(OTHER_PARTY)
                 .serve(
                         "party",
                         "morphogen party --domain %s --join %s --token-file ../join-token --ethereum-node http://%s --memory 2GiB"
-                                        .formatted(OTHER_PARTY, list(443), GETH)
+                                        .formatted(OTHER_PARTY, name, GETH)
                                 + " --certificate ../desk/public/clients.pem --private-key ../desk/public/clients.key")
                 .awaitOutput("SERVING at block");
     }

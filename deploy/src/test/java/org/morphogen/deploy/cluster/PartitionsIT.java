@@ -175,7 +175,11 @@ class PartitionsIT {
             chain = new PaymentChain(folder.resolve("geth"), ManualCluster.GETH);
             cluster.setUp(chain.genesis);
             var _ = PeriodicTask.start("blocks", MonotonicClock.SYSTEM, Duration.ofSeconds(3), chain::pay);
-            cluster.startOtherParty();
+            // A party of 0.7.0 takes only one of the other's names.
+            cluster.startOtherParty(
+                    release.equals(ManualCluster.CHECKOUT)
+                            ? ManualCluster.list(443)
+                            : ManualCluster.nameOf("coordinator-a"));
             readers = new ClusterReaders(cluster, chain);
             readers.startWithTheList();
         }
