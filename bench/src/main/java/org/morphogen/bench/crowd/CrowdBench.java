@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -71,10 +72,10 @@ public final class CrowdBench implements AutoCloseable {
      * @param kept where the state is kept for later runs
      * @param withFailover whether to measure {@link #failover}, which needs both parties
      */
-    public CrowdBench(Path folder, Path kept, int leaves, int shards, boolean withFailover)
+    public CrowdBench(Path folder, Path kept, int leaves, int shards, OptionalInt chunkRows, boolean withFailover)
             throws IOException, InterruptedException {
-        parties =
-                new WalletBench(folder, kept, leaves, TIMEOUT, new WalletBench.Nodes(shards, this::before), Fork.OSAKA);
+        parties = new WalletBench(
+                folder, kept, leaves, TIMEOUT, new WalletBench.Nodes(shards, chunkRows, this::before), Fork.OSAKA);
         try {
             LocalCluster cluster = parties.chain().cluster();
             script = record();

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.concurrent.BlockingQueue;
@@ -37,6 +38,7 @@ import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
+import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.feed.account.AccountAddress;
@@ -115,8 +117,15 @@ public final class FollowChainBench implements AutoCloseable {
      *
      * @param accounts further accounts of the state
      * @param snapshot where the snapshot is kept for later runs with the same state
+     * @param chunkRows the size of the snapshot's chunks, if they are not to be the largest
      */
-    public record Additions(List<RealAccount> accounts, Optional<Path> snapshot, Preparation preparation) {}
+    public record Additions(
+            List<RealAccount> accounts, Optional<Path> snapshot, OptionalInt chunkRows, Preparation preparation) {
+
+        public Additions(List<RealAccount> accounts, Optional<Path> snapshot, Preparation preparation) {
+            this(accounts, snapshot, OptionalInt.empty(), preparation);
+        }
+    }
 
     /** May change a party's settings before it starts. */
     public interface Preparation {
@@ -140,7 +149,7 @@ public final class FollowChainBench implements AutoCloseable {
             state.write(Files.newOutputStream(export), more.accounts());
         }
         long begin = System.nanoTime();
-        SnapshotDirectory snapshot = isKept ? SnapshotDirectory.open(kept) : build(export, kept);
+        SnapshotDirectory snapshot = isKept ? SnapshotDirectory.open(kept) : build(export, kept, more.chunkRows());
         long built = System.nanoTime();
         Files.deleteIfExists(export);
         real = Maps.uniqueIndex(more.accounts(), RealAccount::address);
@@ -169,11 +178,16 @@ public final class FollowChainBench implements AutoCloseable {
         awaitHead(1);
     }
 
-    private static SnapshotDirectory build(Path state, Path into) throws IOException {
+    private static SnapshotDirectory build(Path state, Path into, OptionalInt chunkRows) throws IOException {
         BuildReport built = SnapshotBuilder.build(
-                SnapshotPlan.ofState(
+                new SnapshotPlan(
                         new SnapshotBlock.WithRootOfState(1, Bytes32.ZERO),
-                        new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), false)),
+                        Optional.of(new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), false)),
+                        List.of(),
+                        Optional.empty(),
+                        LoadFactor.DEFAULT,
+                        chunkRows,
+                        Manifest.DEFAULT_RENEW_BLOCKS),
                 into,
                 BuildListener.SILENT);
         return built.snapshot();

@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.crowd.CrowdBench;
 import org.morphogen.bench.crowd.Trial;
@@ -71,6 +73,13 @@ final class CrowdCommand implements Callable<Integer> {
             description = "How long the overload lasts (${DEFAULT-VALUE}); 0 skips everything after the crowds.")
     private int overloadSeconds;
 
+    @Option(
+            names = "--chunk-rows",
+            paramLabel = "ROWS",
+            description = "Rows in a chunk, a power of two. A small state has one chunk in a way, so without this its"
+                    + " nodes forward nothing.")
+    private Optional<Integer> chunkRows = Optional.empty();
+
     @Mixin
     private StateOptions state = new StateOptions();
 
@@ -96,8 +105,13 @@ final class CrowdCommand implements Callable<Integer> {
             for (int count : shards) {
                 Path own = Files.createDirectory(work.path().resolve("parties"));
                 boolean inFull = count == shards.getFirst() && overloadSeconds > 0;
-                try (CrowdBench bench =
-                        new CrowdBench(own, state.keep().orElse(work.path()), state.leaves(), count, inFull)) {
+                try (CrowdBench bench = new CrowdBench(
+                        own,
+                        state.keep().orElse(work.path()),
+                        state.leaves(),
+                        count,
+                        chunkRows.map(OptionalInt::of).orElse(OptionalInt.empty()),
+                        inFull)) {
                     List<Trial> trials = closedLoops(bench, count, results);
                     if (inFull) {
                         beyondCapacity(bench, busiest(trials), results);

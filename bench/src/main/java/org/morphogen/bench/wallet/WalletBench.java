@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.morphogen.bench.follow.FollowChainBench;
@@ -27,9 +28,9 @@ public final class WalletBench implements AutoCloseable {
 
     private Stage stage;
 
-    /** How many nodes each party has, one for each shard, and what stands before them. */
-    public record Nodes(int count, Front front) {
-        public static final Nodes ONE = new Nodes(1, (_, node) -> node.clients());
+    /** How many nodes each party has, one for each shard, the size of their chunks, and what stands before them. */
+    public record Nodes(int count, OptionalInt chunkRows, Front front) {
+        public static final Nodes ONE = new Nodes(1, OptionalInt.empty(), (_, node) -> node.clients());
     }
 
     /** Returns where a gateway's requests for a node are to go. */
@@ -48,7 +49,11 @@ public final class WalletBench implements AutoCloseable {
             throws IOException, InterruptedException {
         Contracts contracts = Contracts.deploy();
         List<RealAccount> real = Tokens.accounts(contracts, leaves);
-        Path state = Files.createDirectories(kept).resolve("state-" + leaves + "-" + RealAccount.digest(real));
+        Path state = Files.createDirectories(kept)
+                .resolve("state-" + leaves + "-" + RealAccount.digest(real)
+                        + (nodes.chunkRows().isPresent()
+                                ? "-" + nodes.chunkRows().getAsInt()
+                                : ""));
         int accounts = leaves / LEAVES_PER_ACCOUNT;
         int slots = leaves
                 - accounts
@@ -62,7 +67,10 @@ public final class WalletBench implements AutoCloseable {
                 nodes.count(),
                 true,
                 new FollowChainBench.Additions(
-                        real, Optional.of(state), (cluster, party) -> meter.prepare(cluster, party, nodes)));
+                        real,
+                        Optional.of(state),
+                        nodes.chunkRows(),
+                        (cluster, party) -> meter.prepare(cluster, party, nodes)));
         Path settings = Files.writeString(folder.resolve("client.yaml"), meter.clientSettings());
         stage = new Stage(folder, settings, parties, meter, new Portfolio(contracts), timeout, fork);
     }
