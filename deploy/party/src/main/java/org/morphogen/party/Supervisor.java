@@ -34,6 +34,9 @@ final class Supervisor implements AutoCloseable {
     /** In /proc/PID/stat, counted from the command's name. */
     private static final int START_TIME_FIELD = 20;
 
+    private static final int STATE_FIELD = 1;
+    private static final int THREADS_FIELD = 18;
+
     private static final String ERROR = "error: ";
 
     private final Path launcher;
@@ -82,11 +85,24 @@ final class Supervisor implements AutoCloseable {
     /** Prefers Linux's ticks since boot, because Java's start time moves whenever the clock is set. */
     private static String startTime(ProcessHandle process) {
         try {
-            String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
-            return stat.substring(stat.lastIndexOf(')')).split(" ", -1)[START_TIME_FIELD] + " "
-                    + Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+            return stat(process)[START_TIME_FIELD] + " " + Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
         } catch (IOException _) {
             return process.info().startInstant().map(Instant::toString).orElse("");
+        }
+    }
+
+    private static String[] stat(ProcessHandle process) throws IOException {
+        String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
+        return stat.substring(stat.lastIndexOf(')')).split(" ", -1);
+    }
+
+    /** An orphan stays a zombie for good where the first process reaps none, as in some containers. */
+    private static boolean runs(ProcessHandle process) {
+        try {
+            String[] stat = stat(process);
+            return process.isAlive() && !(stat[STATE_FIELD].equals("Z") && stat[THREADS_FIELD].equals("1"));
+        } catch (IOException _) {
+            return process.isAlive();
         }
     }
 
@@ -186,10 +202,10 @@ final class Supervisor implements AutoCloseable {
     /** Polls, since {@code onExit} needs the common pool, whose one thread may be the one that is ending this JVM. */
     private static boolean ends(ProcessHandle process) {
         long startNanos = System.nanoTime();
-        while (process.isAlive() && System.nanoTime() - startNanos < GRACE.toNanos()) {
+        while (runs(process) && System.nanoTime() - startNanos < GRACE.toNanos()) {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
         }
-        return !process.isAlive();
+        return !runs(process);
     }
 
     @Override
