@@ -101,6 +101,7 @@ public final class Coordinator implements AutoCloseable {
             new ClosingStack(e -> LOG.error("A part of the coordinator could not be stopped", e));
     private final CountDownLatch ended = new CountDownLatch(1);
     private final CodeLimit codeLimit = new CodeLimit();
+    private final PartyMachines machines;
     private final CuratorFramework client;
     private final LeaderWork leader;
     private final ClusterState cluster;
@@ -122,6 +123,7 @@ public final class Coordinator implements AutoCloseable {
     private Coordinator(CoordinatorSettings settings, LeaderTimings timings, ChainStepListener steps) {
         this.settings = settings;
         this.timings = timings;
+        this.machines = new PartyMachines(settings);
         try {
             this.publications =
                     new PublicationFolder(settings.snapshots().resolve(".rounds-" + settings.coordinatorId()));
@@ -246,7 +248,7 @@ public final class Coordinator implements AutoCloseable {
                 client.getZookeeperClient()::isConnected,
                 () -> leader.commands().isPresent(),
                 () -> newestBlock.map(NewestBlockWatch::newest).orElse(OptionalLong.empty()),
-                settings.replicas(),
+                machines::replicas,
                 admissions,
                 clients.otherParty(),
                 clients::probes,
@@ -345,6 +347,7 @@ public final class Coordinator implements AutoCloseable {
         parts.add(leader);
         openMonitoring(blocks);
         newestBlock.ifPresent(watch -> repeat("newest-block", NEWEST_BLOCK_INTERVAL, watch::poll));
+        settings.supervisedBy().ifPresent(_ -> repeat("machines", interval, machines::poll));
         repeat("chain-facts", ChainFactsWatch.INTERVAL, chainFacts::poll);
         repeat("change-lists", interval.multipliedBy(LIST_POLLS), changeLists::catchUp);
         repeat("condition-watch", interval, report.condition()::poll);
@@ -374,7 +377,7 @@ public final class Coordinator implements AutoCloseable {
                         cluster.paths(),
                         cluster.watch(),
                         state::mayTake,
-                        settings.replicas(),
+                        machines::replicas,
                         rounds,
                         publications,
                         InstantSource.system()));
@@ -387,7 +390,7 @@ public final class Coordinator implements AutoCloseable {
                 self,
                 library,
                 state.otherParty(),
-                settings.replicas(),
+                machines::replicas,
                 settings.admission(),
                 settings.chain(),
                 archiving.sources(),
@@ -410,7 +413,7 @@ public final class Coordinator implements AutoCloseable {
             if (settings.rounds().isOn()) {
                 RoundMetrics.register(metrics.registry(), roundReader());
             }
-            StatusPage page = new StatusPage(report, blocks);
+            StatusPage page = new StatusPage(report, blocks, machines::list);
             parts.add(MonitoringServer.open(
                     listen, endpoint.host(), metrics, health(), Map.of("/", () -> MonitoringPage.html(page.html()))));
         });

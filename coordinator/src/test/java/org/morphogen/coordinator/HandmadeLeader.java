@@ -66,7 +66,7 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
                 new CoordinatorRegistration("c9", "127.0.0.1:1", "1.0", "", ""),
                 new SnapshotLibrary(party.snapshots()),
                 new OtherPartyWatch(0, Optional.empty(), second, MonotonicClock.SYSTEM),
-                2,
+                () -> 2,
                 Admission.ANY,
                 ChainSettings.none(),
                 BlockSources.NONE,

@@ -122,7 +122,7 @@ public enum FailureReason {
     NOT_ALLOWED(
             Status.Code.PERMISSION_DENIED,
             AskNext.NONE,
-            "Use the required credentials; for the roles, see 'Who may do what' in docs/operating/cluster.md."),
+            "Use the required credentials; for the roles, see 'Who may do what' in docs/operating/own-cluster.md."),
     /** A snapshot or snapshot file that does not exist. */
     SNAPSHOT_UNKNOWN(
             Status.Code.NOT_FOUND, AskNext.NONE, "Put the snapshot into the coordinator's snapshot directory."),

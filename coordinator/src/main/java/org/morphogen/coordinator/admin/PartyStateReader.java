@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
@@ -49,7 +50,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
  * @param connected whether this coordinator has a connection to ZooKeeper
  * @param leads whether this coordinator leads
  * @param newestBlock number of the newest block of the party's execution client; empty if unknown
- * @param replicas number of replicas of each chunk that the settings ask for
+ * @param replicas number of replicas of each chunk that the party should have
  * @param admissions which nodes may get something
  * @param otherParty reads the other party's cluster view
  * @param probes what this coordinator's own lookups have found
@@ -61,7 +62,7 @@ public record PartyStateReader(
         BooleanSupplier connected,
         BooleanSupplier leads,
         Supplier<OptionalLong> newestBlock,
-        int replicas,
+        IntSupplier replicas,
         AdmissionReader admissions,
         OtherPartyWatch otherParty,
         Supplier<ProbeResults> probes,
@@ -258,7 +259,7 @@ public record PartyStateReader(
                 coordinatorId,
                 connected.getAsBoolean(),
                 leader(),
-                replicas,
+                replicas.getAsInt(),
                 served,
                 stall(served.getServing()),
                 newestBlock.get(),

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.health.condition.RecentBlocks;
 import org.morphogen.coordinator.health.condition.RecentBlocks.TakenBlock;
 import org.morphogen.protocol.v1.CoordinatorInfo;
 import org.morphogen.protocol.v1.GenerationInfo;
+import org.morphogen.protocol.v1.MachineList;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -32,7 +35,7 @@ import org.morphogen.settings.ByteSize;
  * The party's status for people: what is wrong and what to do, nodes, shards, generations and the last blocks. The page brings
  * itself up to date, and needs nothing from elsewhere. Thread-safe.
  */
-public record StatusPage(PartyReport report, RecentBlocks blocks) {
+public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optional<MachineList>> machines) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -44,6 +47,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                 + warnings(status.getCondition())
                 + catchUps(status.getCondition())
                 + staged(status)
+                + machines.get().map(StatusPage::machines).orElse("")
                 + nodes(report.nodes().getNodesList())
                 + coordinators(status.getCoordinatorsList())
                 + coming(status.getCondition())
@@ -152,6 +156,25 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                                 condition.getMinutesLeft() == 0
                                         ? ""
                                         : ", about " + condition.getMinutesLeft() + " min left");
+    }
+
+    static String machines(MachineList list) {
+        return table(
+                        "Machines",
+                        "<th>Machine<th>State<th>Roles<th>Share<th>Memory for chunks<th>Version<th>Node<th>Address",
+                        list.getMachinesList().stream()
+                                .map(one -> "<tr><th scope=\"row\">%s<td>%s<td>%s<td>%d%%<td>%s<td>%s<td>%s<td>%s"
+                                        .formatted(
+                                                text(one.getName()),
+                                                word(one.getState()),
+                                                text(String.join(", ", one.getRolesList())),
+                                                one.getSharePercent(),
+                                                new ByteSize(one.getRoomBytes()),
+                                                text(one.getRelease()),
+                                                text(one.getNodeId()),
+                                                text(one.getHost())))
+                                .toList())
+                + "<p>" + text(list.getSurvives()) + "</p>";
     }
 
     private static String nodes(List<NodeInfo> nodes) {

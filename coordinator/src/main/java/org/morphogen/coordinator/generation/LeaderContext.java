@@ -3,6 +3,7 @@ package org.morphogen.coordinator.generation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.cluster.membership.Admission;
@@ -46,7 +47,7 @@ public record LeaderContext(
         CoordinatorRegistration self,
         SnapshotLibrary library,
         OtherPartyWatch otherParty,
-        int replicas,
+        IntSupplier replicas,
         Admission admission,
         ChainSettings chain,
         BlockSources blocks,

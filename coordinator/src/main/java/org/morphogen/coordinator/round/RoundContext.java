@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.round;
 
 import java.time.InstantSource;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.cluster.membership.KnownNodes;
@@ -19,7 +20,7 @@ public record RoundContext(
         ClusterPaths paths,
         KnownNodes nodes,
         Predicate<NodeObservation> mayTake,
-        int replicas,
+        IntSupplier replicas,
         RoundSettings settings,
         PublicationFolder folder,
         InstantSource clock) {}

@@ -66,7 +66,7 @@ public final class RoundControl implements AutoCloseable {
         List<String> chosen = context.nodes().observations().values().stream()
                 .filter(node -> node.status().isPresent() && context.mayTake().test(node))
                 .sorted(Comparator.comparingLong(RoundControl::freeBytes).reversed())
-                .limit(context.replicas())
+                .limit(context.replicas().getAsInt())
                 .map(node -> node.registration().nodeId())
                 .toList();
         if (chosen.isEmpty()) {

@@ -81,7 +81,7 @@ class RoundLeadersTest {
                     paths,
                     this,
                     _ -> true,
-                    2,
+                    () -> 2,
                     new RoundSettings(new ByteSize(1 << 20), Optional.empty(), Optional.empty()),
                     publications,
                     InstantSource.system());

@@ -1,14 +1,15 @@
 package org.morphogen.coordinator.generation.nodes;
 
+import java.util.function.IntSupplier;
 import org.morphogen.coordinator.generation.records.GenerationStore;
 
 /**
  * Tells how many nodes should hold each chunk. There may be no room for a new generation beside the one that is served.
  * Then that one gives up a replica, and the new one begins with a single one, until the old one is over.
  *
- * @param usual number of replicas that the settings ask for
+ * @param wanted number of replicas that the party should have, which changes as a party gains or loses members
  */
-public record ReplicaGoal(GenerationStore store, int usual) {
+public record ReplicaGoal(GenerationStore store, IntSupplier wanted) {
     /** Whether a generation takes the place of another one replica by replica now. */
     boolean isRolling() {
         long rolling = store.goal().rolling();
@@ -19,15 +20,15 @@ public record ReplicaGoal(GenerationStore store, int usual) {
 
     /** Whether the served generation could give up a replica for the next one, and does not yet. */
     public boolean canRoll() {
-        return usual > 1 && store.served().isPresent() && !isRolling();
+        return wanted.getAsInt() > 1 && store.served().isPresent() && !isRolling();
     }
 
     /** Returns how many replicas a generation should have now. */
     public int of(long generation) {
         if (!isRolling()) {
-            return usual;
+            return wanted.getAsInt();
         }
-        return generation == store.goal().rolling() ? 1 : Math.max(1, usual - 1);
+        return generation == store.goal().rolling() ? 1 : whileRolling();
     }
 
     /** Whether a generation must let go of replicas that are more than it should have, to make room for the next one. */
@@ -43,6 +44,10 @@ public record ReplicaGoal(GenerationStore store, int usual) {
                 .filter(present -> makesRoom(present.generation()))
                 .stream()
                 .flatMap(present -> present.shards().stream())
-                .allMatch(shard -> shard.former().isEmpty() && shard.replicas().size() <= Math.max(1, usual - 1));
+                .allMatch(shard -> shard.former().isEmpty() && shard.replicas().size() <= whileRolling());
+    }
+
+    private int whileRolling() {
+        return Math.max(1, wanted.getAsInt() - 1);
     }
 }

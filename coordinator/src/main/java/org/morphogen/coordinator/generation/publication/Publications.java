@@ -88,7 +88,8 @@ public final class Publications {
         GenerationRecord record =
                 store.stage(nameOf(snapshot), snapshot, options.attempt(), UnrecordedGenerations.newest(now));
         if (options.strategy() != PublishStrategy.SIDE_BY_SIDE
-                && !new NodeChoice(record.generation(), context.replicas()).haveRoom(now, SizedChunk.of(manifest))) {
+                && !new NodeChoice(record.generation(), context.replicas().getAsInt())
+                        .haveRoom(now, SizedChunk.of(manifest))) {
             makeRoom(options.strategy(), record.generation());
         }
         LOG.info("Publishing snapshot {} as generation {}", record.snapshot(), record.generation());
@@ -107,7 +108,7 @@ public final class Publications {
             throw FailureReason.UNAVAILABLE.because("No node answers.");
         }
         // No generation has the number 0, so all that nodes hold counts as taken.
-        NodeChoice nodes = new NodeChoice(0, context.replicas());
+        NodeChoice nodes = new NodeChoice(0, context.replicas().getAsInt());
         List<SizedChunk> chunks = SizedChunk.of(snapshot.manifest());
         boolean needsPause = store.served()
                         .filter(served -> !served.digest().equals(snapshot.digest()))

@@ -62,6 +62,8 @@ public record SupervisedAdvice(Path adminSettings) {
                         RESTARTS,
                         Kind.NODE_UNREACHABLE,
                         RESTARTS,
+                        Kind.REPLICAS_MISSING,
+                        "The party restores its replicas by itself, once enough machines are up and have room.",
                         Kind.NO_LEADER,
                         "The coordinator leads again within a minute of reaching ZooKeeper.",
                         Kind.SHARD_DOWN,

@@ -25,6 +25,9 @@ import org.morphogen.transport.ReloadingFiles;
 public final class JoinToken {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("morphogen-join-token", Metadata.ASCII_STRING_MARSHALLER);
+    /** How a member token begins. No release accepts its last character in a join token, so none sends it to the other party. */
+    public static final String MEMBER_PREFIX = "morphogen-member@";
+
     private static final String SETTING = "joinToken";
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/=:-]{16,256}");
 
@@ -38,11 +41,10 @@ public final class JoinToken {
         var _ = read(SETTING, file);
     }
 
-    /** Returns the file's only token. No failure quotes the file's content. */
-    static String read(String setting, Path file) {
-        List<String> lines;
+    /** Returns the lines of a token's file, without padding and comments. Fails with SETTINGS_INVALID. */
+    public static List<String> lines(String setting, Path file) {
         try {
-            lines = TextFile.read(file, 1)
+            return TextFile.read(file, 1)
                     .lines()
                     .map(line -> PADDING.matcher(line).replaceAll(" ").strip())
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
@@ -53,6 +55,25 @@ public final class JoinToken {
                     .because(setting + ": " + file + " cannot be read: " + why + ".")
                     .causedBy(e);
         }
+    }
+
+    /** Names this mistake, which {@link #read} would only call an invalid token. */
+    public static void refuseMemberToken(String option, Path file) {
+        try {
+            if (TextFile.read(file, 1).contains(MEMBER_PREFIX)) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because(option + ": " + file + " has a member token, which must never reach the other party.")
+                        .advising(
+                                "Use it with --member-token-file. This option takes the other party's join-token file.");
+            }
+        } catch (IOException _) {
+            // Whoever needs the token reports that.
+        }
+    }
+
+    /** Returns the file's only token. No failure quotes the file's content. */
+    public static String read(String setting, Path file) {
+        List<String> lines = lines(setting, file);
         if (lines.size() != 1 || !TOKEN.matcher(lines.getFirst()).matches()) {
             throw FailureReason.SETTINGS_INVALID
                     .because(setting + ": " + file

@@ -37,6 +37,7 @@ import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
 import org.morphogen.protocol.v1.ChangeListServiceGrpc;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.ForwardServiceGrpc;
+import org.morphogen.protocol.v1.MemberServiceGrpc;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
 import org.morphogen.protocol.v1.PartServiceGrpc;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
@@ -93,6 +94,11 @@ final class RolesTest {
             Admin/FetchBackup       -        -       -       -      -      -    -           x
             Admin/Prune             -        -       -       -      -      -    -           x
             Admin/Renew             -        -       -       -      -      -    -           x
+            Member/Greet            -        -       -       -      -      x    -           -
+            Member/Machines         -        -       -       -      x      -    -           x
+            Member/MakeToken        -        -       -       -      -      -    -           x
+            Member/Remove           -        -       -       -      -      -    -           x
+            Member/Refound          -        -       -       -      -      -    -           x
             NodeControl/HoldRound   -        -       -       -      -      -    x           -
             NodeControl/PutPublication -      -       -       -      -      -    x           -
             NodeControl/GetPublication -      -       -       -      -      -    x           -
@@ -117,6 +123,7 @@ final class RolesTest {
             SnapshotServiceGrpc.getServiceDescriptor(),
             PartServiceGrpc.getServiceDescriptor(),
             ForwardServiceGrpc.getServiceDescriptor(),
+            MemberServiceGrpc.getServiceDescriptor(),
             BlockArchiveServiceGrpc.getServiceDescriptor(),
             QueryServiceGrpc.getServiceDescriptor(),
             RoundServiceGrpc.getServiceDescriptor(),
@@ -158,6 +165,7 @@ final class RolesTest {
                         List.of(
                                 new PartServiceGrpc.PartServiceImplBase() {},
                                 new ForwardServiceGrpc.ForwardServiceImplBase() {},
+                                new MemberServiceGrpc.MemberServiceImplBase() {},
                                 new ChangeListServiceGrpc.ChangeListServiceImplBase() {},
                                 new AdminServiceGrpc.AdminServiceImplBase() {},
                                 new NodeControlServiceGrpc.NodeControlServiceImplBase() {}),

@@ -13,6 +13,9 @@ import picocli.CommandLine.Spec;
         description = "Manage a party: show its state and publish snapshots.",
         subcommands = {
             StatusCommand.class,
+            MachinesCommand.class,
+            TokenCommand.class,
+            RemoveCommand.class,
             NodesCommand.class,
             GenerationsCommand.class,
             PublishCommand.class,

@@ -1,11 +1,13 @@
 package org.morphogen.coordinator.admin.cli.admin;
 
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.admin.cli.CommandOutput;
 import org.morphogen.coordinator.admin.cli.ExitCode;
@@ -29,7 +31,8 @@ final class AdminOptions {
             scope = ScopeType.INHERIT,
             names = "--config",
             paramLabel = "FILE",
-            description = "Settings, YAML: coordinators and certificates; see 'morphogen settings admin'.")
+            description =
+                    "Settings, YAML: coordinators and certificates; see 'morphogen settings admin'. Default: admin.yaml of the party in ~/morphogen-party, or of the service.")
     private @Nullable Path config;
 
     @Option(
@@ -81,7 +84,7 @@ final class AdminOptions {
             scope = ScopeType.INHERIT,
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Longest wait for the whole command. Default: 30, for publish 86400.")
+            description = "Longest wait for the whole command. Default: 30, for publish and remove 86400.")
     private @Nullable Integer timeoutSeconds;
 
     /** Returns the output to which a command prints its result, in the format that the user has requested. */
@@ -99,21 +102,52 @@ final class AdminOptions {
      * invalid, and with picocli's usage error if no coordinator is given.
      */
     AdminClient client(CommandSpec spec, Duration defaultTimeout) {
-        Optional<AdminSettings> file =
-                Optional.ofNullable(config).map(path -> SettingsFile.load(path, AdminSettings.class));
+        Optional<AdminSettings> file = settings();
         List<Endpoint> named =
                 coordinators.isEmpty() ? file.map(AdminSettings::coordinators).orElse(List.of()) : coordinators;
         if (named.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), "Missing required option: '--coordinator=HOST:PORT', or '--config=FILE'");
         }
+        return new AdminClient(named, tls(file), timeout(defaultTimeout));
+    }
+
+    /** Creates the client for a member's supervisor. Fails with SETTINGS_INVALID if the settings name none. */
+    SupervisorClient supervisor(Duration defaultTimeout) {
+        Optional<AdminSettings> file = settings();
+        Endpoint supervisor = file.flatMap(AdminSettings::supervisor)
+                .orElseThrow(
+                        () -> FailureReason.SETTINGS_INVALID
+                                .because("This command is for a 'morphogen party' that has members.")
+                                .advising(
+                                        "Start the party with --member-address. Run this as the party's user, with --config if it has a --folder of its own."));
+        return new SupervisorClient(supervisor, tls(file), timeout(defaultTimeout));
+    }
+
+    private Optional<AdminSettings> settings() {
+        return Optional.ofNullable(config)
+                .or(() -> coordinators.isEmpty() ? ofLocalParty() : Optional.empty())
+                .map(path -> SettingsFile.load(path, AdminSettings.class));
+    }
+
+    private static Optional<Path> ofLocalParty() {
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        return Stream.of(Path.of(home, "morphogen-party"), Path.of("/var/lib/morphogen/party"))
+                .map(folder -> folder.resolve("admin.yaml"))
+                .filter(Files::exists)
+                .findFirst();
+    }
+
+    private Duration timeout(Duration byDefault) {
         if (timeoutSeconds != null && timeoutSeconds < 1) {
             throw FailureReason.SETTINGS_INVALID.because("--timeout: at least 1 second.");
         }
-        Duration timeout = timeoutSeconds == null ? defaultTimeout : Duration.ofSeconds(timeoutSeconds);
+        return timeoutSeconds == null ? byDefault : Duration.ofSeconds(timeoutSeconds);
+    }
+
+    private TlsSettings tls(Optional<AdminSettings> file) {
         TlsSettings own = tls();
-        return new AdminClient(
-                named, own.isEmpty() ? file.map(AdminSettings::tls).orElse(own) : own, timeout);
+        return own.isEmpty() ? file.map(AdminSettings::tls).orElse(own) : own;
     }
 
     /**

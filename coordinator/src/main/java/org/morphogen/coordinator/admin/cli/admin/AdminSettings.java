@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.admin.cli.admin;
 
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.settings.Setting;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
@@ -15,7 +16,15 @@ public record AdminSettings(
         @Setting("Coordinators of the party; each is tried in turn.")
         List<Endpoint> coordinators,
 
+        @Setting("Set by 'morphogen party' on a member: its supervisor, for the commands about machines.")
+        Optional<Endpoint> supervisor,
+
         TlsSettings tls) {
+
+    public AdminSettings(List<Endpoint> coordinators, TlsSettings tls) {
+        this(coordinators, Optional.empty(), tls);
+    }
+
     public AdminSettings {
         coordinators = List.copyOf(coordinators);
         if (coordinators.isEmpty()) {

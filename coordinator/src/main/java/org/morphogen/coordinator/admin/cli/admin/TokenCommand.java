@@ -1,0 +1,74 @@
+package org.morphogen.coordinator.admin.cli.admin;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.morphogen.coordinator.admin.cli.ExitCode;
+import org.morphogen.coordinator.upkeep.join.JoinToken;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.MakeTokenRequest;
+import org.morphogen.protocol.v1.MakeTokenResponse;
+import org.morphogen.runtime.disk.DurableFile;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code morphogen admin token}. picocli sets the fields. */
+@Command(
+        name = "token",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Write a member token, with which machines can be added to the party for a day.",
+            "Whoever has it can control the party, so never give it to the other operator."
+        },
+        footer = "JSON: file, name, expires.")
+final class TokenCommand implements Callable<Integer> {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Mixin
+    private AdminCall admin = new AdminCall();
+
+    @Option(names = "--out", paramLabel = "FILE", description = "Where to write it. Default: member-token.")
+    private Path out = Path.of("member-token");
+
+    /** The JSON document. */
+    record Written(String file, String name, String expires) {}
+
+    @Override
+    public Integer call() {
+        if (Files.exists(out) && !isMemberToken()) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--out: " + out + " exists, and is no member token.")
+                    .advising("Choose another file.");
+        }
+        MakeTokenResponse made =
+                admin.options().supervisor(TIMEOUT).ask(stub -> stub.makeToken(MakeTokenRequest.getDefaultInstance()));
+        try {
+            DurableFile.writePrivate(out, made.getToken() + "\n");
+        } catch (IOException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("Cannot write " + out.toAbsolutePath() + ".")
+                    .advising("Name a file in a folder of this user with --out.")
+                    .causedBy(e);
+        }
+        Written written = new Written(
+                out.toString(),
+                made.getName(),
+                Instant.ofEpochSecond(made.getExpires()).toString());
+        admin.output().print(written, TokenCommand::text);
+        return ExitCode.OK;
+    }
+
+    private boolean isMemberToken() {
+        return JoinToken.lines("--out", out).stream().anyMatch(line -> line.startsWith(JoinToken.MEMBER_PREFIX));
+    }
+
+    private static String text(Written written) {
+        return "Copy %s to the new machine, and run this there before %s:%n  morphogen party --domain NAME --member-of %s --member-token-file FILE --accept-terms"
+                .formatted(written.file(), written.expires(), written.name());
+    }
+}
