@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
-import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.AbandonRequest;
 import org.morphogen.protocol.v1.AdoptRequest;
 import org.morphogen.protocol.v1.Fallback;
 import org.morphogen.protocol.v1.GenerationInfo;
@@ -20,12 +21,16 @@ import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PublishRequest;
 
 /** Gives the commands that an administrator would. */
-record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyProgress progress)
+record AdminRemedies(Machines machines, ManifestRepair manifests, PartyProgress progress)
         implements Healing.LocalRemedies {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(10);
-    private static final Set<NodeInfo.State> LOADED =
-            Set.of(NodeInfo.State.EMPTY, NodeInfo.State.READY, NodeInfo.State.DEGRADED);
+    private static final Set<NodeInfo.State> LOADED = Set.of(
+            NodeInfo.State.EMPTY,
+            NodeInfo.State.READY,
+            NodeInfo.State.DEGRADED,
+            NodeInfo.State.DRAINING,
+            NodeInfo.State.DRAINED);
 
     @Override
     public boolean hasNodeLoaded() {
@@ -37,7 +42,7 @@ record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyP
     }
 
     List<Fallback> fallbacks() {
-        return new AdminClient(coordinator.coordinators(), coordinator.tls(), SEARCH_TIMEOUT)
+        return machines.client(SEARCH_TIMEOUT)
                 .ask(party -> party.listFallbacks(ListFallbacksRequest.getDefaultInstance()))
                 .getFallbacksList();
     }
@@ -64,15 +69,18 @@ record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyP
 
     Optional<String> nodeFault() {
         return nodes().filter(node ->
-                        node.getNodeId().equals(PartySettings.NODE_ID) && node.getState() == NodeInfo.State.DEGRADED)
+                        node.getNodeId().equals(machines.nodeId()) && node.getState() == NodeInfo.State.DEGRADED)
                 .map(NodeInfo::getFault)
                 .filter(fault -> !fault.isEmpty())
                 .findFirst();
     }
 
+    /** No remedy may begin while a member's node is merely away. */
     private boolean isNodeIn(Set<NodeInfo.State> states) {
-        return nodes().anyMatch(node ->
-                states.contains(node.getState()) && node.getFault().isEmpty());
+        return machines.areAllNodes(nodes().filter(node ->
+                        states.contains(node.getState()) && node.getFault().isEmpty())
+                .map(NodeInfo::getNodeId)
+                .collect(Collectors.toSet()));
     }
 
     private Stream<NodeInfo> nodes() {
@@ -105,12 +113,26 @@ record AdminRemedies(AdminSettings coordinator, ManifestRepair manifests, PartyP
         progress.say("Loading the party's snapshot '" + snapshot + "'.");
     }
 
+    /** Publishes a verified snapshot, also if the nodes hold generations that could not be adopted. */
+    void recover(String snapshot) {
+        for (GenerationInfo generation : admin().ask(
+                        party -> party.generations(GenerationsRequest.getDefaultInstance()))
+                .getGenerationsList()) {
+            if (generation.getState() == GenerationInfo.State.UNRECORDED) {
+                var _ = admin().askLeader(leader -> leader.abandon(AbandonRequest.newBuilder()
+                        .setGeneration(generation.getGeneration())
+                        .build()));
+            }
+        }
+        reload(snapshot);
+    }
+
     /** Another remedy may still succeed, so healing goes on. */
     private void warnOfManifest(IOException failure) {
         progress.warnOnce("A manifest cannot be restored: " + failure + ".");
     }
 
     private AdminClient admin() {
-        return new AdminClient(coordinator.coordinators(), coordinator.tls(), CALL_TIMEOUT);
+        return machines.client(CALL_TIMEOUT);
     }
 }

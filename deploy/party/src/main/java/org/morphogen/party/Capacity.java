@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.party.member.Roster;
 import org.morphogen.settings.ByteSize;
 
 /**
@@ -31,8 +32,7 @@ record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
     /** The launcher's limits for a node and a coordinator. */
     private static final long MAX_HEAP_BYTES = 22L << 30;
 
-    /** The size of a renewed generation, to that of the one before. */
-    static final double GROWTH = 1.15;
+    static final double GROWTH = Roster.GROWTH;
 
     /** The snapshot, the node's rows with their log, a joining party's copy with its reserve, and the block archive. */
     private static final double SERVING_COPIES = 1 + 1.2 + 1.25 + 0.45;
@@ -82,6 +82,11 @@ record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
     /** Fails with CAPACITY_LACKING unless a snapshot of this size can be served, and so can the next one in its place. */
     void require(long rows) {
         require(rows, rows * GROWTH, diskFor(rows, SERVING_COPIES));
+    }
+
+    /** Fails with CAPACITY_LACKING unless the disk takes a snapshot of this size, whose rows other machines may hold. */
+    void requireDisk(long rows) {
+        require(rows, 0, diskFor(rows, SERVING_COPIES));
     }
 
     private void require(long rows, double heldBytes, long neededDisk) {

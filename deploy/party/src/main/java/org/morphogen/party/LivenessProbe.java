@@ -21,6 +21,11 @@ record LivenessProbe(Endpoint server, String request, String expected) implement
         return new LivenessProbe(server, "srvr", "Zookeeper version");
     }
 
+    /** A server of an ensemble is alive without a quorum too. */
+    static LivenessProbe ofEnsembleServer(Endpoint server) {
+        return new LivenessProbe(server, "ruok", "imok");
+    }
+
     @Override
     public boolean getAsBoolean() {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {

@@ -2,17 +2,23 @@ package org.morphogen.party;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.fetch.SnapshotFetch;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -37,6 +43,30 @@ record ManifestRepair(PartyFolder folder, Consumer<String> out) {
                     SnapshotDirectory.open(snapshot).manifest().smallFiles().entrySet()) {
                 var _ = restore(snapshot.resolve(small.getKey()), small.getValue());
             }
+        }
+    }
+
+    /** Whether a folder has a snapshot's small files, and nothing else. */
+    static boolean isStub(Path snapshot) {
+        Optional<Manifest> manifest = PartyFolder.manifest(snapshot);
+        if (manifest.isEmpty()) {
+            return false;
+        }
+        Set<Path> small = Stream.concat(Stream.of(Manifest.FILE), manifest.get().smallFiles().keySet().stream())
+                .map(snapshot::resolve)
+                .collect(Collectors.toSet());
+        try (Stream<Path> files = Files.walk(snapshot, FileVisitOption.FOLLOW_LINKS)) {
+            return files.filter(Files::isRegularFile).allMatch(small::contains);
+        } catch (IOException | UncheckedIOException _) {
+            return false;
+        }
+    }
+
+    /** Deletes the stub of a snapshot, which would keep the coordinator from copying the whole one from another member. */
+    void dropStub(String name) throws IOException {
+        Path snapshot = folder.snapshots().resolve(name);
+        if (!name.isEmpty() && isStub(snapshot)) {
+            WorkFolder.remove(snapshot);
         }
     }
 
@@ -87,6 +117,7 @@ record ManifestRepair(PartyFolder folder, Consumer<String> out) {
     private static Optional<Path> find(Path snapshots, Bytes32 digest) throws IOException {
         return PartyFolder.list(snapshots).stream()
                 .filter(snapshot -> !String.valueOf(snapshot.getFileName()).startsWith("."))
+                .filter(snapshot -> !snapshot.toString().endsWith(SnapshotFetch.UNFINISHED))
                 .filter(snapshot -> digestOf(snapshot.resolve(Manifest.FILE)).equals(digest))
                 .findFirst();
     }

@@ -57,7 +57,12 @@ final class Notifier {
     }
 
     /** Whether the operator was last told of an outage, and when each event and reason was last sent. */
-    record Sent(boolean down, Map<String, Long> at) {}
+    record Sent(boolean down, Map<String, Long> at) {
+
+        private long last() {
+            return at.values().stream().mapToLong(Long::longValue).max().orElse(0);
+        }
+    }
 
     record Message(String event, int party, Collection<String> reasons, String text) {}
 
@@ -88,6 +93,29 @@ final class Notifier {
                     health,
                     health.reasons().stream().filter(this::hasLasted).toList());
         }
+    }
+
+    /** Returns what has been sent, for the party's other machines. */
+    synchronized String sent() {
+        return JSON.valueToTree(sent).toString();
+    }
+
+    /** Takes what another machine knows to have been sent, if that is newer. */
+    synchronized void learn(String json) {
+        try {
+            Sent other = JSON.readValue(json, Sent.class);
+            if (other.last() > sent.last()) {
+                sent = other;
+                var _ = store();
+            }
+        } catch (IOException _) {
+            // A machine without a webhook says nothing.
+        }
+    }
+
+    /** Call it instead of {@link #observe} while another machine notifies. */
+    synchronized void standBy() {
+        since.clear();
     }
 
     /** Reports at once, since the process ends. It stays silent if it could not remember that: a service restarts it every half minute. */

@@ -21,6 +21,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.GpuRoom;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.PrivatePorts.Port;
+import org.morphogen.party.member.LocalMember;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.ClosingStack;
@@ -42,10 +43,12 @@ public final class Party implements AutoCloseable {
     private final Path launcher;
     private final PartyFolder folder;
     private final PartyProgress progress;
-    private final Optional<Notifier> notifier;
     private final ProcessMetrics metrics;
     private final ClosingStack parts;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile Optional<Notifier> notifier;
+    private volatile Optional<Machines> machines = Optional.empty();
+    private Optional<MemberStart> membership = Optional.empty();
     private Optional<SelfHealing> healing = Optional.empty();
     private String announcedEngine = "";
 
@@ -59,10 +62,14 @@ public final class Party implements AutoCloseable {
         this.launcher = launcher;
         this.folder = new PartyFolder(options.folder);
         this.progress = new PartyProgress(options, out);
-        this.notifier = options.webhook()
-                .map(hook -> new Notifier(hook, folder.notified(), progress::warnOnce, InstantSource.system()));
+        this.notifier = notifier();
         this.metrics = new ProcessMetrics(folder.root());
         this.parts = new ClosingStack(e -> progress.say("warning: A part of the party could not be stopped: " + e));
+    }
+
+    private Optional<Notifier> notifier() {
+        return options.webhook()
+                .map(hook -> new Notifier(hook, folder.notified(), progress::warnOnce, InstantSource.system()));
     }
 
     /** Runs the party until another thread closes it, or until its set-up fails. */
@@ -91,7 +98,7 @@ public final class Party implements AutoCloseable {
     }
 
     private void notifyOfFailure() throws InterruptedException {
-        if (notifier.isPresent() && served.isPresent()) {
+        if (notifier.isPresent() && served.isPresent() && isOnlyMachine()) {
             notifier.get().startFailed(served.getAsInt());
         }
     }
@@ -99,12 +106,29 @@ public final class Party implements AutoCloseable {
     private void openFolder() throws IOException {
         parts.add(folder.open());
         noteIfServed();
-        notifier.ifPresent(operator ->
-                parts.add(PeriodicTask.start("notify", MonotonicClock.SYSTEM, POLL_INTERVAL, () -> {
-                    if (served.isPresent() && closed.getCount() > 0) {
-                        operator.observe(served.getAsInt(), progress.health());
-                    }
-                })));
+        parts.add(PeriodicTask.start("notify", MonotonicClock.SYSTEM, POLL_INTERVAL, this::notifyOperator));
+    }
+
+    private void notifyOperator() throws InterruptedException {
+        Optional<Notifier> operator = notifier;
+        if (operator.isEmpty() || closed.getCount() == 0) {
+            return;
+        }
+        if (machines.map(all -> all.notifies(operator.get())).orElseGet(this::isOnlyMachine) && served.isPresent()) {
+            operator.get().observe(served.getAsInt(), progress.health());
+        } else {
+            operator.get().standBy();
+        }
+    }
+
+    /** Other members report a machine that cannot start, and know whether the party is down. */
+    private boolean isOnlyMachine() {
+        try {
+            return !folder.member().isMember()
+                    || folder.member().read().members().equals(List.of(LocalMember.entryOf(folder.member())));
+        } catch (IOException | MorphogenException _) {
+            return false;
+        }
     }
 
     private void noteIfServed() throws IOException {
@@ -131,17 +155,24 @@ public final class Party implements AutoCloseable {
         return port;
     }
 
-    private AdminSettings start() throws IOException, InterruptedException {
+    private Machines start() throws IOException, InterruptedException {
         Supervisor supervisor = new Supervisor(launcher, folder, progress::say);
+        membership = options.hasMembers() ? Optional.of(new MemberStart(options, folder)) : Optional.empty();
         Optional<FirstSnapshot> named = folder.isSetUp()
+                        || membership.filter(MemberStart::needsNoSnapshot).isPresent()
                 ? Optional.empty()
                 : Optional.of(FirstSnapshot.of(options, new SnapshotCommands(supervisor, folder), progress));
         openFolder();
         supervisor.endOrphans();
         // An orphaned build may have finished meanwhile.
         Optional<FirstSnapshot> source = folder.isSetUp() ? Optional.empty() : named;
+        PartyRecord last = folder.read();
+        if (membership.isPresent()) {
+            last = membership.get().prepare(last);
+            notifier = notifier();
+        }
         if (source.isEmpty()) {
-            options.requireSameKind(folder.read());
+            options.requireSameKind(last);
         }
         progress.say((source.isPresent() ? "Setting up a party in " : "Starting the party in ") + folder.root() + ".");
         WorkFolder.remove(folder.scratch());
@@ -153,7 +184,6 @@ public final class Party implements AutoCloseable {
             awaitRoom();
         }
         options.ports().requireFree(options.listen());
-        PartyRecord last = folder.read();
         EnginePlanner engines = checkSettings(last);
         PublicPort port = openPorts();
         // The servers stop before the port does, so that running lookups get their answers.
@@ -166,24 +196,27 @@ public final class Party implements AutoCloseable {
             setUp(source.get(), chain, engines);
         }
         // The forecast may have been too small.
-        Capacity capacity = announce(engines.plan(folder.snapshotBytes()));
-        if (capacity.isOnGpu() || last.capacity().isOnGpu()) {
+        Capacity capacity = plan(
+                engines,
+                Math.max(
+                        folder.snapshotBytes(),
+                        membership.map(MemberStart::rowBytes).orElse(0L)));
+        if ((capacity.isOnGpu() || last.capacity().isOnGpu()) && membership.isEmpty()) {
             // A party that stays in main memory may run with less than the plan wants.
             capacity.requireMemory(folder.heldBytes());
         }
-        folder.write(folder.read().with(chain, capacity));
+        folder.write((source.isPresent() ? folder.read() : last).with(chain, capacity));
         return startServers(supervisor, capacity);
     }
 
     /** Finds mistakes in the settings, and GPUs that are asked for but missing, before any long work. */
     private EnginePlanner checkSettings(PartyRecord last) throws IOException {
         Capacity host = new Capacity(Capacity.memoryBytes(options.memory(), last), 0, folder.diskBytes());
-        writeOwnSettings(last.party(), new Capacity(host.memoryBytes(), PartyRecord.NO_ENGINE, 0));
+        writeOwnSettings(settings(last.party(), new Capacity(host.memoryBytes(), PartyRecord.NO_ENGINE, 0)));
         NodeSettings node = SettingsFile.load(PartySettings.file(folder.run(), PartySettings.NODE), NodeSettings.class);
-        boolean setsMemory = options.settings.stream().anyMatch(setting -> setting.startsWith("node.memory="));
         EnginePlanner engines = new EnginePlanner(
                 node.engine(),
-                setsMemory ? OptionalLong.of(node.memory().bytes()) : OptionalLong.empty(),
+                options.sets("node.memory") ? OptionalLong.of(node.memory().bytes()) : OptionalLong.empty(),
                 last,
                 host,
                 GpuRoom::measure);
@@ -191,7 +224,9 @@ public final class Party implements AutoCloseable {
         return engines;
     }
 
-    private Capacity announce(EnginePlanner.Plan plan) {
+    private Capacity plan(EnginePlanner engines, long rowBytes) {
+        // A member's node may be given less memory than the state needs.
+        EnginePlanner.Plan plan = engines.plan(membership.isPresent() && options.sets("node.memory") ? 0 : rowBytes);
         if (!plan.reason().equals(announcedEngine)) {
             announcedEngine = plan.reason();
             progress.say(announcedEngine);
@@ -225,8 +260,8 @@ public final class Party implements AutoCloseable {
                             + options.name() + " --token-file FILE.");
         }
         FirstSnapshot.Forecast forecast = source.forecast();
-        Capacity capacity = announce(engines.plan(forecast.rowBytes()));
-        capacity.require(forecast.rowBytes());
+        Capacity capacity = plan(engines, forecast.rowBytes());
+        require(capacity, forecast.rowBytes());
         warn(capacity, forecast.rowBytes());
         folder.write(new PartyRecord(
                 forecast.party(),
@@ -238,12 +273,11 @@ public final class Party implements AutoCloseable {
         source.make();
     }
 
-    private AdminSettings startServers(Supervisor supervisor, Capacity capacity)
-            throws IOException, InterruptedException {
+    private Machines startServers(Supervisor supervisor, Capacity capacity) throws IOException, InterruptedException {
         PartyRecord record = folder.read();
-        if (!record.published()) {
+        if (!record.published() && membership.map(MemberStart::isFirst).orElse(true)) {
             folder.removeUnfinished();
-            capacity.require(folder.snapshotBytes());
+            require(capacity, folder.snapshotBytes());
             new ChainCheck(options, progress::say).requireRecent(folder.firstSnapshot(), record.joined());
         }
         warn(capacity, folder.snapshotBytes());
@@ -251,46 +285,77 @@ public final class Party implements AutoCloseable {
             progress.say(
                     "warning: Without --other, this party cannot tell whether lookups work, and a renewal may drop what the other party still serves.");
         }
-        writeOwnSettings(record.party(), capacity);
+        Optional<LocalMember> member =
+                membership.isPresent() ? Optional.of(parts.add(membership.get().complete())) : Optional.empty();
+        writeOwnSettings(new PartySettings(options, folder, record.party(), capacity, member.map(LocalMember::self)));
         progress.phase("Starting the servers of party " + record.party() + ".");
-        AdminSettings admin = SettingsFile.load(folder.adminSettings(), AdminSettings.class);
-        PartyServers servers = new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry());
+        PartyServers servers =
+                new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
         servers.start();
+        Optional<SeveralMachines> several =
+                member.isPresent() ? Optional.of(startMember(member.get(), servers)) : Optional.empty();
+        Machines all = several.isPresent()
+                ? several.get()
+                : Machines.alone(SettingsFile.load(folder.adminSettings(), AdminSettings.class));
         healing = Optional.of(parts.add(new SelfHealing(
-                options, new SnapshotCommands(supervisor, folder), servers, admin, progress, metrics.registry())));
+                options, new SnapshotCommands(supervisor, folder), servers, all, progress, metrics.registry())));
         healing.get().start();
         // A healing that waits for a command ends only with that.
         parts.add(supervisor);
         parts.add(servers, PartyServers::shutDown);
+        several.ifPresent(others -> parts.add(others, SeveralMachines::awaitReplicas));
         progress.say("For details: morphogen admin --config " + folder.adminSettings() + " status");
-        return admin;
+        return all;
+    }
+
+    private SeveralMachines startMember(LocalMember member, PartyServers servers) throws IOException {
+        boolean needsToken = member.roster().members().size() == 1
+                && member.roster().record().getRemovedCount() == 0
+                && Files.notExists(folder.memberToken());
+        SeveralMachines several = new SeveralMachines(member, folder, progress, needsToken);
+        several.writeAdminSettings();
+        member.start(servers, membership.orElseThrow().ownChanges(member.self()), progress::warnOnce);
+        return several;
+    }
+
+    /** A party with members waits for more of them if it lacks memory. */
+    private void require(Capacity capacity, long rowBytes) {
+        if (membership.isPresent()) {
+            capacity.requireDisk(rowBytes);
+        } else {
+            capacity.require(rowBytes);
+        }
     }
 
     private void warn(Capacity capacity, long rowBytes) {
-        capacity.warnings(rowBytes).forEach(progress::warnOnce);
+        if (isOnlyMachine()) {
+            capacity.warnings(rowBytes).forEach(progress::warnOnce);
+        }
     }
 
     private PartySettings settings(int party, Capacity capacity) {
         return new PartySettings(options, folder, party, capacity);
     }
 
-    private void writeOwnSettings(int party, Capacity capacity) throws IOException {
-        PartySettings settings = settings(party, capacity);
+    private void writeOwnSettings(PartySettings settings) throws IOException {
         settings.write(folder.run(), "Every start of 'morphogen party' overwrites this file; change it with --set.");
-        settings.writeAdmin(folder.adminSettings());
+        if (!folder.member().isMember()) {
+            settings.writeAdmin(folder.adminSettings());
+        }
     }
 
-    private void watch(AdminSettings admin) throws IOException, InterruptedException {
-        PartyWatch watch = new PartyWatch(admin, folder, progress);
+    private void watch(Machines all) throws IOException, InterruptedException {
+        machines = Optional.of(all);
+        PartyWatch watch = new PartyWatch(all, folder, progress);
         while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
             Optional<PartyStatus> status =
                     healing.filter(SelfHealing::hasStoppedServers).isPresent() ? Optional.empty() : watch.poll();
             healing.filter(_ -> watch.hasPublished()).ifPresent(own -> own.observe(status));
             PartyHealth health = status.map(now -> PartyHealth.of(now.getCondition()))
                     .orElse(PartyHealth.down(PartyHealth.Code.COORDINATOR_UNREACHABLE));
-            progress.health(healing.map(own -> own.complete(health))
+            progress.health(all.share(healing.map(own -> own.complete(health))
                     .orElse(health)
-                    .with(PartyHealth.Code.DISK_FULL, folder.isFull()));
+                    .with(PartyHealth.Code.DISK_FULL, folder.isFull())));
             noteIfServed();
         }
     }
@@ -317,12 +382,12 @@ public final class Party implements AutoCloseable {
                 directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
     }
 
-    private AdminSettings startIngress(Path adminSettings) throws IOException {
+    private Machines startIngress(Path adminSettings) throws IOException {
         AdminSettings admin = SettingsFile.load(adminSettings, AdminSettings.class);
         progress.chain(requirePublished().chain());
         openFolder();
         obtainCertificate(openPorts());
-        return admin;
+        return Machines.alone(admin);
     }
 
     private PartyRecord requirePublished() throws IOException {

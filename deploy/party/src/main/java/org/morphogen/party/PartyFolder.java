@@ -15,8 +15,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.party.member.MemberFiles;
+import org.morphogen.party.member.MemberFolder;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.disk.SpareCopy;
 import org.morphogen.runtime.disk.WorkFolder;
@@ -233,6 +236,23 @@ record PartyFolder(Path root) {
 
     Path zooKeeper() {
         return root.resolve("zookeeper");
+    }
+
+    MemberFolder member() {
+        return new MemberFolder(root.resolve("member"));
+    }
+
+    MemberFiles memberFiles() {
+        return new MemberFiles(member(), zooKeeper(), joinToken(), JoinToken.receivedIn(snapshots()), adminSettings());
+    }
+
+    Path memberToken() {
+        return root.resolve("member-token");
+    }
+
+    /** Returns the file that names a verified snapshot which a member has yet to publish. */
+    Path recovering() {
+        return root.resolve("recovering");
     }
 
     Path acme() {

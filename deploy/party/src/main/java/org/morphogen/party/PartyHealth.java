@@ -17,6 +17,7 @@ record PartyHealth(boolean isDown, SortedSet<String> reasons) {
         STARTING,
         START_FAILED,
         COORDINATOR_UNREACHABLE,
+        MACHINE_AWAY,
         DISK_FULL,
         REJOINING,
         CANNOT_HEAL

@@ -1,13 +1,17 @@
 package org.morphogen.party;
 
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.SharedOptions;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.PartyName;
@@ -112,8 +116,9 @@ public final class PartyOptions {
     @Option(
             names = "--private-ports",
             paramLabel = "PORT",
-            description = "First of the servers' nine ports on loopback. Default: 7401 with --domain, or else the one"
-                    + " after --listen.")
+            description =
+                    "First of the servers' nine ports on loopback, or of a member's twelve. Default: 7401 with --domain, or else the one"
+                            + " after --listen.")
     private Optional<Integer> privatePorts = Optional.empty();
 
     @Option(
@@ -122,6 +127,28 @@ public final class PartyOptions {
             description = "An extra server setting, such as coordinator.backups.to=/mnt/backups or node.engine=cuda;"
                     + " may be repeated.")
     List<String> settings = new ArrayList<>();
+
+    @Option(
+            names = "--member-address",
+            paramLabel = "HOST",
+            description = "This machine's address for the party's other machines. On the first machine, it lets others"
+                    + " be added. Default with --member-of: the address that leads to the party.")
+    Optional<String> memberAddress = Optional.empty();
+
+    @Option(
+            names = "--member-of",
+            paramLabel = "NAME",
+            description = "Add this machine to your own party, of which NAME is a machine.")
+    private Optional<String> memberOf = Optional.empty();
+
+    @Option(
+            names = "--member-token-file",
+            paramLabel = "FILE",
+            description = "That party's member token. It is read only until this machine has been added.")
+    Optional<Path> memberTokenFile = Optional.empty();
+
+    /** The URL of the first machine's webhook, for a member that has none. */
+    private Optional<String> inheritedWebhook = Optional.empty();
 
     @Option(
             names = "--write-settings",
@@ -180,7 +207,7 @@ public final class PartyOptions {
                     "--domain: " + name() + " cannot be used for TLS.",
                     "Use the form pir.example.org or https://pir.example.org:8443.");
             require(
-                    !executionClients().isEmpty() || ingressOnly.isPresent(),
+                    !executionClients().isEmpty() || ingressOnly.isPresent() || hasMembers(),
                     "A public party must follow a chain.",
                     "Specify your execution client with --ethereum-node.");
         } else {
@@ -194,6 +221,84 @@ public final class PartyOptions {
                 "--notify and --notify-file are mutually exclusive.",
                 "Use only one of them.");
         require(listen().port() > 0, "--listen: clients cannot connect to port 0.", "Specify a fixed port.");
+        checkMembership();
+    }
+
+    private void checkMembership() {
+        require(
+                memberOf.isEmpty() || (state.isEmpty() && join.isEmpty()),
+                "--member-of cannot be used with --state or --join.",
+                "A further machine gets the rows from its own party. Only the first machine builds or joins.");
+        require(
+                memberTokenFile.isEmpty() || memberOf.isPresent(),
+                "--member-token-file needs --member-of.",
+                "Name a machine of your party.");
+        require(
+                !hasMembers() || (writeSettings.isEmpty() && ingressOnly.isEmpty()),
+                "A party with members runs its servers itself.",
+                "Leave out --write-settings and --ingress-only.");
+        memberOf()
+                .ifPresent(party -> require(
+                        party.tls() == name().tls(),
+                        "Either all machines of a party have a --domain, or none.",
+                        party.tls()
+                                ? "Add --domain with this machine's own public name."
+                                : "Leave out --domain for a trial."));
+        memberAddress.ifPresent(host -> {
+            require(
+                    host.matches("[A-Za-z0-9.-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*")
+                            && !new Endpoint(host, 0).isWildcard(),
+                    "--member-address: must be one address or host name of this machine, without a port.",
+                    "Use the form 10.0.0.10.");
+            require(
+                    isPublic() || new Endpoint(host, 0).isLoopback(),
+                    "Without --domain, all machines of a party must be this one.",
+                    "Add --domain, or use --member-address 127.0.0.1 for a trial.");
+        });
+        tokenFile.filter(Files::isReadable).ifPresent(file -> JoinToken.refuseMemberToken("--token-file", file));
+    }
+
+    /** Whether the party has opted in to further machines, now or at an earlier start. */
+    boolean hasMembers() {
+        return memberAddress.isPresent()
+                || memberOf.isPresent()
+                || new PartyFolder(folder).member().isMember();
+    }
+
+    Optional<PartyName> memberOf() {
+        return parse("--member-of", memberOf, PartyName::parse);
+    }
+
+    boolean sets(String key) {
+        return settings.stream().anyMatch(setting -> setting.startsWith(key + "="));
+    }
+
+    /** Returns the options that further machines take over. */
+    SharedOptions shared() {
+        return SharedOptions.newBuilder()
+                .addAllEthereumNodes(ethereumNodes)
+                .setOther(other().map(PartyName::toString).orElse(""))
+                .addAllSettings(settings.stream()
+                        .filter(setting -> setting.startsWith("coordinator."))
+                        .filter(setting -> !setting.matches("coordinator\\.(httpListen|replicas)=.*"))
+                        .toList())
+                .setWebhook(webhook().map(Webhook::text).orElse(""))
+                .setNoRejoin(noRejoin)
+                .build();
+    }
+
+    /** Takes over the options that this command line does not give. */
+    void inherit(SharedOptions first) {
+        if (ethereumNodes.isEmpty()) {
+            ethereumNodes = first.getEthereumNodesList();
+        }
+        other = other.or(() -> Optional.of(first.getOther()).filter(name -> !name.isEmpty()));
+        settings = Stream.concat(
+                        settings.stream(),
+                        first.getSettingsList().stream().filter(setting -> !sets(setting.replaceFirst("(?s)=.*", ""))))
+                .toList();
+        inheritedWebhook = Optional.of(first.getWebhook()).filter(url -> !url.isEmpty());
+        noRejoin |= first.getNoRejoin();
     }
 
     /** Fails with SETTINGS_INVALID if the options would have made another kind of party than the folder has. */
@@ -242,7 +347,9 @@ public final class PartyOptions {
     }
 
     Optional<Webhook> webhook() {
-        return notify.map(url -> new Webhook("--notify", url)).or(() -> notifyFile.map(Webhook::in));
+        return notifyFile
+                .map(Webhook::in)
+                .or(() -> notify.or(() -> inheritedWebhook).map(url -> new Webhook("--notify", url)));
     }
 
     PrivatePorts ports() {

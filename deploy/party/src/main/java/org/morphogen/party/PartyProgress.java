@@ -15,12 +15,14 @@ final class PartyProgress {
     private final PrintWriter out;
     private final Queue<String> warned = EvictingQueue.create(8);
     private volatile PartyHealth health = PartyHealth.down(PartyHealth.Code.STARTING);
+    private volatile String name;
     private volatile String chain = "";
     private volatile String state = "Starting.";
 
     PartyProgress(PartyOptions options, PrintWriter out) {
         this.options = options;
         this.out = out;
+        this.name = options.name().toString();
     }
 
     /** Tells the operator alone. */
@@ -65,12 +67,17 @@ final class PartyProgress {
         return !health.isDown();
     }
 
+    /** Sets what wallets call the party, once it has several machines. */
+    void name(String list) {
+        name = list;
+    }
+
     void chain(String id) {
         chain = id;
     }
 
     String gatewayCommand() {
-        return "morphogen gateway " + options.name() + " "
+        return "morphogen gateway " + name + " "
                 + options.other().map(PartyName::toString).orElse("OTHER_PARTY")
                 + (chain.isEmpty() ? " --max-age 0" : " --relay URL");
     }

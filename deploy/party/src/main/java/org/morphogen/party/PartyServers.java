@@ -1,17 +1,26 @@
 package org.morphogen.party;
 
+import com.google.common.base.Suppliers;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Deque;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.node.NodeSettings;
+import org.morphogen.party.member.LocalMember;
+import org.morphogen.party.member.LocalServers;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
@@ -19,7 +28,7 @@ import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 
 /** A party's ZooKeeper, node and coordinator. They stop in the reverse of that order, so that no leader tells wallets of a stall. Thread-safe. */
-final class PartyServers {
+final class PartyServers implements LocalServers {
     private static final String ZOOKEEPER = "zookeeper";
 
     private final Supervisor supervisor;
@@ -27,7 +36,10 @@ final class PartyServers {
     private final PartyFolder folder;
     private final PartyProgress progress;
     private final MeterRegistry metrics;
-    private final Deque<SupervisedServer> running = new ConcurrentLinkedDeque<>();
+    private final Optional<LocalMember> member;
+    private final Map<String, SupervisedServer> running = new ConcurrentHashMap<>();
+    private final Supplier<OptionalLong> servedBytes =
+            Suppliers.memoizeWithExpiration(this::readServedBytes, Duration.ofMinutes(1));
     private final RestartLoops loops = new RestartLoops(MonotonicClock.SYSTEM);
     private volatile boolean shutDown;
 
@@ -36,7 +48,9 @@ final class PartyServers {
             PrivatePorts ports,
             PartyFolder folder,
             PartyProgress progress,
-            MeterRegistry metrics) {
+            MeterRegistry metrics,
+            Optional<LocalMember> member) {
+        this.member = member;
         this.supervisor = supervisor;
         this.ports = ports;
         this.folder = folder;
@@ -44,31 +58,92 @@ final class PartyServers {
         this.metrics = metrics;
     }
 
-    /** Starts all servers or none, on the rejoined snapshot if there is one. */
+    /** Starts all servers or none, on the rejoined snapshot if there is one. A member starts its coordinator if the roster says so. */
     synchronized void start() throws IOException, InterruptedException {
         new ServerData(folder).settle(progress::say);
-        Path coordinator = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
         Path node = PartySettings.file(folder.run(), PartySettings.NODE);
-        Endpoint zooKeeper = ports.of(PrivatePorts.Port.ZOOKEEPER);
         try {
-            keepRunning(
-                    LivenessProbe.ofZooKeeper(zooKeeper),
-                    ZOOKEEPER,
-                    "--data=" + folder.zooKeeper(),
-                    "--listen=" + zooKeeper);
-
+            startZooKeeper();
             keepRunning(
                     probe(SettingsFile.load(node, NodeSettings.class).httpListen()),
                     PartySettings.NODE,
                     "--config=" + node);
-            keepRunning(
-                    probe(SettingsFile.load(coordinator, CoordinatorSettings.class)
-                            .httpListen()),
-                    PartySettings.COORDINATOR,
-                    "--config=" + coordinator);
+            if (member.isEmpty()) {
+                startCoordinator();
+            }
         } catch (IOException | RuntimeException e) {
             stop();
             throw e;
+        }
+    }
+
+    private void startZooKeeper() throws IOException, InterruptedException {
+        Endpoint listen = ports.of(PrivatePorts.Port.ZOOKEEPER);
+        String data = "--data=" + folder.zooKeeper();
+        if (member.isEmpty()) {
+            keepRunning(LivenessProbe.ofZooKeeper(listen), ZOOKEEPER, data, "--listen=" + listen);
+        } else if (!running.containsKey(ZOOKEEPER)) {
+            prepareZooKeeper();
+            keepRunning(LivenessProbe.ofEnsembleServer(listen), ZOOKEEPER, data, "--ensemble");
+        }
+    }
+
+    /** ZooKeeper then fails, or runs with its last settings, and this is tried again before each restart. */
+    private void prepareZooKeeper() {
+        try {
+            if (member.isPresent()) {
+                member.get().prepareZooKeeper();
+            }
+        } catch (IOException e) {
+            progress.warnOnce("Cannot write ZooKeeper's settings: " + e + ".");
+        }
+    }
+
+    @Override
+    public synchronized void restartZooKeeper(Step whileStopped) throws IOException, InterruptedException {
+        stop(ZOOKEEPER);
+        try {
+            whileStopped.run();
+        } finally {
+            startZooKeeper();
+        }
+    }
+
+    @Override
+    public synchronized void startCoordinator() throws IOException, InterruptedException {
+        Path settings = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
+        if (!running.containsKey(PartySettings.COORDINATOR)) {
+            keepRunning(
+                    probe(SettingsFile.load(settings, CoordinatorSettings.class).httpListen()),
+                    PartySettings.COORDINATOR,
+                    "--config=" + settings);
+        }
+    }
+
+    /** The member starts it again at its next step. */
+    @Override
+    public synchronized void restartCoordinator() {
+        stop(PartySettings.COORDINATOR);
+    }
+
+    @Override
+    public boolean hasRowsOf(String snapshot) {
+        Path named = folder.snapshots().resolve(snapshot);
+        return Files.exists(named) && !ManifestRepair.isStub(named);
+    }
+
+    @Override
+    public OptionalLong servedBytes() {
+        return servedBytes.get();
+    }
+
+    private OptionalLong readServedBytes() {
+        try {
+            return LongStream.of(folder.snapshotBytes())
+                    .filter(bytes -> bytes > 0)
+                    .findFirst();
+        } catch (IOException _) {
+            return OptionalLong.empty();
         }
     }
 
@@ -82,6 +157,9 @@ final class PartyServers {
 
     private void keepRunning(BooleanSupplier answers, String... arguments) throws IOException, InterruptedException {
         String name = arguments[0];
+        if (shutDown) {
+            throw new InterruptedException("the party is stopping");
+        }
         Path log = folder.logs().resolve(name + ".log");
         Counter restarts = Counter.builder("morphogen.supervisor.restarts")
                 .description("Restarts of a server that exited or hung.")
@@ -96,10 +174,14 @@ final class PartyServers {
                         + (name.equals(ZOOKEEPER) && exit.reportsDamage() ? setZooKeeperAside() : exit.error())
                         + " See " + log + ".");
             }
+            if (name.equals(ZOOKEEPER)) {
+                prepareZooKeeper();
+            }
         };
-        running.push(new SupervisedServer(
-                supervisor, List.of(arguments), log, answers, beforeRestart, MonotonicClock.SYSTEM));
-        running.getFirst().start();
+        SupervisedServer server = new SupervisedServer(
+                supervisor, List.of(arguments), log, answers, beforeRestart, MonotonicClock.SYSTEM);
+        server.start();
+        running.put(name, server);
     }
 
     private String setZooKeeperAside() {
@@ -124,17 +206,31 @@ final class PartyServers {
 
     /** Whether the servers wait to be started again. */
     boolean areStopped() {
-        return running.isEmpty() && !shutDown;
+        return !running.containsKey(PartySettings.NODE) && !shutDown;
     }
 
     void shutDown() {
         shutDown = true;
-        stop();
+        stopAll();
     }
 
+    /** Frees the servers' memory and data for a remedy. A member keeps its vote and its leadership, or the next would begin the same remedy. */
     synchronized void stop() {
-        List<SupervisedServer> stopping = List.copyOf(running);
-        running.clear();
+        if (member.isPresent()) {
+            stop(PartySettings.NODE);
+        } else {
+            stopAll();
+        }
+    }
+
+    private synchronized void stopAll() {
+        List<SupervisedServer> stopping = Stream.of(PartySettings.COORDINATOR, PartySettings.NODE, ZOOKEEPER)
+                .flatMap(name -> Stream.ofNullable(running.remove(name)))
+                .toList();
         stopping.forEach(SupervisedServer::close);
+    }
+
+    private void stop(String name) {
+        Optional.ofNullable(running.remove(name)).ifPresent(SupervisedServer::close);
     }
 }

@@ -8,22 +8,32 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.PrivatePorts.Port;
 import org.morphogen.party.acme.AcmeCertificate;
+import org.morphogen.party.member.MemberPort;
+import org.morphogen.party.member.Roster;
+import org.morphogen.protocol.v1.Member;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.TlsSettings;
 
-/** Derives the settings files of a party's servers from its options. */
-record PartySettings(PartyOptions options, PartyFolder folder, int party, Capacity capacity) {
+/**
+ * Derives the settings files of a party's servers from its options.
+ *
+ * @param member this machine, if the party has members
+ */
+record PartySettings(PartyOptions options, PartyFolder folder, int party, Capacity capacity, Optional<Member> member) {
     static final String COORDINATOR = "coordinator";
     static final String NODE = "node";
     static final String NODE_ID = "node-a";
@@ -35,6 +45,10 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
     /** The derived settings that an operator may replace. All others tie the servers to each other and to the ingress. */
     private static final Set<String> DEFAULTS =
             Set.of("/replicas", "/memory", "/httpListen", "/probe/tls/publicTrust", "/otherParty/tls/publicTrust");
+
+    PartySettings(PartyOptions options, PartyFolder folder, int party, Capacity capacity) {
+        this(options, folder, party, capacity, Optional.empty());
+    }
 
     /** Writes coordinator.yaml and node.yaml; fails with SETTINGS_INVALID if a server would refuse its file. */
     void write(Path directory, String comment) throws IOException {
@@ -64,7 +78,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
                 && node.path("engine").asText("auto").strip().equalsIgnoreCase("auto")) {
             node.put("engine", (capacity.isOnGpu() ? EngineChoice.CUDA : EngineChoice.CPU).label());
         }
-        if (capacity.isOnGpu()) {
+        if (capacity.isOnGpu() && member.isEmpty()) {
             long grown = (long) (Math.max(folder.snapshotBytes(), folder.heldBytes()) * Capacity.GROWTH);
             node.putIfAbsent("minGpuMemory", node.textNode(((grown >> 20) + 1) + "MiB"));
         }
@@ -108,6 +122,30 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
         DurableFile.writePrivate(file, "coordinators: [\"" + at(Port.COORDINATOR) + "\"]\n");
     }
 
+    static void writeAdmin(Path file, AdminSettings admin) throws IOException {
+        ObjectNode settings = YAML.createObjectNode();
+        admin.coordinators()
+                .forEach(at -> settings.withArrayProperty("coordinators").add(at.toString()));
+        admin.supervisor().ifPresent(at -> settings.put("supervisor", at.toString()));
+        putTls(settings, admin.tls());
+        DurableFile.writePrivate(file, YAML.writeValueAsString(settings));
+    }
+
+    private static ObjectNode putTls(ObjectNode settings, TlsSettings tls) {
+        return settings.putObject("tls")
+                .put("certificate", tls.certificate().orElseThrow().toString())
+                .put("privateKey", tls.privateKey().orElseThrow().toString())
+                .put("trusted", tls.trusted().orElseThrow().toString());
+    }
+
+    /** A member's servers call each other with mTLS, but reach ZooKeeper on their own machine, so no setting names another member. */
+    private void openToMembers(ObjectNode settings, MemberPort port) {
+        member.ifPresent(self -> putTls(
+                        settings.put("listen", port.of(self).toString()),
+                        folder.member().tls())
+                .put("members", folder.member().bundle().toString()));
+    }
+
     static Path file(Path directory, String server) {
         return directory.resolve(server + ".yaml");
     }
@@ -115,10 +153,11 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
     private ObjectNode coordinator() {
         ObjectNode settings = server(
                         Port.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
-                .put("coordinatorId", "coordinator-a")
+                .put("coordinatorId", member.map(Roster::coordinatorId).orElse("coordinator-a"))
                 .put("snapshots", folder.snapshots().toString())
                 .put("replicas", 1)
                 .put("joinToken", folder.joinToken().toString());
+        openToMembers(settings, MemberPort.COORDINATOR);
         if (options.writeSettings.isEmpty()) {
             settings.put("supervisedBy", folder.adminSettings().toString());
         }
@@ -143,10 +182,12 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
     }
 
     private ObjectNode node() {
-        return server(Port.NODE, Port.NODE_HTTP, Port.NODE_CLIENTS, Port.NODE_WEB)
-                .put("nodeId", NODE_ID)
+        ObjectNode settings = server(Port.NODE, Port.NODE_HTTP, Port.NODE_CLIENTS, Port.NODE_WEB)
+                .put("nodeId", member.map(Roster::nodeId).orElse(NODE_ID))
                 .put("dataDirectory", folder.node().toString())
                 .put("memory", ((capacity.rowBytes() >> 20) + 1) + "MiB");
+        openToMembers(settings, MemberPort.NODE);
+        return settings;
     }
 
     private ObjectNode server(Port own, Port http, Port clients, Port web) {

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
-import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.FactNames;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -27,7 +26,7 @@ final class PartyWatch {
     /** Every look for an unused snapshot enters the audit log. */
     private static final Backoff TIDYING = new Backoff(Duration.ofSeconds(5), Duration.ofDays(1));
 
-    private final AdminSettings coordinator;
+    private final Machines machines;
     private final PartyFolder folder;
     private final PartyProgress progress;
     private final StatusReporter reporter;
@@ -39,19 +38,19 @@ final class PartyWatch {
     private int tidyings;
     private long nextTidyNanos = System.nanoTime();
 
-    PartyWatch(AdminSettings coordinator, PartyFolder folder, PartyProgress progress) throws IOException {
-        this.coordinator = coordinator;
+    PartyWatch(Machines machines, PartyFolder folder, PartyProgress progress) throws IOException {
+        this.machines = machines;
         this.folder = folder;
         this.progress = progress;
         this.reporter = new StatusReporter(progress, System::nanoTime);
-        this.first = new FirstGeneration(folder);
+        this.first = new FirstGeneration(folder, machines);
         this.published = folder.read().published();
     }
 
     /** Returns the status, if the coordinator answers. Fails only if the first publication has: a party that has served stays up, whatever happens. */
     Optional<PartyStatus> poll() throws IOException {
         reportDisk();
-        AdminClient admin = new AdminClient(coordinator.coordinators(), coordinator.tls(), CALL_TIMEOUT);
+        AdminClient admin = machines.client(CALL_TIMEOUT);
         PartyStatus status;
         try {
             status = admin.ask(party -> party.status(StatusRequest.getDefaultInstance()));
@@ -114,7 +113,8 @@ final class PartyWatch {
             if (Files.notExists(folder.paired())) {
                 whileUnpaired(status, admin);
             }
-            if (view.getServing().getGeneration() > 1
+            if (machines.isOwn(status)
+                    && view.getServing().getGeneration() > 1
                     && view.getEarlierCount() == 0
                     && condition.getState() == PartyCondition.State.SERVING
                     && System.nanoTime() - nextTidyNanos >= 0) {

@@ -96,7 +96,8 @@ final class Rejoin {
     }
 
     private void requireRoom(long matrixBytes, PartyRecord own) throws IOException {
-        if (matrixBytes > own.capacity().rowBytes()) {
+        // Members share the rows, and their leader drops nothing for a snapshot that does not fit.
+        if (matrixBytes > own.capacity().rowBytes() && !folder.member().isMember()) {
             throw obstacle(
                     "That party's snapshot does not fit in this party's memory.",
                     "Start it with more "

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.runtime.disk.WorkFolder;
@@ -20,11 +19,13 @@ import org.morphogen.runtime.lifecycle.PeriodicTask;
 /** Runs {@link Healing} and the exchange of tokens beside a party's servers. Thread-safe. */
 final class SelfHealing implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final Duration BETWEEN_OFFERS = Duration.ofMinutes(1);
     private static final int STEPS_BETWEEN_WARNINGS = 150;
 
     private final PartyOptions options;
     private final PartyFolder folder;
     private final PartyServers servers;
+    private final Machines machines;
     private final PartyProgress progress;
     private final AdminRemedies remedies;
     private final Download download;
@@ -40,20 +41,23 @@ final class SelfHealing implements AutoCloseable {
     /** The cluster and the generation whose manifests were last checked. */
     private String repaired = "";
 
+    private long offerNanos = System.nanoTime();
+
     SelfHealing(
             PartyOptions options,
             SnapshotCommands commands,
             PartyServers servers,
-            AdminSettings admin,
+            Machines machines,
             PartyProgress progress,
             MeterRegistry metrics) {
         this.options = options;
         this.folder = commands.folder();
         this.servers = servers;
+        this.machines = machines;
         this.progress = progress;
         this.data = new ServerData(folder);
         this.download = new Download(commands, data, progress);
-        this.remedies = new AdminRemedies(admin, new ManifestRepair(folder, progress::say), progress);
+        this.remedies = new AdminRemedies(machines, new ManifestRepair(folder, progress::say), progress);
         Rejoin rejoin = new Rejoin(options, commands, servers, download, progress, metrics);
         this.healing = new Healing(
                 remedies,
@@ -71,8 +75,11 @@ final class SelfHealing implements AutoCloseable {
                         + " are exchanged once both parties run this release and either one is started"
                         + " with --token-file and a copy of the other's join-token file.");
             }
-            tasks.add(PeriodicTask.start(
-                    "tokens", MonotonicClock.SYSTEM, Duration.ZERO, () -> Thread.sleep(exchange.send())));
+            tasks.add(PeriodicTask.start("tokens", MonotonicClock.SYSTEM, INTERVAL, () -> {
+                if (machines.isInStep()) {
+                    exchange.sendIfDue();
+                }
+            }));
         }
     }
 
@@ -134,12 +141,14 @@ final class SelfHealing implements AutoCloseable {
                 status = Optional.empty();
             }
             data.makeRoom();
-            status.ifPresent(this::repairManifests);
-            if (status.filter(now -> !isWell(now)).isPresent() && restartFailedNode()) {
+            if (status.filter(machines::isOwn).isPresent()) {
+                repairManifests(status.orElseThrow());
+            }
+            if (status.filter(now -> !isWell(now) || folder.member().isMember()).isPresent() && restartFailedNode()) {
                 // It is of the old process.
                 status = Optional.empty();
             }
-            healing.step(status);
+            heal(status);
             if (servers.areStopped()) {
                 if (failedSteps.get() == 0) {
                     progress.phase("Starting the servers again.");
@@ -156,6 +165,24 @@ final class SelfHealing implements AutoCloseable {
         }
     }
 
+    private void heal(Optional<PartyStatus> status) throws IOException, InterruptedException {
+        Optional<String> offered = data.offered();
+        if (offered.isEmpty()) {
+            healing.step(status.filter(machines::heals));
+        } else if (status.filter(SelfHealing::isWell).isPresent()) {
+            data.withdrawOffer();
+        } else if (status.filter(machines::heals).isPresent()
+                && System.nanoTime() - offerNanos >= 0
+                && remedies.hasNodeLoaded()) {
+            // The snapshot has taken hours to fetch, so a failure keeps it for the next attempt.
+            offerNanos = System.nanoTime() + BETWEEN_OFFERS.toNanos();
+            if (Files.exists(folder.snapshots().resolve(offered.get()))) {
+                remedies.recover(offered.get());
+            }
+            data.withdrawOffer();
+        }
+    }
+
     /** A start is tried at every step, and each failure may name another file. So the cause is told only every few minutes. */
     private void noteFailure(String problem) {
         if (failedSteps.getAndIncrement() % STEPS_BETWEEN_WARNINGS == 0 || !servers.areStopped()) {
@@ -163,7 +190,13 @@ final class SelfHealing implements AutoCloseable {
         }
     }
 
-    private void repairManifests(PartyStatus status) {
+    private void repairManifests(PartyStatus status) throws IOException {
+        if (!machines.heals(status) && machines.othersHaveSnapshot() && isWell(status)) {
+            remedies.manifests().dropStub(status.getReloadableSnapshot());
+            if (status.getReloadableSnapshot().isEmpty() || !servers.hasRowsOf(status.getReloadableSnapshot())) {
+                return;
+            }
+        }
         String served = status.getView().getClusterId() + " "
                 + status.getView().getServing().getGeneration();
         if ((!isWell(status) || !served.equals(repaired)) && remedies.repairManifests()) {

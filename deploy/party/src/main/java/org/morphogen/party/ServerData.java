@@ -78,7 +78,8 @@ final class ServerData {
     }
 
     boolean haveRowsTurnedUp() {
-        return stamp().filter(Files::notExists).isPresent() && hasRows();
+        // A member's records are the whole party's, so its own rows never replace them.
+        return !folder.member().isMember() && stamp().filter(Files::notExists).isPresent() && hasRows();
     }
 
     /**
@@ -100,9 +101,27 @@ final class ServerData {
             // What the node is about to write there must not pass for rows that have turned up.
             create(stamp().orElseThrow());
         }
-        if (Files.exists(folder.rejoined())) {
+        if (Files.exists(folder.rejoined()) && folder.member().isMember()) {
+            offerForPublication();
+        } else if (Files.exists(folder.rejoined())) {
             replace();
         }
+    }
+
+    /** The other members' nodes have data too, which only a publication replaces. The name is noted first, so a crash loses nothing. */
+    private void offerForPublication() throws IOException {
+        String name = PartyFolder.FIRST_SNAPSHOT + "-" + UUID.randomUUID();
+        ChecksummedFile.write(folder.recovering(), name.getBytes(StandardCharsets.UTF_8));
+        DurableFile.move(folder.rejoined(), folder.snapshots().resolve(name));
+    }
+
+    /** Returns the verified snapshot that a member has yet to publish. */
+    Optional<String> offered() {
+        return ChecksummedFile.read(folder.recovering()).map(name -> new String(name, StandardCharsets.UTF_8));
+    }
+
+    void withdrawOffer() throws IOException {
+        DurableFile.delete(folder.recovering());
     }
 
     /** The snapshot moves last, so the next call finishes what a crash has interrupted. Snapshots that the operator has saved stay. */

@@ -86,7 +86,7 @@ final class StatusReporter {
                                     : "in about " + Math.ceilDiv(blocksLeft, LoadTrend.DAY_BLOCKS) + " days."));
         }
         if (condition.getState() == PartyCondition.State.SERVING) {
-            lines.put("command", "Wallets read with: " + out.gatewayCommand());
+            lines.put(out.gatewayCommand(), "Wallets read with: " + out.gatewayCommand());
         }
         lines.forEach((key, line) -> {
             if (!reported.contains(key)) {

@@ -3,6 +3,7 @@ package org.morphogen.party;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
@@ -20,6 +21,8 @@ final class TokenExchange {
     private final PartyOptions options;
     private final PartyFolder folder;
     private int failures;
+    private long dueNanos = System.nanoTime();
+    private Optional<String> sent = Optional.empty();
 
     /** What the other party has answered, and the file whose token it has accepted. */
     record Answer<T>(T value, Path token) {}
@@ -29,8 +32,19 @@ final class TokenExchange {
         this.folder = folder;
     }
 
+    /** Sends this party's token when that is due, or a member's removal has replaced it. */
+    void sendIfDue() {
+        Optional<String> own = Optional.of(folder.joinToken())
+                .filter(TokenExchange::hasToken)
+                .map(file -> JoinToken.read("joinToken", file));
+        if (System.nanoTime() - dueNanos >= 0 || !own.equals(sent)) {
+            sent = own;
+            dueNanos = System.nanoTime() + send().toNanos();
+        }
+    }
+
     /** Sends this party's token, and returns when to do so again. */
-    Duration send() {
+    private Duration send() {
         if (tokens().isEmpty()) {
             return RETRIES.first();
         }

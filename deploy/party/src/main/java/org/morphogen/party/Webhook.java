@@ -19,10 +19,12 @@ import org.morphogen.transport.http.EthereumNodeUrl;
 final class Webhook implements Notifier.Receiver {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private final String text;
     private final EthereumNodeUrl url;
 
     /** Fails with SETTINGS_INVALID, in the name of this option. */
     Webhook(String option, String text) {
+        this.text = text;
         try {
             this.url = EthereumNodeUrl.of(URI.create(text.replaceAll("^[\\p{Z}\\p{C}\"']+|[\\p{Z}\\p{C}\"']+$", "")));
             Preconditions.checkArgument(url.target().getPort() <= 0xffff);
@@ -43,6 +45,11 @@ final class Webhook implements Notifier.Receiver {
                             + String.valueOf(e.getMessage()).replace(file.toString(), "FILE") + ".")
                     .advising("Specify a text file that contains the URL, or pass the URL to --notify.");
         }
+    }
+
+    /** Returns the URL as it was given. */
+    String text() {
+        return text;
     }
 
     @Override

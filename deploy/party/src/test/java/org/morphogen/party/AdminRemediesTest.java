@@ -57,7 +57,8 @@ class AdminRemediesTest {
                         Thread::startVirtualThread)
                 .start();
         remedies = new AdminRemedies(
-                new AdminSettings(List.of(new Endpoint("127.0.0.1", server.getPort())), TlsSettings.NONE),
+                Machines.alone(
+                        new AdminSettings(List.of(new Endpoint("127.0.0.1", server.getPort())), TlsSettings.NONE)),
                 new ManifestRepair(folder, _ -> {}),
                 new PartyProgress(PartySettingsTest.options("--other=pir.b.example"), new PrintWriter(out)));
     }

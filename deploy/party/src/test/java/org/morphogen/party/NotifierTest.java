@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,21 @@ class NotifierTest {
                                 + "'text':'Morphogen party 1 is down: OTHER_PARTY_AWAY. See its output for"
                                 + " what to do.'}",
                         "{'event':'recovered','party':1,'reasons':[],'text':'Morphogen party 1 is serving again.'}");
+    }
+
+    @Test
+    void aMachineThatTakesOverRepeatsNothing() throws InterruptedException, IOException {
+        pass(DOWN, 60);
+        String sent = notifier.sent();
+        Files.delete(folder.resolve("notified.json"));
+        start();
+
+        notifier.learn("");
+        notifier.learn(sent);
+        pass(DOWN, 3600);
+        pass(WELL, 60);
+
+        assertThat(posted).hasSize(2).last().asString().contains("recovered");
     }
 
     @Test

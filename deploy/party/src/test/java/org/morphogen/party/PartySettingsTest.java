@@ -73,6 +73,10 @@ class PartySettingsTest {
         "--set=node.party.x=1, no such key",
         "--state=x, are mutually exclusive",
         "--other=pir.b.example, same name",
+        "--member-of=pir2.b.example, cannot be used with",
+        "--member-token-file=x, needs --member-of",
+        "--member-address=10.0.0.1:7401, without a port",
+        "--member-address=0.0.0.0, one address",
         "--certificate=x, must be used together"
     })
     void mistakesAreNamed(String option, String cause) {
@@ -107,6 +111,25 @@ class PartySettingsTest {
     void aFolderKeepsItsKindOfParty(boolean joined, String chain, String option, String cause) {
         assertThatThrownBy(() -> options(option).requireSameKind(new PartyRecord(0, joined, chain, 0, 0, true)))
                 .hasMessageContaining(cause);
+    }
+
+    @Test
+    void aMemberTakesOverTheOptionsThatItDoesNotGive() {
+        PartyOptions first = options(
+                "--ethereum-node=http://geth:8545",
+                "--other=pir.b.example",
+                "--no-rejoin",
+                "--notify=https://ntfy.example/topic",
+                "--set=node.zone=one",
+                "--set=coordinator.healAfter=1h",
+                "--set=coordinator.keepBlocks=9d");
+        PartyOptions second = options("--member-of=127.0.0.1:7500", "--set=coordinator.healAfter=2h");
+
+        second.inherit(first.shared());
+
+        assertThat(second.settings).containsExactly("coordinator.healAfter=2h", "coordinator.keepBlocks=9d");
+        assertThat(second.shared().toBuilder().clearSettings().build())
+                .isEqualTo(first.shared().toBuilder().clearSettings().build());
     }
 
     static PartyOptions options(String... arguments) {

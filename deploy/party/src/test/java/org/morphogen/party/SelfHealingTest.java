@@ -36,8 +36,8 @@ class SelfHealingTest {
         try (SelfHealing healing = new SelfHealing(
                 options,
                 new SnapshotCommands(supervisor, folder),
-                new PartyServers(supervisor, options.ports(), folder, progress, metrics),
-                new AdminSettings(List.of(new Endpoint("127.0.0.1", 1)), TlsSettings.NONE),
+                new PartyServers(supervisor, options.ports(), folder, progress, metrics, Optional.empty()),
+                Machines.alone(new AdminSettings(List.of(new Endpoint("127.0.0.1", 1)), TlsSettings.NONE)),
                 progress,
                 metrics)) {
             assertThat(healing.complete(unknown).reasons()).containsExactly("REJOINING");

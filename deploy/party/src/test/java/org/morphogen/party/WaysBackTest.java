@@ -65,12 +65,14 @@ class WaysBackTest {
         SimpleMeterRegistry metrics = new SimpleMeterRegistry();
         Supervisor supervisor = new Supervisor(root.resolve("no-launcher"), folder, _ -> {});
         SnapshotCommands commands = new SnapshotCommands(supervisor, folder);
-        PartyServers servers = new PartyServers(supervisor, options.ports(), folder, progress, metrics);
+        PartyServers servers =
+                new PartyServers(supervisor, options.ports(), folder, progress, metrics, Optional.empty());
         ServerData data = new ServerData(folder);
         Download download = new Download(commands, data, progress);
         ways = new WaysBack(
                 new AdminRemedies(
-                        new AdminSettings(List.of(new Endpoint("127.0.0.1", leader.getPort())), TlsSettings.NONE),
+                        Machines.alone(new AdminSettings(
+                                List.of(new Endpoint("127.0.0.1", leader.getPort())), TlsSettings.NONE)),
                         new ManifestRepair(folder, _ -> {}),
                         progress),
                 new Rejoin(options, commands, servers, download, progress, metrics),

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.UUID;
 import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.party.certificate.Holder;
+import org.morphogen.party.certificate.PartyCa;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -1,11 +1,17 @@
 package org.morphogen.deploy.launch;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.apache.curator.framework.state.ConnectionStateManager;
 import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.party.Party;
 import org.morphogen.party.PartyOptions;
+import org.morphogen.transport.ReloadingFiles;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,6 +47,7 @@ final class PartyCommand implements Callable<Integer> {
                     "--certificate",
                     "--private-key"),
             Group.of("This machine", "--folder", "--memory", "--private-ports", "--set"),
+            Group.of("Several machines", "--member-address", "--member-of", "--member-token-file"),
             Group.of("Accidents", "--notify", "--notify-file", "--http-listen", "--no-rejoin"),
             Group.of("Growing into a cluster", "--write-settings", "--ingress-only"));
 
@@ -57,6 +64,10 @@ final class PartyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        // The party's output is for its operator, and tells of a missing quorum or a new member itself.
+        for (Class<?> chatty : List.of(ConnectionStateManager.class, ReloadingFiles.class)) {
+            ((Logger) LoggerFactory.getLogger(chatty)).setLevel(Level.ERROR);
+        }
         Party party =
                 new Party(options, ClusterPlan.ownLauncher(), spec.commandLine().getOut());
         ServerProcess.run(party::run, party::close);

@@ -3,6 +3,7 @@ package org.morphogen.deploy.launch;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.admin.cli.ExitCode;
+import org.morphogen.deploy.zookeeper.EnsembleServer;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -38,21 +39,29 @@ final class ZooKeeperCommand implements Callable<Integer> {
             description = "Tick in milliseconds. Default: ${DEFAULT-VALUE}.")
     private int tickMillis;
 
+    /** For the supervisor of a member, which writes zoo.cfg. */
+    @Option(names = "--ensemble", hidden = true)
+    private boolean ensemble;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
-        StandaloneZooKeeper server;
         try {
-            server = StandaloneZooKeeper.start(data, Endpoint.parse(listen), tickMillis);
+            if (ensemble) {
+                EnsembleServer server = new EnsembleServer(data);
+                ServerProcess.run(server::run, server::close);
+            } else {
+                StandaloneZooKeeper server = StandaloneZooKeeper.start(data, Endpoint.parse(listen), tickMillis);
+                ServerProcess.run(server::awaitTermination, server::close);
+            }
         } catch (MorphogenException e) {
             if (e.reason() == FailureReason.RECORDS_LOST) {
                 spec.exitCodeOnExecutionException(ExitCode.DEGRADED);
             }
             throw e;
         }
-        ServerProcess.run(server::awaitTermination, server::close);
         return ExitCode.OK;
     }
 }

@@ -34,10 +34,15 @@ final class PurgingServer extends ZooKeeperServer {
 
     /** Purges first, since logs that an earlier release never deleted may have filled the disk. */
     static ZooKeeperServer open(File data, int tickMillis, Runnable onFailure) throws IOException {
-        System.getProperties().putIfAbsent("zookeeper.snapSizeLimitInKb", Integer.toString(MAX_LOG_KIBIBYTES));
-        System.getProperties().putIfAbsent("zookeeper.preAllocSize", Integer.toString(ALLOCATION_KIBIBYTES));
+        limitLogs();
         purge(data);
         return new PurgingServer(data, tickMillis, onFailure);
+    }
+
+    /** Call it before ZooKeeper's classes load. */
+    static void limitLogs() {
+        System.getProperties().putIfAbsent("zookeeper.snapSizeLimitInKb", Integer.toString(MAX_LOG_KIBIBYTES));
+        System.getProperties().putIfAbsent("zookeeper.preAllocSize", Integer.toString(ALLOCATION_KIBIBYTES));
     }
 
     /** After a failed write, ZooKeeper serves nobody any more, but leaves it to its host to end the process. */
@@ -57,7 +62,7 @@ final class PurgingServer extends ZooKeeperServer {
         return snapshot;
     }
 
-    private static void purge(File data) {
+    static void purge(File data) {
         try {
             PurgeTxnLog.purge(data, data, KEPT_SNAPSHOTS);
         } catch (IOException e) {

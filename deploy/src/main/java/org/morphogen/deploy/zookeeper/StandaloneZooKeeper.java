@@ -50,7 +50,7 @@ public final class StandaloneZooKeeper implements AutoCloseable {
             Files.createDirectories(data);
             CompletableFuture<Boolean> ended = new CompletableFuture<>();
             ZooKeeperServer server = PurgingServer.open(data.toFile(), tickMillis, () -> ended.complete(true));
-            load(server, data);
+            server.setZKDatabase(load(server.getTxnLogFactory(), data));
             // The start skips this for records that are loaded already, and would count transactions from 0.
             server.loadData();
             ServerCnxnFactory connections = NIOServerCnxnFactory.createFactory(
@@ -69,11 +69,11 @@ public final class StandaloneZooKeeper implements AutoCloseable {
         }
     }
 
-    private static void load(ZooKeeperServer server, Path data) throws IOException {
+    static ZKDatabase load(FileTxnSnapLog files, Path data) throws IOException {
         try {
-            ZKDatabase records = new ZKDatabase(server.getTxnLogFactory());
+            ZKDatabase records = new ZKDatabase(files);
             records.loadDataBase();
-            server.setZKDatabase(records);
+            return records;
         } catch (FileNotFoundException e) {
             // This is how a lack of permission shows.
             throw e;

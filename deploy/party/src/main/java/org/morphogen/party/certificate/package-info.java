@@ -1,4 +1,4 @@
-/** Inspects the certificates that clients see. */
+/** Issues a party's own certificates, and inspects those that clients see. */
 @NullMarked
 package org.morphogen.party.certificate;
 

@@ -66,6 +66,17 @@ public final class FreePorts implements AutoCloseable {
                 "No free port found between " + FIRST + " and " + END + " on 127.0.0.1.");
     }
 
+    /** Returns the first of this many ports in a row. */
+    public Endpoint consecutive(int count) {
+        Endpoint first = next();
+        for (int last = first.port(); last < first.port() + count - 1; ) {
+            Endpoint next = next();
+            first = next.port() == last + 1 ? first : next;
+            last = next.port();
+        }
+        return first;
+    }
+
     /** Releases the reserved block of ports. */
     @Override
     public void close() {

@@ -1,4 +1,4 @@
-package org.morphogen.deploy.certificates;
+package org.morphogen.party.certificate;
 
 import java.util.List;
 import java.util.regex.Matcher;
@@ -11,7 +11,7 @@ import org.morphogen.failure.FailureReason;
  * @param role what the holder is to the party; written into the certificate unless it is {@link #ZOOKEEPER}
  * @param hosts names and addresses at which others reach the holder
  */
-record Holder(String role, String name, List<String> hosts) {
+public record Holder(String role, String name, List<String> hosts) {
     /** Not a role of Morphogen's: ZooKeeper's servers command nobody. */
     static final String ZOOKEEPER = "zookeeper";
 
@@ -20,7 +20,7 @@ record Holder(String role, String name, List<String> hosts) {
     private static final Pattern FORM = Pattern.compile("([a-z]+):([A-Za-z0-9][A-Za-z0-9._-]{0,63})(?:@(\\S+))?");
 
     /** Reads ROLE:NAME or ROLE:NAME@HOST,HOST. */
-    static Holder parse(String text) {
+    public static Holder parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches() || !ROLES.contains(parts.group(1))) {
             throw FailureReason.REQUEST_INVALID.because("'" + text + "' is not ROLE:NAME@HOST, such as"

@@ -1,4 +1,4 @@
-package org.morphogen.deploy.certificates;
+package org.morphogen.party.certificate;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -44,7 +44,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.DurableFile;
 
 /** A party's own certificate authority, in a folder. Not thread-safe. */
-final class PartyCa {
+public final class PartyCa {
     private static final String NAME = "authority";
     private static final Duration OWN_LIFE = Duration.ofDays(3650);
     private static final Duration LIFE = Duration.ofDays(397);
@@ -55,7 +55,7 @@ final class PartyCa {
     private final X509Certificate certificate;
     private final PrivateKey key;
 
-    record CertificateFiles(Path certificate, Path key, Path both) {}
+    public record CertificateFiles(Path certificate, Path key, Path both) {}
 
     private interface Making<T> {
         T run() throws GeneralSecurityException, IOException, OperatorCreationException;
@@ -68,7 +68,7 @@ final class PartyCa {
     }
 
     /** Opens the authority of a folder; fails with REQUEST_INVALID if there is none. */
-    static PartyCa existing(Path folder) {
+    public static PartyCa existing(Path folder) {
         if (!Files.exists(folder.resolve(NAME + ".pem"))) {
             throw FailureReason.REQUEST_INVALID.because(
                     "--folder: there is no CA in " + folder + ". Create one with 'morphogen certificates make'.");
@@ -77,7 +77,12 @@ final class PartyCa {
     }
 
     /** Opens the authority of a folder, or makes one there with this name. */
-    static PartyCa in(Path folder, String name) {
+    public static PartyCa in(Path folder, String name) {
+        return in(folder, name, OWN_LIFE);
+    }
+
+    /** Does the same, with a lifetime for a new authority. */
+    public static PartyCa in(Path folder, String name, Duration life) {
         return trying(folder, () -> {
             Path certificateFile = folder.resolve(NAME + ".pem");
             Path keyFile = folder.resolve(NAME + ".key");
@@ -87,7 +92,7 @@ final class PartyCa {
             Files.createDirectories(folder);
             KeyPair keys = newKeys();
             X500Name self = new X500Name("CN=" + name);
-            JcaX509v3CertificateBuilder builder = builder(self, self, keys, OWN_LIFE);
+            JcaX509v3CertificateBuilder builder = builder(self, self, keys, life);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
             X509Certificate made = signed(builder, keys.getPrivate());
@@ -98,7 +103,7 @@ final class PartyCa {
     }
 
     /** Returns when the certificate with this name ends; empty if there is none. */
-    Optional<Instant> end(String name) {
+    public Optional<Instant> end(String name) {
         Path file = folder.resolve(name + ".pem");
         return Files.exists(file)
                 ? Optional.of(
@@ -107,7 +112,7 @@ final class PartyCa {
     }
 
     /** Returns whether there is a certificate for this holder, with the same role and hosts. */
-    boolean hasIssued(Holder holder) {
+    public boolean hasIssued(Holder holder) {
         Path file = folder.resolve(holder.name() + ".pem");
         return Files.exists(file)
                 && trying(folder, () -> {
@@ -121,18 +126,20 @@ final class PartyCa {
     }
 
     /** Makes a certificate with a new key, in place of the one that is there. Each file is replaced at once. */
-    CertificateFiles issue(Holder holder) {
+    public CertificateFiles issue(Holder holder) {
         return trying(folder, () -> issue(holder.name(), new X500Name(holder.subject()), hosts(holder)));
     }
 
     private static GeneralName[] hosts(Holder holder) {
-        return holder.hosts().stream()
-                .map(host -> new GeneralName(isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
-                .toArray(GeneralName[]::new);
+        return holder.hosts().stream().map(PartyCa::generalName).toArray(GeneralName[]::new);
+    }
+
+    private static GeneralName generalName(String host) {
+        return new GeneralName(isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host);
     }
 
     /** Makes a certificate for the holder of an earlier one, in its place. */
-    CertificateFiles renew(String name) {
+    public CertificateFiles renew(String name) {
         return trying(folder, () -> {
             X509Certificate old = certificate(folder.resolve(name + ".pem"));
             return issue(name, name(old), hosts(old));
@@ -151,9 +158,23 @@ final class PartyCa {
                 .toArray(GeneralName[]::new);
     }
 
-    private CertificateFiles issue(String name, X500Name subject, GeneralName[] hosts)
+    /** Writes a certificate and its key into one file, so that a crash cannot part them. */
+    public void issueCombined(Path file, String subject, String host) {
+        var _ = trying(folder, () -> {
+            KeyPair keys = newKeys();
+            X509Certificate made = certify(new X500Name(subject), new GeneralName[] {generalName(host)}, keys);
+            writeSecret(file, made, new JcaPKCS8Generator(keys.getPrivate(), null));
+            return made;
+        });
+    }
+
+    /** Returns the authority's own certificate in DER. */
+    public byte[] encoded() {
+        return trying(folder, certificate::getEncoded);
+    }
+
+    private X509Certificate certify(X500Name subject, GeneralName[] hosts, KeyPair keys)
             throws GeneralSecurityException, IOException, OperatorCreationException {
-        KeyPair keys = newKeys();
         JcaX509v3CertificateBuilder builder = builder(name(certificate), subject, keys, LIFE);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
@@ -163,7 +184,13 @@ final class PartyCa {
         if (hosts.length > 0) {
             builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(hosts));
         }
-        X509Certificate made = signed(builder, key);
+        return signed(builder, key);
+    }
+
+    private CertificateFiles issue(String name, X500Name subject, GeneralName[] hosts)
+            throws GeneralSecurityException, IOException, OperatorCreationException {
+        KeyPair keys = newKeys();
+        X509Certificate made = certify(subject, hosts, keys);
         CertificateFiles files = new CertificateFiles(
                 folder.resolve(name + ".pem"), folder.resolve(name + ".key"), folder.resolve(name + "-zookeeper.pem"));
         JcaPKCS8Generator secret = new JcaPKCS8Generator(keys.getPrivate(), null);
@@ -176,7 +203,7 @@ final class PartyCa {
     }
 
     /** Returns the names of all certificates that the authority has made. */
-    List<String> names() {
+    public List<String> names() {
         return trying(folder, () -> {
             try (var files = Files.list(folder)) {
                 return files.map(file -> file.getFileName().toString())

@@ -1,0 +1,64 @@
+package org.morphogen.party.member;
+
+import com.google.common.collect.Maps;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.morphogen.protocol.v1.Member;
+
+/** The servers of a ZooKeeper ensemble, as the lines of its dynamic configuration by server id. */
+record EnsembleLayout(SortedMap<Integer, String> servers) {
+
+    private static final String VOTER = ":participant";
+    private static final String OBSERVER = ":observer";
+    private static final Pattern LINE =
+            Pattern.compile("(?m)^server\\.(\\d{1,3})=(\\S+:\\d+:\\d+:(?:participant|observer))$");
+
+    static EnsembleLayout of(List<Member> members, List<Member> voters) {
+        SortedMap<Integer, String> servers = new TreeMap<>();
+        for (Member machine : members) {
+            servers.put(
+                    machine.getNumber(),
+                    MemberPort.QUORUM.of(machine) + ":"
+                            + MemberPort.ELECTION.of(machine).port() + (voters.contains(machine) ? VOTER : OBSERVER));
+        }
+        return new EnsembleLayout(servers);
+    }
+
+    static EnsembleLayout wantedBy(Roster roster) {
+        return of(roster.active(), roster.voters());
+    }
+
+    static EnsembleLayout parse(String text) {
+        SortedMap<Integer, String> servers = new TreeMap<>();
+        LINE.matcher(text).results().forEach(line -> servers.put(Integer.parseInt(line.group(1)), line.group(2)));
+        return new EnsembleLayout(servers);
+    }
+
+    Set<Integer> voters() {
+        return Maps.filterValues(servers, line -> line.endsWith(VOTER)).keySet();
+    }
+
+    /** Returns what each server does, by id. ZooKeeper may spell an address differently, so layouts are compared by this. */
+    Map<Integer, Boolean> votes() {
+        return Maps.transformValues(servers, line -> line.endsWith(VOTER));
+    }
+
+    /**
+     * Drops the observers that are to vote. ZooKeeper counts no observer towards a new quorum, but it does count a server that
+     * follows from outside the ensemble.
+     */
+    EnsembleLayout withoutObserversThatVoteIn(EnsembleLayout wanted) {
+        return new EnsembleLayout(Maps.filterKeys(
+                servers, id -> voters().contains(id) || !wanted.voters().contains(id)));
+    }
+
+    List<String> lines() {
+        return servers.entrySet().stream()
+                .map(server -> "server." + server.getKey() + "=" + server.getValue())
+                .toList();
+    }
+}

@@ -1,0 +1,78 @@
+package org.morphogen.party.member;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.morphogen.protocol.v1.Greeting;
+import org.morphogen.protocol.v1.Member;
+import org.morphogen.protocol.v1.NodeInfo;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Replica;
+import org.morphogen.protocol.v1.Shard;
+
+/**
+ * All that one member knows of its party at a moment.
+ *
+ * @param greetings by number, those of the members that are not away, this one included
+ * @param layout of the ensemble; empty without a quorum
+ * @param status empty unless a coordinator answers
+ */
+record Observation(
+        Roster roster,
+        Map<Integer, Greeting> greetings,
+        Optional<EnsembleLayout> layout,
+        Optional<PartyStatus> status,
+        List<NodeInfo> nodes) {
+
+    boolean isAway(Member machine) {
+        return !greetings.containsKey(machine.getNumber());
+    }
+
+    Optional<Greeting> greeting(Member machine) {
+        return Optional.ofNullable(greetings.get(machine.getNumber()));
+    }
+
+    boolean hasSnapshot(Member machine) {
+        return greeting(machine).filter(Greeting::getHasSnapshot).isPresent();
+    }
+
+    boolean leads(Member machine) {
+        return status.filter(now -> now.getLeaderId().equals(Roster.coordinatorId(machine)))
+                .isPresent();
+    }
+
+    Optional<NodeInfo> node(Member machine) {
+        return nodes.stream()
+                .filter(node -> node.getNodeId().equals(Roster.nodeId(machine)))
+                .findFirst();
+    }
+
+    boolean hasWantedLayout() {
+        return layout.filter(now ->
+                        now.votes().equals(EnsembleLayout.wantedBy(roster).votes()))
+                .isPresent();
+    }
+
+    /** Whether each served shard has at least this many replicas that answer on these machines. */
+    boolean isHeldBy(List<Member> machines, int replicas) {
+        Set<String> ids = machines.stream().map(Roster::nodeId).collect(Collectors.toSet());
+        return status.filter(
+                        now -> now.getView().hasServing() && !now.getLeaderId().isEmpty())
+                .filter(now -> now.getView().getServing().getShardsList().stream()
+                        .allMatch(shard ->
+                                answering(now, shard).filter(ids::contains).count() >= replicas))
+                .isPresent();
+    }
+
+    private static Stream<String> answering(PartyStatus status, Shard shard) {
+        return shard.getReplicasList().stream()
+                .filter(Replica::getReady)
+                .map(Replica::getNodeId)
+                .filter(id -> status.getCondition().getSilentList().stream()
+                        .noneMatch(silent -> silent.getShard() == shard.getId()
+                                && silent.getNodeId().equals(id)));
+    }
+}

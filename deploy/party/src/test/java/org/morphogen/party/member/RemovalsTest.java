@@ -1,0 +1,142 @@
+package org.morphogen.party.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.morphogen.party.member.Rosters.machine;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.morphogen.protocol.v1.Greeting;
+import org.morphogen.protocol.v1.MachineInfo;
+import org.morphogen.protocol.v1.MachineList;
+import org.morphogen.protocol.v1.NodeInfo;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Shard;
+
+class RemovalsTest {
+
+    private final Map<Integer, Greeting> greetings = new HashMap<>();
+    private Roster roster = Rosters.of(3);
+    private EnsembleLayout layout = EnsembleLayout.wantedBy(roster);
+    private List<String> holders = List.of("node-a");
+    private NodeInfo.State firstNode = NodeInfo.State.DRAINING;
+
+    @BeforeEach
+    void startAll() {
+        IntStream.rangeClosed(1, 3).forEach(number -> greet(number, 0, true));
+    }
+
+    @Test
+    void aMachineThatRunsStaysUntilZooKeeperItsRowsAndItsSnapshotHaveMoved() {
+        roster = Removals.begin(machine(1), false).apply(roster);
+        assertThat(progress()).contains("ensemble");
+        layout = EnsembleLayout.wantedBy(roster);
+        assertThat(progress()).contains("copying its rows");
+        holders = List.of("node-b");
+        assertThat(progress()).contains("copying its rows");
+        firstNode = NodeInfo.State.DRAINED;
+        greetings.computeIfPresent(
+                1, (_, one) -> one.toBuilder().setHasSnapshot(true).build());
+        assertThat(progress()).contains("snapshot");
+        assertThat(step().members()).hasSize(3);
+
+        greetings.computeIfPresent(
+                3, (_, one) -> one.toBuilder().setHasSnapshot(true).build());
+        assertThat(step().members()).hasSize(2);
+    }
+
+    @Test
+    void aMachineThatIsAwayWithTheOnlyRowsNeedsForce() {
+        greetings.remove(1);
+        roster = Removals.begin(machine(1), false).apply(roster);
+        layout = EnsembleLayout.wantedBy(roster);
+        assertThat(step().members()).hasSize(3);
+        assertThat(progress()).contains("--force");
+
+        roster = Removals.begin(machine(1), true).apply(roster);
+        assertThat(step().members()).hasSize(2);
+    }
+
+    @Test
+    void theJoinTokenIsReplacedOnlyAfterAllZooKeepersHaveRestartedInTurn() {
+        String token = roster.record().getJoinToken();
+        greetings.remove(1);
+        roster = roster.without(machine(1));
+        assertThat(turns()).containsExactly(2);
+        greet(2, 1, false);
+        assertThat(turns()).isEmpty();
+        greet(2, 1, true);
+        assertThat(turns()).containsExactly(3);
+        assertThat(step().record().getJoinToken()).isEqualTo(token);
+        assertThat(progress()).contains("restarting");
+
+        greet(3, 1, true);
+        String replaced = step().record().getJoinToken();
+        assertThat(replaced).isNotEqualTo(token);
+        assertThat(step().record().getJoinToken()).isEqualTo(replaced);
+        assertThat(progress()).isEmpty();
+    }
+
+    @Test
+    void theRestMustHaveMemoryForTheState() {
+        Roster small = Rosters.of(2).edit(machine(2), entry -> entry.setRoomBytes(Rosters.ROW_BYTES - 1));
+
+        assertThatThrownBy(() -> Removals.begin(machine(1), false).apply(small))
+                .hasMessageContaining("Add a machine first");
+        assertThatThrownBy(() -> Removals.begin(machine(1), true).apply(Rosters.of(1)))
+                .hasMessageContaining("no machine left");
+    }
+
+    @Test
+    void thePartyClaimsToSurviveOnlyWhatItWouldSurviveNow() {
+        greetings.replaceAll((_, one) -> one.toBuilder().setHasSnapshot(true).build());
+        assertThat(new MachineReport(observation()).list().getSurvives()).contains("Once all machines");
+        holders = List.of("node-a", "node-b");
+        assertThat(new MachineReport(observation()).list().getSurvives())
+                .endsWith("It survives the loss of any one machine.");
+
+        greetings.remove(3);
+        MachineList list = new MachineReport(observation()).list();
+        assertThat(list.getSurvives()).contains("Once all machines");
+        assertThat(list.getReplicas()).isEqualTo(2);
+        assertThat(list.getMachines(2).getState()).isEqualTo(MachineInfo.State.AWAY);
+    }
+
+    private void greet(int number, int removals, boolean hasQuorum) {
+        greetings.put(
+                number,
+                Greeting.newBuilder()
+                        .setAppliedRemovals(removals)
+                        .setHasQuorum(hasQuorum)
+                        .build());
+    }
+
+    private List<Integer> turns() {
+        return greetings.keySet().stream()
+                .filter(number -> new Removals(observation()).isTurnToRestart(machine(number)))
+                .toList();
+    }
+
+    private Roster step() {
+        roster = new Removals(observation()).step(roster);
+        return roster;
+    }
+
+    private String progress() {
+        return new Removals(observation()).progress(machine(1)).orElse("");
+    }
+
+    private Observation observation() {
+        PartyStatus.Builder status = PartyStatus.newBuilder().setLeaderId("coordinator-b");
+        Shard.Builder shard = status.getViewBuilder().getServingBuilder().addShardsBuilder();
+        holders.forEach(id -> shard.addReplicasBuilder().setNodeId(id).setReady(true));
+        NodeInfo node =
+                NodeInfo.newBuilder().setNodeId("node-a").setState(firstNode).build();
+        return new Observation(roster, greetings, Optional.of(layout), Optional.of(status.build()), List.of(node));
+    }
+}
