@@ -4,7 +4,7 @@ set -eu
 trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
-required="units gpu-9 gpu-10 parties accidents lost-rows partitions chains large-blocks releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+required="units gpu-9 gpu-10 parties accidents lost-rows partitions members chains large-blocks releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=efa0ed37
@@ -20,6 +20,7 @@ Without a PART, all but soak run. Each of those takes under an hour on two cores
   accidents    two parties recover by themselves from full disks, hangs, damaged files and long absences
   lost-rows    parties meet disks that are mounted late, and come back from their backups
   partitions   the manual's cluster, on hosts of its own, loses machines and links; clusters are upgraded and divided
+  members      a party grows to three hosts by one command each, loses them, and replaces them
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   large-blocks parties and wallets follow 300 blocks full of logs, at their default heaps
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
@@ -94,10 +95,11 @@ run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
         gpu-*) run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=${part#*-}" "$@" ;;
-        parties) run_its "*IT,!AccidentsIT,!DividedPartyIT,!LostRowsIT,!PartitionsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        parties) run_its "*IT,!AccidentsIT,!DividedPartyIT,!LostRowsIT,!MembersIT,!PartitionsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
         lost-rows) run_its LostRowsIT "$@" ;;
         partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT,DividedPartyIT "-Dreleased=$released" "$@" ;;
+        members) build_release && run_its MembersIT "-Dreleased=$released" "$@" ;;
         chains) run_its "$chains" "$@" ;;
         # These servers live long enough for the second compiler to pay.
         large-blocks) run_its 'WalletsIT#largeBlocks' -Dtest.jvm.compilers=-XX:+TieredCompilation "$@" ;;

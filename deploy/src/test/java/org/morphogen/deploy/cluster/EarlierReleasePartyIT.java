@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,42 @@ class EarlierReleasePartyIT {
                 .allSatisfy(output ->
                         assertThat(output).contains("Starting the party").doesNotContain("Setting up"));
         assertThat(folder.resolve("a/join-token")).hasContent(token);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    void aPartyThatHasJoinedGrowsToFourMachinesAndLosesOne(String release) throws IOException {
+        try (InputStream archive = Files.newInputStream(archiveOf(release))) {
+            FolderArchive.read(archive, folder);
+        }
+        try (FreePorts ports = new FreePorts();
+                PartyService first = new PartyService(folder.resolve("b"), ports);
+                PartyService second = new PartyService(folder.resolve("b2"), ports);
+                PartyService third = new PartyService(folder.resolve("b3"), ports);
+                PartyService fourth = new PartyService(folder.resolve("b4"), ports)) {
+            first.start(MEMORY, "--member-address=127.0.0.1");
+            first.awaitLine("--member-of");
+            String digest = first.digestAt(1);
+            for (PartyService member : List.of(second, third, fourth)) {
+                member.start(
+                        MEMORY, "--member-of=" + first.listen(), "--member-token-file=" + first.file("member-token"));
+                member.awaitLine("It survives");
+            }
+            assertThat(fourth.admin("machines").out()).containsPattern(fourth.listen() + " +UP +observer, node");
+            assertThat(first.output()).doesNotContain("publishing");
+
+            first.killAll();
+            Launched removal = fourth.admin("remove", first.listen().toString());
+
+            assertThat(removal.code()).as(removal.err()).isZero();
+            await().atMost(PartyService.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(fourth.admin("machines").out())
+                            .containsPattern(fourth.listen() + " +UP +coordinator, voter, node")
+                            .contains("It survives the loss of any one"));
+            assertThat(fourth.digestAt(1)).isEqualTo(digest);
+        }
     }
 
     /** Records this version's folders. CONTRIBUTING.md says when. */

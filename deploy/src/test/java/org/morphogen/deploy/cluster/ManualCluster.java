@@ -30,7 +30,7 @@ import org.morphogen.server.zookeeper.ZooKeeperTrial;
 import org.morphogen.transport.Endpoint;
 
 /**
- * The cluster of docs/operating/cluster.md in a {@link ClosedNetwork}, with each server on its own machine. Commands and files come
+ * The cluster of docs/operating/own-cluster.md in a {@link ClosedNetwork}, with each server on its own machine. Commands and files come
  * from the page and the release's examples. ZooKeeper runs from our jars, and not from Apache's archive.
  */
 final class ManualCluster {
@@ -335,11 +335,11 @@ final class ManualCluster {
 
     private static String block(String pattern, String text) throws IOException {
         return Pattern.compile(pattern)
-                .matcher(Files.readString(Path.of("../docs/operating/cluster.md")))
+                .matcher(Files.readString(Path.of("../docs/operating/own-cluster.md")))
                 .results()
                 .map(found -> found.group(1))
                 .filter(block -> block.contains(text))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("cluster.md has no block with " + text));
+                .orElseThrow(() -> new AssertionError("own-cluster.md has no block with " + text));
     }
 }

@@ -26,7 +26,7 @@ import org.morphogen.transport.TlsSettings;
 final class PartyService implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private static final int PRIVATE_PORTS = 9;
+    private static final int PRIVATE_PORTS = 12;
 
     private final Path folder;
     private final Path log;
@@ -41,13 +41,7 @@ final class PartyService implements AutoCloseable {
     PartyService(Path folder, Path log, FreePorts ports) {
         this.folder = folder;
         this.log = log;
-        Endpoint first = ports.next();
-        for (int last = first.port(); last < first.port() + PRIVATE_PORTS; ) {
-            Endpoint next = ports.next();
-            first = next.port() == last + 1 ? first : next;
-            last = next.port();
-        }
-        this.listen = first;
+        this.listen = ports.consecutive(1 + PRIVATE_PORTS);
     }
 
     Endpoint listen() {

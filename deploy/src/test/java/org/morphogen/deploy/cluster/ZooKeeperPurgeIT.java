@@ -57,7 +57,7 @@ class ZooKeeperPurgeIT {
     @Test
     @Tag("long")
     void theSettingsOfTheManualKeepLogsFewAndShort() throws Exception {
-        List<String> settings = Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream()
+        List<String> settings = Files.readAllLines(Path.of("../docs/operating/own-cluster.md")).stream()
                 .map(String::strip)
                 .filter(line -> line.matches("(autopurge|snapSize|preAlloc)\\S+"))
                 .toList();

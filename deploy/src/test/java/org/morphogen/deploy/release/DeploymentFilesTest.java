@@ -146,7 +146,7 @@ class DeploymentFilesTest {
                 List.of(environment.getOrDefault("ZOO_CFG_EXTRA", "").split(" ", -1)));
         settings.add("autopurge.purgeInterval=" + environment.get("ZOO_AUTOPURGE_PURGEINTERVAL"));
 
-        assertThat(Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream()
+        assertThat(Files.readAllLines(Path.of("../docs/operating/own-cluster.md")).stream()
                         .map(String::strip))
                 .filteredOn(line -> line.matches("(autopurge|snapSize|preAlloc)\\S+"))
                 .hasSize(3)
