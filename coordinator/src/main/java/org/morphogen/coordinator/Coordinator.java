@@ -161,7 +161,7 @@ public final class Coordinator implements AutoCloseable {
                     maintenance,
                     archiving,
                     () -> leader.abstains() || cluster.view().isZooKeeperAway());
-            this.report = report(state, maintenance, settings, library);
+            this.report = report(state, maintenance, settings, library, machines);
             Listeners listeners =
                     Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);
             // Calls may still run while everything else closes.
@@ -256,13 +256,20 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private static PartyReport report(
-            PartyStateReader state, Maintenance maintenance, CoordinatorSettings settings, SnapshotLibrary library) {
+            PartyStateReader state,
+            Maintenance maintenance,
+            CoordinatorSettings settings,
+            SnapshotLibrary library,
+            PartyMachines machines) {
         ConditionWatch condition = new ConditionWatch(
                 () -> state.observe(maintenance.state()),
                 view -> DiskSpace.of(settings.snapshots(), library, view),
                 InstantSource.system());
         return new PartyReport(
-                state, condition, maintenance::state, settings.supervisedBy().map(SupervisedAdvice::new));
+                state,
+                condition,
+                maintenance::state,
+                settings.supervisedBy().map(admin -> new SupervisedAdvice(admin, machines::areSeveral)));
     }
 
     private void createSnapshotDirectory() {

@@ -27,6 +27,10 @@ final class PartyMachines {
         return last;
     }
 
+    boolean areSeveral() {
+        return last.filter(list -> list.getMachinesCount() > 1).isPresent();
+    }
+
     int replicas() {
         return last.map(MachineList::getReplicas).filter(count -> count > 0).orElse(configuredReplicas);
     }

@@ -91,9 +91,19 @@ record ChainCheck(PartyOptions options, Consumer<String> out) {
 
     /** Returns a client that answers, is on this chain, and is not syncing. */
     Optional<URI> inSync(String chain) throws InterruptedException {
+        return find(chain, true);
+    }
+
+    /** Whether some client answers, and is on this chain. */
+    boolean reaches(String chain) throws InterruptedException {
+        return find(chain, false).isPresent();
+    }
+
+    private Optional<URI> find(String chain, boolean inSync) throws InterruptedException {
         for (URI url : options.executionClients()) {
             try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
-                if (!probe.isSyncing() && probe.chainId().map(String::valueOf).equals(Optional.of(id(chain)))) {
+                if (!(inSync && probe.isSyncing())
+                        && probe.chainId().map(String::valueOf).equals(Optional.of(id(chain)))) {
                     return Optional.of(url);
                 }
             } catch (MorphogenException _) {

@@ -107,9 +107,9 @@ final class MemberStart {
         }
         inherit(roster);
         String chain = roster.record().getChain();
-        if (!chain.isEmpty() && new ChainCheck(options, _ -> {}).inSync(chain).isEmpty()) {
+        if (!chain.isEmpty() && !new ChainCheck(options, _ -> {}).reaches(chain)) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("This machine reaches no execution client that is in sync with chain " + chain + ".")
+                    .because("This machine reaches no execution client of chain " + chain + ".")
                     .advising("Let it reach the first machine's, or name another with --ethereum-node.");
         }
         return new PartyRecord(roster.record().getParty(), false, chain, 0, PartyRecord.NO_ENGINE, false);

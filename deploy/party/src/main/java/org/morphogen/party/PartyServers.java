@@ -129,7 +129,7 @@ final class PartyServers implements LocalServers {
     @Override
     public boolean hasRowsOf(String snapshot) {
         Path named = folder.snapshots().resolve(snapshot);
-        return Files.exists(named) && !ManifestRepair.isStub(named);
+        return !snapshot.isEmpty() && Files.exists(named) && !ManifestRepair.isStub(named);
     }
 
     @Override

@@ -191,9 +191,13 @@ final class SelfHealing implements AutoCloseable {
     }
 
     private void repairManifests(PartyStatus status) throws IOException {
-        if (!machines.heals(status) && machines.othersHaveSnapshot() && isWell(status)) {
-            remedies.manifests().dropStub(status.getReloadableSnapshot());
-            if (status.getReloadableSnapshot().isEmpty() || !servers.hasRowsOf(status.getReloadableSnapshot())) {
+        if (folder.member().isMember() && !servers.hasRowsOf(status.getReloadableSnapshot())) {
+            // A manifest alone keeps the coordinator from copying the snapshot, so it is only for a leader that can get
+            // no more.
+            if (!machines.heals(status) && machines.othersHaveSnapshot()) {
+                remedies.manifests().dropStub(status.getReloadableSnapshot());
+            }
+            if (!machines.heals(status) || machines.othersHaveSnapshot()) {
                 return;
             }
         }

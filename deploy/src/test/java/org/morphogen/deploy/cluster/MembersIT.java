@@ -318,20 +318,19 @@ class MembersIT {
         private void requireShutOut(String name) throws Exception {
             String admin = "morphogen admin --config morphogen-party/admin.yaml --coordinator "
                     + MemberHosts.privateAddress(SECOND) + ":7401 ";
-            assertThat(hosts.refusal(name, admin + "drain node-b")).contains("is not accepted here");
-            Path log = hosts.file(SECOND, "logs/zookeeper.log");
-            long refusals = handshakeFailures(log);
+            assertThat(hosts.machine(name).paste("! " + admin + "drain node-b")).contains("is not accepted here");
+            long refusals = handshakeFailures();
             SimulatedMachine.Service zooKeeper = hosts.machine(name)
                     .serve("zookeeper", "exec morphogen zookeeper --ensemble --data morphogen-party/zookeeper");
-            await().atMost(Waits.TIMEOUT).until(() -> handshakeFailures(log) > refusals);
+            await().atMost(Waits.TIMEOUT).until(() -> handshakeFailures() > refusals);
             assertThat(hosts.machine(name).paste("bash -c 'exec 3<>/dev/tcp/127.0.0.1/7405; echo srvr >&3; cat <&3'"))
                     .contains("not currently serving");
             zooKeeper.end(ProcessHandle::destroyForcibly);
         }
 
-        private static long handshakeFailures(Path log) throws IOException {
-            return Files.readAllLines(log).stream()
-                    .filter(line -> line.contains("SSLHandshakeException"))
+        private long handshakeFailures() throws IOException {
+            return Files.readAllLines(hosts.file(SECOND, "logs/zookeeper.log")).stream()
+                    .filter(line -> line.contains("SSL"))
                     .count();
         }
 

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.coordinator.following.epoch.StallReason;
@@ -15,13 +16,18 @@ import org.morphogen.protocol.v1.Problem.Kind;
  * Turns advice for clusters into advice for {@code morphogen party}, which starts and repairs its servers itself.
  *
  * @param adminSettings the file that the operator's commands must name
+ * @param hasMembers whether the party has several machines
  */
-public record SupervisedAdvice(Path adminSettings) {
+public record SupervisedAdvice(Path adminSettings, BooleanSupplier hasMembers) {
     private static final String RESTARTS =
             "The party restarts a server that exits or hangs. If this persists, its output says why.";
 
     /** "Its" introduces a command of the other party's operator. */
     private static final Pattern OWN_COMMAND = Pattern.compile("(?<!its )'morphogen admin ");
+
+    public SupervisedAdvice(Path adminSettings) {
+        this(adminSettings, () -> false);
+    }
 
     public PartyCondition applyTo(PartyCondition condition) {
         boolean rowsLost = isStalledBy(condition, StallReason.ROWS_LOST);
@@ -47,7 +53,13 @@ public record SupervisedAdvice(Path adminSettings) {
                 .anyMatch(problem -> problem.getCode().equals(reason.code()));
     }
 
-    private static Optional<String> advice(Kind kind, boolean rowsLost) {
+    private Optional<String> advice(Kind kind, boolean rowsLost) {
+        if (hasMembers.getAsBoolean()
+                && Set.of(Kind.NODE_MISSING, Kind.NODE_UNREACHABLE, Kind.COORDINATOR_UNREACHABLE)
+                        .contains(kind)) {
+            return Optional.of(
+                    "'morphogen admin machines' shows whether its machine is away. Start that, or remove it if it is lost for good. On a machine that is up, the party restarts its servers itself.");
+        }
         if (rowsLost
                 && Set.of(Kind.SHARD_DOWN, Kind.HEAD_STALLED, Kind.NODE_DEGRADED)
                         .contains(kind)) {

@@ -209,7 +209,6 @@ public final class LocalMember implements AutoCloseable {
         }
         greet(next ->
                 next.setHasSnapshot(status.filter(now -> now.getCoordinatorId().equals(Roster.coordinatorId(self))
-                                && !now.getReloadableSnapshot().isEmpty()
                                 && servers.orElseThrow().hasRowsOf(now.getReloadableSnapshot()))
                         .isPresent()));
     }

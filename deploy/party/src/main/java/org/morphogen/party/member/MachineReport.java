@@ -73,7 +73,9 @@ record MachineReport(Observation party) {
                     + (roster.holds(2) ? "as coordinator.replicas says" : "since its memory holds no second")
                     + ". It is down while any machine is.";
         }
-        String when = isSettled() ? "It survives" : "Once all machines are up and have copied their data, it survives";
+        String when = isSettled()
+                ? "It survives"
+                : "Once all machines are up, and have copied their rows and the snapshot, it will survive";
         return "The party keeps " + roster.replicas() + " replicas. " + when
                 + (active.size() > 2
                         ? " the loss of any one machine."

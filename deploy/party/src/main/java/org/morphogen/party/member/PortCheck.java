@@ -39,7 +39,8 @@ final class PortCheck {
                 throw FailureReason.SETTINGS_INVALID
                         .because("Cannot listen on " + at + " for the party's other machines: " + e.getMessage() + ".")
                         .advising(
-                                "--member-address must be an address of this machine, and the twelve ports from --private-ports on must be free.");
+                                "A member needs the twelve ports from " + self.getFirstPort()
+                                        + " on, at an address of its own machine. Correct --member-address, or move the ports with --private-ports or a trial's --listen.");
             }
         }
         return sockets;
