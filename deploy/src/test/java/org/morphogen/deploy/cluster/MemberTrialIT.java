@@ -57,6 +57,10 @@ class MemberTrialIT {
         assertThat(FileUtils.sizeOfDirectory(second.file("snapshots/first").toFile()))
                 .isEqualTo(
                         FileUtils.sizeOfDirectory(first.file("snapshots/first").toFile()));
+        String out = "--out=" + first.file("member-token");
+        assertThat(second.admin("token", out).out()).contains("--member-of " + second.listen());
+        assertThat(second.admin("token", "--out=" + first.file("join-token")).err())
+                .contains("is no member token");
         assertThat(second.admin("remove", "--refound").err()).contains("has a quorum");
 
         first.killAll();

@@ -35,6 +35,7 @@ import org.morphogen.protocol.v1.HoldRequest;
 import org.morphogen.protocol.v1.HoldRoundRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.protocol.v1.RosterRecord;
 import org.morphogen.protocol.v1.SharedRequest;
 
 /**
@@ -81,6 +82,7 @@ class EarlierReleaseTest {
                         QueryRequest.getDescriptor(),
                         DescribeJoinRequest.getDescriptor(),
                         GetReadinessRequest.getDescriptor(),
+                        RosterRecord.getDescriptor(),
                         ChangeListId.getDescriptor(),
                         ClusterView.getDescriptor(),
                         PartyStatus.getDescriptor(),

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.admin.cli.ExitCode;
-import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.MakeTokenRequest;
 import org.morphogen.protocol.v1.MakeTokenResponse;
 import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.settings.TextFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,14 +40,10 @@ final class TokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (Files.exists(out) && !isMemberToken()) {
-            throw FailureReason.SETTINGS_INVALID
-                    .because("--out: " + out + " exists, and is no member token.")
-                    .advising("Choose another file.");
-        }
         MakeTokenResponse made =
                 admin.options().supervisor(TIMEOUT).ask(stub -> stub.makeToken(MakeTokenRequest.getDefaultInstance()));
         try {
+            requireReplaceable(made.getToken());
             DurableFile.writePrivate(out, made.getToken() + "\n");
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
@@ -63,8 +59,13 @@ final class TokenCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private boolean isMemberToken() {
-        return JoinToken.lines("--out", out).stream().anyMatch(line -> line.startsWith(JoinToken.MEMBER_PREFIX));
+    /** Only an earlier token, which begins like this one, may be overwritten. */
+    private void requireReplaceable(String token) throws IOException {
+        if (Files.exists(out) && !TextFile.read(out, 1).startsWith(token.substring(0, token.indexOf('@') + 1))) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--out: " + out + " exists, and is no member token.")
+                    .advising("Choose another file.");
+        }
     }
 
     private static String text(Written written) {
