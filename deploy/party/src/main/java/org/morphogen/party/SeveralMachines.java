@@ -186,8 +186,7 @@ final class SeveralMachines implements Machines {
         DurableFile.writePrivate(folder.memberToken(), made.getToken() + "\n");
         needsToken = false;
         progress.say("To add a machine within a day, copy " + folder.memberToken()
-                + " to it, and never to the other operator. Then run there:\n  morphogen party --domain NAME --member-of "
-                + made.getName() + " --member-token-file member-token --accept-terms");
+                + " to it, and never to the other operator. Then run there:\n  " + made.getCommand());
     }
 
     @Override

@@ -58,7 +58,7 @@ class MemberTrialIT {
                 .isEqualTo(
                         FileUtils.sizeOfDirectory(first.file("snapshots/first").toFile()));
         String out = "--out=" + first.file("member-token");
-        assertThat(second.admin("token", out).out()).contains("--member-of " + second.listen());
+        assertThat(second.admin("token", out).out()).contains("--listen 127.0.0.1:PORT --member-of " + second.listen());
         assertThat(second.admin("token", "--out=" + first.file("join-token")).err())
                 .contains("is no member token");
         assertThat(second.admin("remove", "--refound").err()).contains("has a quorum");

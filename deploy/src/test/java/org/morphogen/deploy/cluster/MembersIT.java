@@ -1,5 +1,8 @@
 package org.morphogen.deploy.cluster;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.morphogen.deploy.cluster.MemberHosts.FIRST;
@@ -52,7 +55,7 @@ class MembersIT {
     }
 
     @Test
-    void threeMachinesServeAStateOfWhichEachHoldsHalf() throws Exception {
+    void threeMachinesServeAndBackUpAStateOfWhichEachHoldsHalf() throws Exception {
         ClosedNetwork.play(LargeState.class, folder, "pebble", "nft");
     }
 
@@ -61,7 +64,9 @@ class MembersIT {
         @Override
         public void play(Path folder) throws Exception {
             MemberHosts hosts = new MemberHosts(folder);
-            String first = firstCommand() + " --state " + hosts.chain.genesis;
+            Path backups = Files.createDirectory(folder.resolve("backups"));
+            String first =
+                    firstCommand() + " --state " + hosts.chain.genesis + " --set coordinator.backups.to=" + backups;
             hosts.machine(FIRST).forward(8600);
             hosts.start(FIRST, first.replace("\"$GETH_URL\"", "http://127.0.0.1:8600") + " --set node.memory=1MiB")
                     .awaitOutput("waits for more machines");
@@ -84,6 +89,17 @@ class MembersIT {
             assertThat(hosts.awaitMachines("one replica", FIRST, SECOND, THIRD).getMachinesList())
                     .allMatch(machine -> machine.getSharePercent() > 0);
             hosts.requireEqualDigests(THIRD);
+            await().atMost(Waits.TIMEOUT)
+                    .untilAsserted(() -> assertThat(backups.toFile().list())
+                            .singleElement()
+                            .asString()
+                            .matches("party-0-block-\\d+"));
+            StringBuilder logs = new StringBuilder();
+            for (String name : List.of(FIRST, SECOND, THIRD)) {
+                logs.append(Files.readString(hosts.file(name, "logs/coordinator.log")));
+            }
+            assertThat(logs.toString().lines().filter(line -> line.matches(".*The backup .* is complete.*")))
+                    .hasSize(1);
             System.out.println(wallet.requireNoWrongAnswer() + " right answers");
         }
     }
@@ -334,7 +350,7 @@ class MembersIT {
                     .count();
         }
 
-        /** Removes a machine that runs, with a crash on the way, and then loses the voter of the two that are left. */
+        /** Removes a machine that runs, with crashes on the way, and then loses the voter of the two that are left. */
         void shrinkAndRefound() throws Exception {
             List<String> names = hosts.awaitMachines(ANY_ONE, FIRST, SECOND, THIRD).getMachinesList().stream()
                     .map(MachineInfo::getName)
@@ -342,9 +358,7 @@ class MembersIT {
             String voter = names.get(0);
             String observer = names.get(1);
             String remove = pasted("admin remove").replace(FIRST, names.get(2));
-            hosts.machine(observer).serve("remove", remove).awaitOutput("ZooKeeper");
-            hosts.service(observer).end(ProcessHandle::destroyForcibly);
-            hosts.startAgain(observer).awaitOutput("It survives");
+            System.out.println("killed at " + killAtEachStep(remove, observer, voter));
             hosts.machine(observer).paste(remove);
             var _ = hosts.service(names.get(2)).process().onExit().join();
             hosts.awaitMachines("It survives the loss of " + observer, voter, observer);
@@ -358,6 +372,33 @@ class MembersIT {
             System.out.println("refounded: fresh answers after " + wallet.awaitFresh() + " s");
             hosts.awaitMachines("one machine", observer);
             hosts.requireEqualDigests(observer);
+        }
+
+        /** Repeats a removal on the first of these machines, and kills them all whenever it names a new step. Returns those steps. */
+        private Set<String> killAtEachStep(String remove, String... staying) throws Exception {
+            Set<String> steps = new LinkedHashSet<>();
+            while (true) {
+                SimulatedMachine.Service command = hosts.machine(staying[0]).serve("remove-" + steps.size(), remove);
+                await().atMost(Waits.TIMEOUT)
+                        .pollInterval(Duration.ofMillis(20))
+                        .until(() -> !command.process().isAlive()
+                                || steps.addAll(Files.readAllLines(command.log()).stream()
+                                        .filter(line -> line.matches("(ZooKeeper|The|Another) .*"))
+                                        .toList()));
+                if (!command.process().isAlive() && command.process().exitValue() == 0) {
+                    assertThat(steps).isNotEmpty();
+                    return steps;
+                }
+                assertThat(command.log()).content().doesNotContain("error: ");
+                command.end(ProcessHandle::destroyForcibly);
+                for (String name : staying) {
+                    hosts.service(name).end(ProcessHandle::destroyForcibly);
+                }
+                for (String name : staying) {
+                    hosts.startAgain(name);
+                }
+                hosts.service(staying[0]).awaitOutput("The party keeps");
+            }
         }
     }
 }

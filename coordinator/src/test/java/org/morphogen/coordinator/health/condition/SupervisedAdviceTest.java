@@ -41,6 +41,19 @@ class SupervisedAdviceTest {
                 .isEqualTo(CLUSTER_ADVICE);
     }
 
+    @Test
+    void aMissingNodeOfAPartyWithMembersPointsToItsMachine() {
+        PartyCondition condition = PartyCondition.newBuilder()
+                .addProblems(Problem.newBuilder().setKind(Problem.Kind.NODE_MISSING))
+                .build();
+
+        assertThat(new SupervisedAdvice(Path.of("admin.yaml"), () -> true)
+                        .applyTo(condition)
+                        .getProblems(0)
+                        .getAdvice())
+                .startsWith("'morphogen admin --config admin.yaml machines'");
+    }
+
     private static Problem stalled(StallReason reason, String explanation) {
         PartyCondition condition = PartyCondition.newBuilder()
                 .addProblems(Problem.newBuilder()

@@ -101,7 +101,6 @@ public final class LocalMember implements AutoCloseable {
 
     /** Makes a party of one machine the first member of itself, or gives its only member another name or address. */
     public static void found(MemberFiles files, Member machine, RosterRecord party) throws IOException {
-        PortCheck.listen(machine).close();
         boolean isNew = !files.member().isMember();
         Roster before = isNew ? new Roster(party) : files.member().read();
         Member self = machine.toBuilder()
@@ -255,6 +254,12 @@ public final class LocalMember implements AutoCloseable {
                 .setToken(token.text())
                 .setName(self.getName())
                 .setExpires(token.record().getExpires())
+                .setCommand("morphogen party %s --member-of %s --member-token-file member-token"
+                        .formatted(
+                                self.getName().matches("(localhost|127\\.[\\d.]+):\\d+")
+                                        ? "--folder FOLDER --listen 127.0.0.1:PORT"
+                                        : "--domain NAME --accept-terms",
+                                self.getName()))
                 .build();
     }
 

@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
 final class TokenCommand implements Callable<Integer> {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String TOKEN_PREFIX = "morphogen-member@";
 
     @Mixin
     private AdminCall admin = new AdminCall();
@@ -40,10 +41,12 @@ final class TokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        MakeTokenResponse made =
-                admin.options().supervisor(TIMEOUT).ask(stub -> stub.makeToken(MakeTokenRequest.getDefaultInstance()));
+        MakeTokenResponse made;
         try {
-            requireReplaceable(made.getToken());
+            requireReplaceable();
+            made = admin.options()
+                    .supervisor(TIMEOUT)
+                    .ask(stub -> stub.makeToken(MakeTokenRequest.getDefaultInstance()));
             DurableFile.writePrivate(out, made.getToken() + "\n");
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
@@ -55,21 +58,15 @@ final class TokenCommand implements Callable<Integer> {
                 out.toString(),
                 made.getName(),
                 Instant.ofEpochSecond(made.getExpires()).toString());
-        admin.output().print(written, TokenCommand::text);
+        admin.output().print(written, _ -> "Copy %s to the new machine, and run this there before %s:%n  %s".formatted(out, written.expires(), made.getCommand()));
         return ExitCode.OK;
     }
 
-    /** Only an earlier token, which begins like this one, may be overwritten. */
-    private void requireReplaceable(String token) throws IOException {
-        if (Files.exists(out) && !TextFile.read(out, 1).startsWith(token.substring(0, token.indexOf('@') + 1))) {
+    private void requireReplaceable() throws IOException {
+        if (Files.exists(out) && !TextFile.read(out, 1).startsWith(TOKEN_PREFIX)) {
             throw FailureReason.SETTINGS_INVALID
                     .because("--out: " + out + " exists, and is no member token.")
                     .advising("Choose another file.");
         }
-    }
-
-    private static String text(Written written) {
-        return "Copy %s to the new machine, and run this there before %s:%n  morphogen party --domain NAME --member-of %s --member-token-file FILE --accept-terms"
-                .formatted(written.file(), written.expires(), written.name());
     }
 }
