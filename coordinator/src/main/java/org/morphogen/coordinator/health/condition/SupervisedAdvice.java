@@ -22,6 +22,18 @@ public record SupervisedAdvice(Path adminSettings, BooleanSupplier hasMembers) {
     private static final String RESTARTS =
             "The party restarts a server that exits or hangs. If this persists, its output says why.";
 
+    private static final String MACHINE_AWAY =
+            "'morphogen admin machines' shows whether its machine is away. Start that, or remove it if it is lost for good. On a machine that is up, the party restarts its servers itself.";
+    private static final String QUORUM_LOST =
+            "Start the machines that 'morphogen admin machines' shows as away. If they are lost for good, run 'morphogen admin remove --refound' with their names.";
+    private static final Map<Kind, String> FOR_MEMBERS = Map.of(
+            Kind.NODE_MISSING, MACHINE_AWAY,
+            Kind.NODE_UNREACHABLE, MACHINE_AWAY,
+            Kind.ZOOKEEPER_AWAY, QUORUM_LOST,
+            Kind.NO_LEADER, QUORUM_LOST,
+            Kind.LINK_CUT, "Check the network and the firewalls between these machines.",
+            Kind.NODE_OF_OTHER_CLUSTER, "Remove its machine, and add it again with an empty folder.");
+
     /** "Its" introduces a command of the other party's operator. */
     private static final Pattern OWN_COMMAND = Pattern.compile("(?<!its )'morphogen admin ");
 
@@ -54,11 +66,8 @@ public record SupervisedAdvice(Path adminSettings, BooleanSupplier hasMembers) {
     }
 
     private Optional<String> advice(Kind kind, boolean rowsLost) {
-        if (hasMembers.getAsBoolean()
-                && Set.of(Kind.NODE_MISSING, Kind.NODE_UNREACHABLE, Kind.COORDINATOR_UNREACHABLE)
-                        .contains(kind)) {
-            return Optional.of(
-                    "'morphogen admin machines' shows whether its machine is away. Start that, or remove it if it is lost for good. On a machine that is up, the party restarts its servers itself.");
+        if (hasMembers.getAsBoolean() && FOR_MEMBERS.containsKey(kind)) {
+            return Optional.of(FOR_MEMBERS.get(kind));
         }
         if (rowsLost
                 && Set.of(Kind.SHARD_DOWN, Kind.HEAD_STALLED, Kind.NODE_DEGRADED)

@@ -1,5 +1,8 @@
 package org.morphogen.coordinator.health.condition;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -41,17 +44,18 @@ class SupervisedAdviceTest {
                 .isEqualTo(CLUSTER_ADVICE);
     }
 
-    @Test
-    void aMissingNodeOfAPartyWithMembersPointsToItsMachine() {
+    @ParameterizedTest
+    @CsvSource({"NODE_MISSING, remove it", "ZOOKEEPER_AWAY, --refound", "NO_LEADER, --refound"})
+    void aPartyWithMembersPointsToItsMachines(Problem.Kind kind, String remedy) {
         PartyCondition condition = PartyCondition.newBuilder()
-                .addProblems(Problem.newBuilder().setKind(Problem.Kind.NODE_MISSING))
+                .addProblems(Problem.newBuilder().setKind(kind))
                 .build();
 
         assertThat(new SupervisedAdvice(Path.of("admin.yaml"), () -> true)
                         .applyTo(condition)
                         .getProblems(0)
                         .getAdvice())
-                .startsWith("'morphogen admin --config admin.yaml machines'");
+                .contains("'morphogen admin --config admin.yaml machines'", remedy);
     }
 
     private static Problem stalled(StallReason reason, String explanation) {

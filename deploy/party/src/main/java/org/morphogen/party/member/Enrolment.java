@@ -128,6 +128,9 @@ public final class Enrolment {
         if (failure.reason() == FailureReason.NOT_ALLOWED) {
             return failure.advising(NEW_TOKEN);
         }
+        if (failure.reason() == FailureReason.NOT_SERVING || failure.reason() == FailureReason.STORAGE_FAILED) {
+            return failure.advising("The party may have enrolled this machine. Repeat the command with the same folder.");
+        }
         if (failure.reason() != FailureReason.UNAVAILABLE && failure.reason() != FailureReason.DEADLINE_PASSED) {
             return failure.advising("Nothing has changed at the party.");
         }

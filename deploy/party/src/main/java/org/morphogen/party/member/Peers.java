@@ -38,6 +38,7 @@ final class Peers implements AutoCloseable {
     private final MonotonicClock clock;
     private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<Integer, Heard> heard = new ConcurrentHashMap<>();
+    private final Set<Integer> accusers = ConcurrentHashMap.newKeySet();
     private volatile boolean removed;
 
     private record Heard(Greeting greeting, long nanos) {}
@@ -53,11 +54,13 @@ final class Peers implements AutoCloseable {
         for (int gone : Sets.difference(channels.keySet(), numbers).immutableCopy()) {
             Objects.requireNonNull(channels.remove(gone)).shutdownNow();
         }
+        accusers.clear();
         try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
             roster.members().stream()
                     .filter(other -> other.getNumber() != self.getNumber())
                     .forEach(other -> calls.execute(() -> greet(other, roster, self)));
         }
+        removed |= offers().believes(accusers);
     }
 
     private void greet(Member other, Roster roster, Member self) {
@@ -74,14 +77,14 @@ final class Peers implements AutoCloseable {
             heard.put(other.getNumber(), new Heard(greeting, clock.nanos()));
         } catch (StatusRuntimeException e) {
             if (FailureCodec.fromStatus(other.getName(), e).reason() == FailureReason.NOT_ALLOWED) {
-                askIfRemoved(channel, roster, self);
+                askIfRemoved(other, channel, roster, self);
             }
             // gRPC's own backoff would hide a member's return for minutes.
             channel.resetConnectBackoff();
         }
     }
 
-    private void askIfRemoved(ManagedChannel channel, Roster roster, Member self) {
+    private void askIfRemoved(Member other, ManagedChannel channel, Roster roster, Member self) {
         try {
             IsRemovedResponse answer = EnrolmentServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(TIMEOUT)
@@ -89,7 +92,7 @@ final class Peers implements AutoCloseable {
                             .setCaSha256(MemberToken.sha256(self.getCa()))
                             .build());
             if (answer.getRemoved() && answer.getEnsemble() >= roster.record().getEnsemble()) {
-                removed = true;
+                accusers.add(other.getNumber());
             }
         } catch (StatusRuntimeException _) {
             // The next poll asks again.
@@ -108,17 +111,10 @@ final class Peers implements AutoCloseable {
                 .map(Heard::greeting);
     }
 
-    /** Returns the newest roster that a member has offered, unless another one says that this member is removed. */
-    Optional<Roster> newestOffer() {
-        Map<Integer, Roster> offers = Map.copyOf(Maps.transformValues(
+    Offers offers() {
+        return new Offers(Map.copyOf(Maps.transformValues(
                 Maps.filterValues(heard, last -> last.greeting().hasRoster()),
-                last -> new Roster(last.greeting().getRoster())));
-        Set<Integer> distrusted = offers.values().stream()
-                .flatMap(offer -> offer.record().getRemovedList().stream())
-                .map(Member::getNumber)
-                .collect(Collectors.toSet());
-        return Maps.filterKeys(offers, number -> !distrusted.contains(number)).values().stream()
-                .reduce((one, other) -> other.isNewerThan(one) ? other : one);
+                last -> new Roster(last.greeting().getRoster()))));
     }
 
     @Override

@@ -27,6 +27,10 @@ record Removals(Observation party) {
             if (next.active().isEmpty()) {
                 throw FailureReason.REQUEST_INVALID.because("The party would have no machine left.");
             }
+            if (!roster.record().getPublished() && roster.members().getFirst().getNumber() == machine.getNumber()) {
+                throw FailureReason.REQUEST_INVALID.because(
+                        "Until the party serves, only that machine has its snapshot. Wait for that; if the machine is lost, set the party up again.");
+            }
             if (!force && roster.record().getPublished() && room < needed) {
                 throw FailureReason.REQUEST_INVALID.because(
                         "The other machines have memory for %s of the %s that the party's replicas take. Add a machine first."

@@ -83,6 +83,15 @@ class RemovalsTest {
     }
 
     @Test
+    void theMachineWithTheOnlySnapshotStaysUntilItHasPublished() {
+        Roster waiting = roster.edit(next -> next.setPublished(false));
+
+        assertThatThrownBy(() -> Removals.begin(machine(1), true).apply(waiting))
+                .hasMessageContaining("only that machine has its snapshot");
+        assertThat(Removals.begin(machine(2), false).apply(waiting).active()).hasSize(2);
+    }
+
+    @Test
     void theRestMustHaveMemoryForTheState() {
         Roster small = Rosters.of(2).edit(machine(2), entry -> entry.setRoomBytes(Rosters.ROW_BYTES - 1));
 

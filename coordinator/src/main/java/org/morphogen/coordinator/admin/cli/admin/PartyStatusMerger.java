@@ -83,7 +83,7 @@ final class PartyStatusMerger {
                 .setKind(Kind.COORDINATOR_UNREACHABLE)
                 .setSubject(coordinator)
                 .setDescription(String.valueOf(failure.getMessage()))
-                .setAdvice("Start it, or repair the network between it and you.")
+                .setAdvice("Start it or its machine, or repair the network between it and you.")
                 .build();
     }
 }

@@ -1,0 +1,32 @@
+package org.morphogen.party.member;
+
+import java.util.Map;
+import java.util.Optional;
+import com.google.common.collect.Maps;
+import java.util.Set;
+
+/**
+ * The newer rosters that other members have offered. A machine that was away may hear from one that has been removed meanwhile.
+ *
+ * @param rosters by the number of the offering member
+ */
+record Offers(Map<Integer, Roster> rosters) {
+
+    /** Returns the newest offer that neither comes from a removed machine nor brings one back. */
+    Optional<Roster> newest(Roster own) {
+        return Maps.filterKeys(rosters, this::isTrusted).values().stream()
+                .filter(offer -> own.record().getRemovedList().stream().noneMatch(offer::has))
+                .reduce((one, other) -> other.isNewerThan(one) ? other : one);
+    }
+
+    /** Whether any of these members is one that no offer lists as removed. */
+    boolean believes(Set<Integer> numbers) {
+        return numbers.stream().anyMatch(this::isTrusted);
+    }
+
+    private boolean isTrusted(int number) {
+        return rosters.values().stream()
+                .flatMap(offer -> offer.record().getRemovedList().stream())
+                .noneMatch(gone -> gone.getNumber() == number);
+    }
+}
