@@ -10,19 +10,25 @@
 #include <stdint.h>
 
 #define EXPORT __attribute__((visibility("default")))
+#define BLOCK_BYTES 16
+#define AES_ROUNDS 10
+#define KEY_BYTES(height) ((int64_t)(2 + 2 * (height) + 1) * BLOCK_BYTES)
+#define UNROLL _Pragma("GCC unroll 9")
+#define AES_KEY static const __attribute__((unused)) uint8_t
+
+AES_KEY LEFT[] = {0xfd, 0xa2, 0xb6, 0xa5, 0xd0, 0x08, 0x5f, 0x93, 0xe5, 0x3d, 0xa0, 0xf6, 0xcc, 0x37, 0xe0, 0x5b};
+AES_KEY RIGHT[] = {0x0b, 0x4d, 0x6f, 0xf6, 0xe0, 0x1f, 0xea, 0xe2, 0x6c, 0x02, 0xbb, 0xde, 0xae, 0xb6, 0x94, 0xef};
+AES_KEY VALUE[] = {0x98, 0x1c, 0x1d, 0xb2, 0x01, 0x11, 0xa3, 0x46, 0xe3, 0x23, 0x54, 0x8c, 0x58, 0xd1, 0xa5, 0x05};
 
 #if defined(__x86_64__) && (defined(__clang__) || (defined(__GNUC__) && __GNUC__ >= 8))
 #include <cpuid.h>
 #include <immintrin.h>
 
-#define BLOCK_BYTES 16
-#define AES_ROUNDS 10
 /* With so many in work, the processor need not wait for the result of an AES instruction. */
 #define PAIRS_AT_ONCE 4
 #define NARROW "avx2,aes"
 #define WIDE "avx2,aes,vaes"
 #define INLINE(FEATURES) static inline __attribute__((always_inline, target(FEATURES)))
-#define UNROLL _Pragma("GCC unroll 9")
 
 typedef __m256i pair;
 
@@ -107,19 +113,28 @@ static __attribute__((target(NARROW))) void make_round_keys(const uint8_t *first
  */
 EXPORT __attribute__((target(NARROW))) void morphogen_expand(const uint8_t *keys, int32_t count, int32_t height,
                                                              uint8_t *out, int64_t stride, int32_t aes_blocks) {
-    static const uint8_t LEFT[BLOCK_BYTES] = {0xfd, 0xa2, 0xb6, 0xa5, 0xd0, 0x08, 0x5f, 0x93,
-                                              0xe5, 0x3d, 0xa0, 0xf6, 0xcc, 0x37, 0xe0, 0x5b};
-    static const uint8_t RIGHT[BLOCK_BYTES] = {0x0b, 0x4d, 0x6f, 0xf6, 0xe0, 0x1f, 0xea, 0xe2,
-                                               0x6c, 0x02, 0xbb, 0xde, 0xae, 0xb6, 0x94, 0xef};
-    static const uint8_t VALUE[BLOCK_BYTES] = {0x98, 0x1c, 0x1d, 0xb2, 0x01, 0x11, 0xa3, 0x46,
-                                               0xe3, 0x23, 0x54, 0x8c, 0x58, 0xd1, 0xa5, 0x05};
-    int64_t key_bytes = (2 + 2 * height + 1) * BLOCK_BYTES;
     pair child_keys[AES_ROUNDS + 1], value_keys[AES_ROUNDS + 1];
     make_round_keys(LEFT, RIGHT, child_keys);
     make_round_keys(VALUE, VALUE, value_keys);
     __auto_type subtree = aes_blocks == 4 ? avx512_subtree : aes_blocks == 2 ? wide_subtree : narrow_subtree;
     for (int32_t key = 0; key < count; key++) {
-        subtree((const pair *)(keys + key * key_bytes), height, child_keys, value_keys, out + key * stride);
+        subtree((const pair *)(keys + key * KEY_BYTES(height)), height, child_keys, value_keys, out + key * stride);
+    }
+}
+
+#elif defined(__aarch64__)
+#include "arm64.h"
+#include "subtree_arm64.h"
+
+EXPORT int32_t morphogen_aes_blocks(void) {
+    return HAS_AES;
+}
+
+EXPORT AES_TARGET void morphogen_expand(const uint8_t *keys, int32_t count, int32_t height, uint8_t *out,
+                                        int64_t stride, __attribute__((unused)) int32_t aes_blocks) {
+    struct round_keys left = make_round_keys(LEFT), right = make_round_keys(RIGHT), value = make_round_keys(VALUE);
+    for (int32_t key = 0; key < count; key++) {
+        subtree(keys + key * KEY_BYTES(height), height, left, right, value, out + key * stride);
     }
 }
 

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ScanCommand.class,
             BatchScanCommand.class,
+            NarrowVectorsCommand.class,
             LanesCommand.class,
             DpfCommand.class,
             CuckooCommand.class,

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.bench.endurance.Quantity;
 import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.node.engine.EngineAvailability;
+import org.morphogen.node.engine.NativeEngine;
 import picocli.CommandLine;
 
 /** Tests that each benchmark runs, with small sizes. It does not check the speed. */
@@ -64,6 +66,16 @@ class BenchCommandTest {
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString()).contains("scalar, 9 keys").contains("vector, 9 keys");
+    }
+
+    @Test
+    void narrowComparesTheTwoEngines() {
+        assumeTrue(NativeEngine.find() instanceof EngineAvailability.Available, "needs a C compiler");
+
+        int code = run("narrow", "--memory=1MiB", "--keys=9", "--iterations=1");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("9 keys", "ms, vector");
     }
 
     @Test

@@ -62,7 +62,7 @@ final class PlanTrial {
      * @param tiles all rows of the chunk
      */
     synchronized void chunkLoaded(MemorySegment tiles) {
-        if (done || tiles.byteSize() < BYTES) {
+        if (done || usual == other || tiles.byteSize() < BYTES) {
             return;
         }
         done = true;

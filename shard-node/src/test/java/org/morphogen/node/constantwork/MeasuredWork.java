@@ -60,7 +60,7 @@ record MeasuredWork(String name, Work work) {
                 }
             }
         }
-        for (HostEngine engine : RunnableEngines.withFourStreams()) {
+        for (HostEngine engine : RunnableEngines.withOtherPlans()) {
             for (int keys : new int[] {1, 8, 33}) {
                 subjects.add(scan(engine, keys));
             }

@@ -34,6 +34,9 @@ class EngineAnswersTest {
                 check(engine, new Case(rowBytes, rows, 3, 128, Fill.RANDOM));
             }
         }
+        for (int rowBytes = 16; rowBytes <= Tier.size(256, 4096); rowBytes += 16) {
+            check(engine, new Case(rowBytes, 128, 1 + rowBytes / 16 % 20, 0, Fill.RANDOM));
+        }
     }
 
     @ParameterizedTest

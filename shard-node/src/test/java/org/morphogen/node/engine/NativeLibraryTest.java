@@ -2,6 +2,7 @@ package org.morphogen.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NativeLibraryTest {
@@ -10,7 +11,19 @@ class NativeLibraryTest {
         assertThat(NativeLibrary.load("native/nowhere/libmorphogen-scan.so").engine())
                 .isInstanceOfSatisfying(
                         EngineAvailability.Unavailable.class,
-                        lacks -> assertThat(lacks.reason()).contains("no C compiler"));
+                        lacks -> assertThat(lacks.reason()).contains("has no library for", "C compiler"));
+    }
+
+    /** The long tier names the plans of its emulated processor, so that the engines' tests cannot pass without them. */
+    @Test
+    @Tag("long")
+    void findsTheLibraryOfThisMachine() {
+        assertThat(RunnableEngines.eachPlanOf(NativeLibrary.HERE))
+                .map(HostEngine::name)
+                .first()
+                .asString()
+                .matches("native, " + System.getProperty("plan", ".+"));
+        assertThat(RunnableEngines.expandersInC()).isNotEmpty();
     }
 
     @Test

@@ -22,22 +22,24 @@ public final class RunnableEngines {
                 engines.add(engine);
             }
         }
-        engines.addAll(narrower());
-        if (emulated().engine() instanceof EngineAvailability.Available(NativeEngine engine)) {
-            engines.add(new OnePlan(engine, ScanPlan.GFNI_SECOND_CACHE));
-            engines.add(new OnePlan(engine, ScanPlan.GFNI_FIRST_CACHE));
+        if (EngineChoice.VECTOR.find(0) instanceof EngineAvailability.Available) {
+            engines.addAll(narrower());
         }
-        if (NativeEngine.find() instanceof EngineAvailability.Available(NativeEngine engine)) {
-            engines.add(new OnePlan(engine, ScanPlan.AVX2_ONE_STREAM));
-        }
-        engines.addAll(withFourStreams());
+        engines.addAll(eachPlanOf(emulated()));
+        engines.addAll(withOtherPlans());
         return engines;
     }
 
-    /** Returns the native engine with the plan for AVX2 that only a trial would choose, if it can run. */
-    public static List<HostEngine> withFourStreams() {
-        return NativeEngine.find() instanceof EngineAvailability.Available(NativeEngine engine)
-                ? List.of(new OnePlan(engine, ScanPlan.AVX2_FOUR_STREAMS))
+    /** Returns the native engine with each plan that it does not follow before a trial. */
+    public static List<HostEngine> withOtherPlans() {
+        return eachPlanOf(NativeLibrary.HERE).stream().skip(1).toList();
+    }
+
+    static List<HostEngine> eachPlanOf(NativeLibrary library) {
+        return library.engine() instanceof EngineAvailability.Available(NativeEngine engine)
+                ? engine.plans().stream()
+                        .<HostEngine>map(plan -> new OnePlan(engine, plan))
+                        .toList()
                 : List.of();
     }
 
