@@ -1,5 +1,7 @@
 package org.morphogen.deploy.cluster;
 
+import org.morphogen.fixture.Loopback;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -102,6 +104,7 @@ class HostileCallersIT {
 
     @BeforeAll
     void startCluster() {
+        Loopback.assumeSeveralAddresses();
         cluster = RunningCluster.startInJvmBut(
                 Set.of("zookeeper-0", "coordinator-0", "node-0a"), folder, 1, 1, "", "httpListen: 127.0.0.1:0\n");
         cluster.publish(new SnapshotPlan(

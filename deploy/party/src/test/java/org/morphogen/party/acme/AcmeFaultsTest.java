@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Loopback;
 import org.morphogen.transport.Endpoint;
 import org.shredzone.acme4j.toolbox.AcmeUtils;
 
@@ -52,6 +53,7 @@ class AcmeFaultsTest extends AcmeRig {
 
     @Test
     void aDomainThatLeadsElsewhereLosesNothing() throws Exception {
+        Loopback.assumeSeveralAddresses();
         restart();
         pebble.resolve("elsewhere.example", "127.0.0.2");
         Endpoint elsewhere = new Endpoint("127.0.0.2", publicPort.port());

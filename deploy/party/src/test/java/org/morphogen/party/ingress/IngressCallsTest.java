@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.Loopback;
 import org.morphogen.party.ingress.IngressSettings.Upstream;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
@@ -46,7 +47,7 @@ class IngressCallsTest {
 
     private final FakeParty party = new FakeParty(List.of());
     private final Ingress ingress = party.openPlain();
-    private final ManagedChannel channel = party.channel(ingress.endpoint(), "127.0.0.2");
+    private final ManagedChannel channel = party.channel(ingress.endpoint(), "127.0.0.1");
 
     @AfterEach
     void close() {
@@ -55,18 +56,25 @@ class IngressCallsTest {
     }
 
     @Test
-    void oneConnectionReachesBothProcessesWithItsOwnAddress() throws Exception {
+    void oneConnectionReachesBothProcesses() throws Exception {
         var queries = party.queries(channel);
         // If ordinary calls cost resets or streams, this many would exceed a limit.
         for (int i = 0; i <= Limits.MAX_RESETS; i++) {
-            assertThat(FakeParty.caller(channel)).isEqualTo("127.0.0.2 []");
+            assertThat(FakeParty.caller(channel)).isEqualTo("127.0.0.1 []");
         }
         FakeParty.assertCoordinatorAnswers(channel);
         FakeParty.assertAnswers(queries);
-        assertThat(FakeParty.caller(party.channel(ingress.endpoint(), "127.0.0.3")))
-                .isEqualTo("127.0.0.3 []");
         queries.halfClose();
         assertThat(queries.hasNext()).isFalse();
+    }
+
+    @Test
+    void eachCallerArrivesWithItsOwnAddress() throws Exception {
+        Loopback.assumeSeveralAddresses();
+        for (String address : List.of("127.0.0.2", "127.0.0.3")) {
+            assertThat(FakeParty.caller(party.channel(ingress.endpoint(), address)))
+                    .isEqualTo(address + " []");
+        }
     }
 
     @Test
@@ -114,6 +122,7 @@ class IngressCallsTest {
 
     @Test
     void whoeverFillsTheMemoryIsDisconnected() throws Exception {
+        Loopback.assumeSeveralAddresses();
         var bystander = party.queries(party.channel(ingress.endpoint(), "127.0.0.3"));
         var own = party.queries(channel);
         for (int stream = 0; stream < 10; stream++) {
@@ -201,7 +210,7 @@ class IngressCallsTest {
         awaitNodeNotRunning();
         FakeParty.assertCoordinatorAnswers(channel);
         try (var _ = FakeProcess.node(party.node.ports(), List.of())) {
-            assertThat(FakeParty.caller(channel)).isEqualTo("127.0.0.2 []");
+            assertThat(FakeParty.caller(channel)).isEqualTo("127.0.0.1 []");
         }
     }
 
@@ -227,13 +236,13 @@ class IngressCallsTest {
                     List.of(),
                     party.coordinator.ports(),
                     new Upstream(at, at)));
-            var queries = QueryServiceGrpc.newBlockingV2Stub(party.channel(before.endpoint(), "127.0.0.2"))
+            var queries = QueryServiceGrpc.newBlockingV2Stub(party.channel(before.endpoint(), "127.0.0.1"))
                     .query();
             node.setSoTimeout(60_000);
             try (Socket accepted = node.accept()) {
                 accepted.setSoTimeout(60_000);
                 accepted.getOutputStream().write(Frames.settings());
-                String start = "PROXY TCP4 127.0.0.2 127.0.0.1 1 1\r\n" + Frames.PREFACE;
+                String start = "PROXY TCP4 127.0.0.1 127.0.0.1 1 1\r\n" + Frames.PREFACE;
                 assertThat(accepted.getInputStream().readNBytes(start.length()))
                         .isEqualTo(start.getBytes(StandardCharsets.US_ASCII));
                 var _ = Frames.next(Http2FrameTypes.HEADERS, accepted);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Loopback;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.FetchRequest;
@@ -57,6 +58,7 @@ class IngressWebTest {
 
     @Test
     void theRealAddressArrives() throws IOException {
+        Loopback.assumeSeveralAddresses();
         assertThat(callerSeen("127.0.0.2", "")).endsWith("127.0.0.2 []");
     }
 
@@ -88,6 +90,7 @@ class IngressWebTest {
 
     @Test
     void aTrustedProxyNamesTheClient() throws IOException {
+        Loopback.assumeSeveralAddresses();
         assertThat(callerSeen("127.0.0.9", CLAIM)).endsWith("192.0.2.7 []");
         assertThat(callerSeen("127.0.0.9", "PROXY TCP6 2001:db8::7 ::1 5000 443\r\n"))
                 .endsWith("2001:db8:0:0:0:0:0:7 []");
@@ -125,7 +128,7 @@ class IngressWebTest {
         page.send(FetchRequest.getDefaultInstance()).join();
         await().until(() -> party.memory.taken() > 0);
         for (int i = 0; i < 20; i++) {
-            assertThat(callerSeen("127.0.0.2", "")).isNotEmpty();
+            assertThat(callerSeen("127.0.0.1", "")).isNotEmpty();
         }
         assertThat(party.coordinator.piecesSent.get()).isLessThan(FakeProcess.PIECES);
 

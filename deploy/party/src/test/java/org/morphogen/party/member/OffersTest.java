@@ -1,11 +1,11 @@
 package org.morphogen.party.member;
 
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.morphogen.party.member.Rosters.machine;
+
 import java.util.Map;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import static org.morphogen.party.member.Rosters.machine;
+import org.junit.jupiter.api.Test;
 
 class OffersTest {
 

@@ -20,16 +20,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Loopback;
 import org.morphogen.fixture.Waits;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
-/** Tests servers with a limit of ten connections. Only Linux has several loopback addresses without configuration. */
-@EnabledOnOs(OS.LINUX)
+/** Tests servers with a limit of ten connections. */
 final class ConnectionLimitTest {
     private static final int LIMIT = 10;
     private static final String PROXY = "127.0.0.9";
@@ -146,6 +144,7 @@ final class ConnectionLimitTest {
     }
 
     private Socket connect(Server server, String from) throws IOException {
+        Loopback.assumeSeveralAddresses();
         Socket socket = new Socket();
         sockets.add(socket);
         socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
