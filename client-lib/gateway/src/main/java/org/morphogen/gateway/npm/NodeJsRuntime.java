@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An installed Node.js. Scripts run under Node's permission model, with filtered environment variables. These limits
@@ -29,6 +31,16 @@ record NodeJsRuntime(String program, Set<String> flags) {
     /** Environment variables that the Node.js binary may need in order to start. */
     private static final Pattern LOADER_VARIABLES =
             Pattern.compile("(DY)?LD_LIBRARY_PATH|NIX_LD(_LIBRARY_PATH)?|(?i:SystemRoot)");
+
+    /** Returns the Node.js that a standalone archive or the image has beside its Java, or else the one on the PATH. */
+    static String usualProgram() {
+        return Stream.of("node", "node.exe")
+                .map(name -> Path.of(System.getProperty("java.home"), "bin", name))
+                .filter(Files::isRegularFile)
+                .map(Path::toString)
+                .findFirst()
+                .orElse("node");
+    }
 
     /**
      * Runs Node.js to learn its real path and supported flags. Throws an IOException if Node.js lacks the permission

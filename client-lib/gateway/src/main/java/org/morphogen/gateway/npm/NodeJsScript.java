@@ -87,7 +87,7 @@ public final class NodeJsScript implements AutoCloseable {
     public static Optional<String> runtimeProblem() throws InterruptedException {
         try {
             // A version manager would obey files in the working directory, which may be anybody's.
-            var _ = NodeJsRuntime.find("node", Path.of("/"));
+            var _ = NodeJsRuntime.find(NodeJsRuntime.usualProgram(), Path.of("/"));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(NO_RUNTIME);
@@ -178,7 +178,8 @@ public final class NodeJsScript implements AutoCloseable {
     private String runOnce() throws InterruptedException {
         try {
             Launch launch = preparation.prepare();
-            Process running = NodeJsRuntime.find("node", launch.script().resolveSibling(""))
+            Process running = NodeJsRuntime.find(
+                            NodeJsRuntime.usualProgram(), launch.script().resolveSibling(""))
                     .command(launch, System.getenv())
                     // Discard stderr: a stack trace could contain the user's private request.
                     .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 
 /** Writes and removes files so that after a crash each is either complete or unchanged. Thread-safe. */
 public final class DurableFile {
+    private static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
+
     private DurableFile() {}
 
     /**
@@ -42,7 +44,8 @@ public final class DurableFile {
 
     /** Syncs a file that has been written, and then gives it its final name. */
     public static void commit(Path written, Path target) throws IOException {
-        sync(written);
+        // Windows syncs only what is open for writing. Elsewhere the file may be read-only.
+        sync(written, IS_WINDOWS ? StandardOpenOption.WRITE : StandardOpenOption.READ);
         move(written, target);
     }
 
@@ -61,7 +64,7 @@ public final class DurableFile {
     public static void moveTree(Path from, Path to) throws IOException {
         try (Stream<Path> inside = Files.walk(from)) {
             for (Path folder : inside.filter(Files::isDirectory).toList()) {
-                sync(folder);
+                syncFolder(folder);
             }
         }
         move(from, to);
@@ -91,12 +94,19 @@ public final class DurableFile {
     public static void syncFolderOf(Path file) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
-            sync(folder);
+            syncFolder(folder);
         }
     }
 
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+    /** Windows cannot open a folder. NTFS journals its names. */
+    private static void syncFolder(Path folder) throws IOException {
+        if (!IS_WINDOWS) {
+            sync(folder, StandardOpenOption.READ);
+        }
+    }
+
+    private static void sync(Path path, StandardOpenOption access) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, access)) {
             channel.force(true);
         }
     }
