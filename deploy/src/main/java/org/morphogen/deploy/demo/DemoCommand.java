@@ -10,14 +10,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.coordinator.admin.cli.CommandOutput;
-import org.morphogen.coordinator.admin.cli.ExitCode;
-import org.morphogen.coordinator.admin.cli.OutputFormat;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.ethereum.AnvilInstaller;
 import org.morphogen.deploy.ethereum.GethInstaller;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.runtime.cli.CommandOutput;
+import org.morphogen.runtime.cli.ExitCode;
+import org.morphogen.runtime.cli.OutputFormat;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -105,6 +105,7 @@ public final class DemoCommand implements Callable<Integer> {
         // Cleans up in a shutdown hook too, because the finally block below does not run after Ctrl-C.
         Thread cleaner = new Thread(() -> cleanUp(demo, plan), "clean-up");
         Runtime.getRuntime().addShutdownHook(cleaner);
+        boolean hasFailed = true;
         try {
             DemoReport report = demo.run();
             if (output == OutputFormat.JSON) {
@@ -121,9 +122,25 @@ public final class DemoCommand implements Callable<Integer> {
                         demo.wallet());
                 new CountDownLatch(1).await();
             }
-            return report.allAsExpected() ? ExitCode.OK : ExitCode.FAILED;
+            hasFailed = !report.allAsExpected();
+            return hasFailed ? ExitCode.FAILED : ExitCode.OK;
         } finally {
-            cleanUp(demo, plan);
+            if (hasFailed && withdraw(cleaner)) {
+                demo.close();
+                FolderRemoval.removeAllButLogs(plan.folder());
+                notice.accept("The demo's logs are in " + plan.folder() + ".");
+            } else {
+                cleanUp(demo, plan);
+            }
+        }
+    }
+
+    /** Returns false after Ctrl-C, which fails the demo by ending its processes. */
+    private static boolean withdraw(Thread hook) {
+        try {
+            return Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException _) {
+            return false;
         }
     }
 

@@ -1,7 +1,11 @@
 package org.morphogen.deploy.demo;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +22,22 @@ final class FolderRemoval {
             WorkFolder.remove(folder);
         } catch (IOException e) {
             LOG.warn("Could not remove {}: {}", folder, e.getMessage());
+        }
+    }
+
+    static void removeAllButLogs(Path folder) {
+        try (Stream<Path> inside = Files.walk(folder)) {
+            List<Path> all = inside.toList();
+            List<Path> logs = all.stream()
+                    .filter(file -> file.toString().endsWith(".log"))
+                    .toList();
+            for (Path one : all.reversed()) {
+                if (!one.equals(folder) && logs.stream().noneMatch(log -> log.startsWith(one))) {
+                    Files.deleteIfExists(one);
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("Could not clear {}: {}", folder, e.getMessage());
         }
     }
 }

@@ -13,6 +13,7 @@ import org.morphogen.deploy.demo.DemoReport.ChangedAccount;
 import org.morphogen.deploy.demo.DemoReport.TokenBalance;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.trie.AccountLeaf;
 
 /**
@@ -20,7 +21,6 @@ import org.morphogen.trie.AccountLeaf;
  * afterwards.
  */
 final class NewBlockLookups {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final MorphogenClient client;
@@ -41,20 +41,17 @@ final class NewBlockLookups {
 
     /**
      * Looks one account up again and again until both parties have applied the chain's last block. Returns the
-     * account's balance after each block that was observed. Fails with UNAVAILABLE if the last block does not arrive.
+     * account's balance after each block that was observed. Fails with UNAVAILABLE if blocks stop arriving.
      *
      * <p>Compares the balances with the execution client only after the last block: while anvil makes a block, it may
      * already report the balance after that block for the one before.
      */
     List<ChangedAccount> lookUpWhileBlocksArrive() {
         List<Answer> seen = new ArrayList<>();
-        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+        BlockProgress progress = new BlockProgress(MonotonicClock.SYSTEM);
         long newest = -1;
         while (newest < chain.last()) {
-            if (System.nanoTime() > endNanos) {
-                throw FailureReason.UNAVAILABLE.because(
-                        "The parties did not reach block " + chain.last() + " in time; see the coordinators' logs.");
-            }
+            progress.require(newest, chain.last());
             chain.requireHealthy();
             ProvenAccount lookup = client.account(Address.parse(chain.watched()));
             lookups++;

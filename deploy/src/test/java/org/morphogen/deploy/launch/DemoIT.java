@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,23 @@ class DemoIT {
         assertThat(report.get("chain").get("what").asText()).contains("recorded");
         assertThat(report.get("chain").get("why").asText()).contains("code EOFFLINE");
         assertThat(report.get("chain").get("node").isNull()).isTrue();
+    }
+
+    @Test
+    void aFailedDemoKeepsItsLogsAlone() throws Exception {
+        Path anvil = TestScript.write(folder.resolve("anvil"), "echo no chain today; exit 1");
+
+        Launched demo = Launched.run(folder, temporaryFiles(), "demo", "--nodes=1", "--chain=live", "--anvil=" + anvil);
+
+        assertThat(demo.code()).isNotZero();
+        assertThat(leftFolders()).hasSize(1);
+        Path left = leftFolders().getFirst();
+        assertThat(demo.err()).contains("logs are in " + left);
+        try (Stream<Path> files = Files.walk(left)) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .contains(left.resolve("party-0/logs/node-0a.log"))
+                    .allMatch(file -> file.toString().endsWith(".log"));
+        }
     }
 
     /** Without a browser, npm's packages and the client that ./morphogen test compiles, nobody looks at the page. */
