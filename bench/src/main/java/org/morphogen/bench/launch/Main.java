@@ -1,6 +1,6 @@
 package org.morphogen.bench.launch;
 
-import org.morphogen.coordinator.admin.cli.FailureHandler;
+import org.morphogen.runtime.cli.FailureHandler;
 import picocli.CommandLine;
 
 /** The entry point of {@code morphogen bench}. */

@@ -5,8 +5,8 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.morphogen.coordinator.admin.cli.ExitCode;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.transport.Backoff;
 

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.party.process.ChildProcess;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
 

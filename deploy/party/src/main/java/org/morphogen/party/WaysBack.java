@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.Fallback;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.disk.DurableFile;
 
 /** Lists what can replace lost rows, and carries out the two ways that need no other party. */

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.consensus.LightClientSettings;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.failure.FailureReason;
@@ -23,6 +22,7 @@ import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.blocks.BlockMemory;
 import org.morphogen.gateway.consensus.ConsensusSettings;
 import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.disk.DefaultFolder;
 import org.morphogen.gateway.disk.UrlSecret;
 import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.HeadSettings;
@@ -31,6 +31,7 @@ import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.state.Remembered;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Route;
 import picocli.CommandLine.Command;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Run a private Ethereum JSON-RPC endpoint for wallets.",
             "Balances, nonces, code, storage and proofs are looked up at both parties; neither learns which.",
-            "Contracts run on this machine, which needs Node.js 20 or newer."
+            "Contracts run on this machine, in the Node.js of a standalone archive, or else in yours (20 or newer)."
         },
         customSynopsis = {
             "morphogen gateway PARTY PARTY [OPTION...]",
@@ -180,8 +181,8 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--folder",
             paramLabel = "DIR",
             description = "Folder for your transactions, cached reads, contract code and checkpoints. Default:"
-                    + " ~/.cache/morphogen.")
-    private Path folder = Path.of(System.getProperty("user.home"), ".cache", "morphogen");
+                    + " ~/.cache/morphogen, or Morphogen in the application data of macOS and Windows.")
+    private Path folder = DefaultFolder.ofThisUser();
 
     @Option(
             names = "--refresh",

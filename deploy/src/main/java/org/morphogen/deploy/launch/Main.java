@@ -1,8 +1,8 @@
 package org.morphogen.deploy.launch;
 
 import java.util.List;
-import org.morphogen.coordinator.admin.cli.ExitCode;
-import org.morphogen.coordinator.admin.cli.FailureHandler;
+import org.morphogen.runtime.cli.ExitCode;
+import org.morphogen.runtime.cli.FailureHandler;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine;
 

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.snapshot.BlockInfo;
 

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.admin.cli.ExitCode;
+import org.morphogen.runtime.cli.ExitCode;
 import org.slf4j.LoggerFactory;
 
 /** The hidden option {@code --exit-with PID}, which ends any command with the process that has started it. */

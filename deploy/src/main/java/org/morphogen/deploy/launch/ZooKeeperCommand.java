@@ -2,11 +2,11 @@ package org.morphogen.deploy.launch;
 
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.zookeeper.EnsembleServer;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.transport.Endpoint;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

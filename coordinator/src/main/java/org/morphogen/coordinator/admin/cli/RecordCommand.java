@@ -13,6 +13,7 @@ import org.morphogen.coordinator.feed.live.JsonRpcFeed;
 import org.morphogen.coordinator.feed.recording.BlockRecorder;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.snapshot.BlockInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.coordinator.building.sizing.TableSizing;
+import org.morphogen.runtime.cli.TextTable;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;

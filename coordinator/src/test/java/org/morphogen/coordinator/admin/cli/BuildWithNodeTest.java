@@ -19,6 +19,7 @@ import org.morphogen.coordinator.building.state.SyntheticState.Entry;
 import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.FakeEthereumNode;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.runtime.cli.ExitCode;
 
 /** Builds snapshots in a process whose file size the operating system limits, to simulate a full disk. */
 @EnabledOnOs({OS.LINUX, OS.MAC})

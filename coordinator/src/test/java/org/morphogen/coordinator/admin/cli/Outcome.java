@@ -3,6 +3,7 @@ package org.morphogen.coordinator.admin.cli;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
+import org.morphogen.runtime.cli.FailureHandler;
 import picocli.CommandLine;
 
 /** The exit code and the output of a command. */

@@ -20,6 +20,7 @@ import org.morphogen.coordinator.feed.FakeEthereumNode;
 import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.feed.recording.RecordedFeed;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Runs {@code morphogen record} beside an execution client, and replays its file as a party would. */

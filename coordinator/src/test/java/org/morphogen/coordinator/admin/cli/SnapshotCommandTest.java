@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 class SnapshotCommandTest {

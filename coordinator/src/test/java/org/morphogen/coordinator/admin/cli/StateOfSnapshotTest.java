@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Builds a snapshot of a state, renews it, and compares it with the header that an execution client has. */

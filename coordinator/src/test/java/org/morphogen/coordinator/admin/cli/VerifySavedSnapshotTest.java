@@ -20,6 +20,7 @@ import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.epoch.OverflowEntry;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Verifies snapshots as another party may have saved them, honestly or not. */

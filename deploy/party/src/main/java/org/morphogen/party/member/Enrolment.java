@@ -129,7 +129,8 @@ public final class Enrolment {
             return failure.advising(NEW_TOKEN);
         }
         if (failure.reason() == FailureReason.NOT_SERVING || failure.reason() == FailureReason.STORAGE_FAILED) {
-            return failure.advising("The party may have enrolled this machine. Repeat the command with the same folder.");
+            return failure.advising(
+                    "The party may have enrolled this machine. Repeat the command with the same folder.");
         }
         if (failure.reason() != FailureReason.UNAVAILABLE && failure.reason() != FailureReason.DEADLINE_PASSED) {
             return failure.advising("Nothing has changed at the party.");

@@ -216,7 +216,8 @@ public final class LocalMember implements AutoCloseable {
     boolean synchronize() throws IOException {
         boolean hasQuorum = ensemble.hasQuorum();
         // A machine that was the only voter keeps a quorum of its own after another one has refounded.
-        store.adopt(peers.offers().newest(roster())
+        store.adopt(peers.offers()
+                .newest(roster())
                 .filter(offer -> !hasQuorum
                         || offer.record().getEnsemble() > roster().record().getEnsemble())
                 .orElse(roster()));

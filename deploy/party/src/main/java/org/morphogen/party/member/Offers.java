@@ -1,8 +1,8 @@
 package org.morphogen.party.member;
 
+import com.google.common.collect.Maps;
 import java.util.Map;
 import java.util.Optional;
-import com.google.common.collect.Maps;
 import java.util.Set;
 
 /**

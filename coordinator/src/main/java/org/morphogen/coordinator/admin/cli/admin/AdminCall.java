@@ -1,7 +1,7 @@
 package org.morphogen.coordinator.admin.cli.admin;
 
 import java.time.Duration;
-import org.morphogen.coordinator.admin.cli.CommandOutput;
+import org.morphogen.runtime.cli.CommandOutput;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParentCommand;

@@ -2,9 +2,9 @@ package org.morphogen.coordinator.admin.cli.admin;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.protocol.v1.AdoptRequest;
 import org.morphogen.protocol.v1.AdoptResponse;
+import org.morphogen.runtime.cli.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

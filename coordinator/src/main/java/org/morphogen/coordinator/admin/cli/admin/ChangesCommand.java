@@ -3,10 +3,10 @@ package org.morphogen.coordinator.admin.cli.admin;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.admin.cli.TextTable;
 import org.morphogen.protocol.v1.AdminChange;
 import org.morphogen.protocol.v1.ChangeList;
 import org.morphogen.protocol.v1.ChangesRequest;
+import org.morphogen.runtime.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

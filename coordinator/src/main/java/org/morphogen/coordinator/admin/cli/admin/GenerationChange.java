@@ -2,9 +2,9 @@ package org.morphogen.coordinator.admin.cli.admin;
 
 import java.time.Duration;
 import java.util.function.Function;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.protocol.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import org.morphogen.protocol.v1.GenerationInfo;
+import org.morphogen.runtime.cli.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;

@@ -3,9 +3,9 @@ package org.morphogen.coordinator.admin.cli.admin;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.admin.cli.TextTable;
 import org.morphogen.protocol.v1.GenerationList;
 import org.morphogen.protocol.v1.GenerationsRequest;
+import org.morphogen.runtime.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -2,8 +2,8 @@ package org.morphogen.coordinator.admin.cli.admin;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.runtime.cli.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

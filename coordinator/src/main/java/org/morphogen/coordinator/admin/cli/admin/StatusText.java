@@ -3,9 +3,9 @@ package org.morphogen.coordinator.admin.cli.admin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.morphogen.coordinator.admin.cli.TextTable;
 import org.morphogen.protocol.v1.PublishProgress.Phase;
 import org.morphogen.protocol.v1.RenewalStatus;
+import org.morphogen.runtime.cli.TextTable;
 import org.morphogen.settings.ByteSize;
 
 /** Writes {@code admin status} for people: what they need to act on, and with {@code verbose} all that there is. */

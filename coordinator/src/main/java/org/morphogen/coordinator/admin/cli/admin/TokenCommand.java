@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.MakeTokenRequest;
 import org.morphogen.protocol.v1.MakeTokenResponse;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.TextFile;
 import picocli.CommandLine.Command;
@@ -58,7 +58,11 @@ final class TokenCommand implements Callable<Integer> {
                 out.toString(),
                 made.getName(),
                 Instant.ofEpochSecond(made.getExpires()).toString());
-        admin.output().print(written, _ -> "Copy %s to the new machine, and run this there before %s:%n  %s".formatted(out, written.expires(), made.getCommand()));
+        admin.output()
+                .print(
+                        written,
+                        _ -> "Copy %s to the new machine, and run this there before %s:%n  %s"
+                                .formatted(out, written.expires(), made.getCommand()));
         return ExitCode.OK;
     }
 

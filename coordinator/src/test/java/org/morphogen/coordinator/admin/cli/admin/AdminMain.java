@@ -1,6 +1,6 @@
 package org.morphogen.coordinator.admin.cli.admin;
 
-import org.morphogen.coordinator.admin.cli.FailureHandler;
+import org.morphogen.runtime.cli.FailureHandler;
 import picocli.CommandLine;
 
 /** Runs {@code morphogen admin} as a process of its own. */

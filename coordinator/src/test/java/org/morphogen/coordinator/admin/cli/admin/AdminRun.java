@@ -2,7 +2,7 @@ package org.morphogen.coordinator.admin.cli.admin;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import org.morphogen.coordinator.admin.cli.FailureHandler;
+import org.morphogen.runtime.cli.FailureHandler;
 import picocli.CommandLine;
 
 /** A finished run of {@code morphogen admin} within this process: its exit code, and what it printed. */

@@ -1,4 +1,4 @@
-package org.morphogen.coordinator.admin.cli;
+package org.morphogen.runtime.cli;
 
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -27,7 +27,7 @@ public final class FailureHandler implements CommandLine.IExecutionExceptionHand
                 : command.getCommandSpec().exitCodeOnExecutionException();
     }
 
-    static void print(MorphogenException failure, CommandLine command) {
+    public static void print(MorphogenException failure, CommandLine command) {
         command.getErr().println(command.getColorScheme().errorText("error: " + failure.explain()));
         command.getErr().flush();
     }

@@ -1,4 +1,4 @@
-package org.morphogen.coordinator.admin.cli;
+package org.morphogen.runtime.cli;
 
 import java.util.Locale;
 

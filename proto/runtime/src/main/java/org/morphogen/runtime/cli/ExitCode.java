@@ -1,4 +1,4 @@
-package org.morphogen.coordinator.admin.cli;
+package org.morphogen.runtime.cli;
 
 /** The exit codes of all {@code morphogen} commands. */
 public final class ExitCode {
