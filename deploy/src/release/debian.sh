@@ -11,12 +11,13 @@ mv "$deb/usr/lib/morphogen/docs" "$deb/usr/lib/morphogen/examples" "$deb/usr/lib
 # Nobody's shell has the variable that the services set.
 sed -i 's|\${MORPHOGEN_DATA}|/var/lib/morphogen|' "$deb/usr/share/doc/morphogen/examples"/*.yaml
 cp "$deb/usr/lib/morphogen/LICENSE" "$deb/usr/share/doc/morphogen/copyright"
-rm -rf "$deb/usr/lib/morphogen/share" "$deb/usr/lib/morphogen/systemd" "$deb/usr/lib/morphogen/SHA256SUMS"
+# The JVM would refuse the start-up caches, since dpkg gives the folders a new time.
+rm -rf "$deb/usr/lib/morphogen/cache" "$deb/usr/lib/morphogen/share" "$deb/usr/lib/morphogen/systemd" "$deb/usr/lib/morphogen/SHA256SUMS"
 ln -s ../lib/morphogen/bin/morphogen "$deb/usr/bin/morphogen"
 cat >"$deb/DEBIAN/control" <<CONTROL
 Package: morphogen
 Version: $(printf %s "$version" | sed 's/-SNAPSHOT/~snapshot/')
-Architecture: amd64
+Architecture: all
 Maintainer: Morphogen authors <security@morphogen.example>
 Installed-Size: $(du -sk "$deb/usr" | cut -f 1)
 Depends: temurin-25-jdk | temurin-25-jre | openjdk-25-jre-headless
@@ -54,7 +55,7 @@ if [ -d /run/systemd/system ]; then
 fi
 POSTRM
 chmod 755 "$deb/DEBIAN/postinst" "$deb/DEBIAN/prerm" "$deb/DEBIAN/postrm"
-find "$deb" -newermt "$time" ! -path '*/cache*' -exec touch -h -d "$time" {} +
+find "$deb" -newermt "$time" -exec touch -h -d "$time" {} +
 SOURCE_DATE_EPOCH=$(date -d "$time" +%s) dpkg-deb --root-owner-group -Zgzip -z6 --build "$deb" "$out/$name.deb" >/dev/null
 rm -rf "$deb"
 echo "$out/$name.deb"

@@ -1,6 +1,6 @@
 # Part of package.sh: a container image as a file, in the OCI format that `docker load`, `podman load` and `skopeo` take.
 # Made without a container engine. It has the C library and a busybox of this machine, Java without what the program does
-# not need, and the program; it runs as a user without rights.
+# not need, Node.js, and the program; it runs as a user without rights.
 image=$out/image
 user=65532
 blobs=$image/blobs/sha256
@@ -8,7 +8,7 @@ mkdir -p "$blobs"
 
 # blob FILE: puts a file where its digest says; prints the digest.
 blob() {
-    digest=$(sha256sum "$1" | cut -d ' ' -f 1)
+    digest=$(sha256sum <"$1" | cut -d ' ' -f 1)
     mv "$1" "$blobs/$digest"
     printf %s "$digest"
 }
@@ -41,21 +41,23 @@ for tool in sh cat cut dirname find grep head ls mkdir mv readlink rm sleep tar;
 done
 "$JAVA_HOME/bin/jlink" --strip-debug --no-man-pages --no-header-files --output "$out/java" --add-modules \
     java.se,jdk.crypto.ec,jdk.httpserver,jdk.incubator.vector,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported,jdk.zipfs
+node "$here/copy-node.mjs" "$out/java"
 # Some jars unpack a library when they are used. JCuda's also needs NVIDIA's driver, which the container runtime mounts.
 mkdir "$out/natives"
-for jar in "$stage"/lib/*-linux-x86_64.jar "$stage"/lib/shard-node-*.jar; do
+for jar in "$stage"/lib/*-linux-*.jar "$stage"/lib/shard-node-*.jar; do
     (cd "$out/natives" && "$JAVA_HOME/bin/jar" tf "$jar" | grep -E '(JCudaDriver|netty|morphogen).*\.so$' | xargs -r "$JAVA_HOME/bin/jar" xf "$jar")
 done
-find "$out/java/bin" "$out/java/lib" "$out/natives" \( -name '*.so' -o -name java \) -exec ldd {} + 2>/dev/null |
-    grep -o '/[^ ]*' | grep -v "^$out" | grep -v -e ':$' -e libcuda | sort -u | while read -r library; do
+find "$out/java/bin" "$out/java/lib" "$out/natives" \( -name '*.so' -o -name java -o -name node \) -exec ldd {} + 2>/dev/null |
+    sed -n 's|^[^/]*\(/.*\) (0x.*|\1|p' | grep -vF -e "$out" -e libcuda | sort -u | while read -r library; do
     mkdir -p "$base$(dirname "$library")"
     cp -L "$library" "$base$library"
 done
 
-# Java brings its licences itself, in /opt/java/legal. Those of this machine's packages go where Debian has them. All get an
+# Java and Node.js have their licences in /opt/java/legal. Those of this machine's packages go where Debian has them. All get an
 # entry in the image's SBOM.
-java_version=$(sed -n 's/^JAVA_RUNTIME_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release")
-{ echo "$busybox" && find "$base"/lib* -type f | sort | sed "s|^$base||"; } >"$out/files"
+mkdir -p "$base/usr/lib/locale"
+cp -R /usr/lib/locale/C.utf8 "$base/usr/lib/locale"
+{ echo "$busybox" && (cd "$base" && find lib* usr/lib -type f) | sort | sed 's|^|/|'; } >"$out/files"
 while read -r file; do
     file=${file#/usr}
     package=$(dpkg-query -S "$file" "/usr$file" 2>/dev/null | sed -n '1s/: .*//p')
@@ -82,12 +84,12 @@ layer "$out/runtime"
 
 mkdir -p "$out/program/opt/morphogen"
 cp -a "$stage/bin" "$stage/lib" "$stage/licences" "$stage/LICENSE" "$stage/sbom.json" "$out/program/opt/morphogen"
-xargs node "$here/sbom.mjs" add-image "$out/program/opt/morphogen/sbom.json" "$java_version" <"$out/components"
+xargs node "$here/sbom.mjs" add-runtime "$out/program/opt/morphogen/sbom.json" "$JAVA_HOME" <"$out/components"
 layer "$out/program"
 
 # Container runtimes mount NVIDIA's driver into one of the folders of LD_LIBRARY_PATH.
 cat >"$out/config.json" <<CONFIG
-{"created":"$time","architecture":"amd64","os":"linux","config":{"User":"$user:$user","WorkingDir":"/data",
+{"created":"$time","architecture":"$(dpkg --print-architecture)","os":"linux","config":{"User":"$user:$user","WorkingDir":"/data",
 "Env":["PATH=/opt/morphogen/bin:/bin","MORPHOGEN_JAVA_HOME=/opt/java","HOME=/data","NVIDIA_DRIVER_CAPABILITIES=compute,utility",
 "LD_LIBRARY_PATH=/usr/local/nvidia/lib64:/usr/lib64"],"Entrypoint":["/opt/morphogen/bin/morphogen"],
 "Volumes":{"/data":{}},"Labels":{"org.opencontainers.image.title":"Morphogen","org.opencontainers.image.version":"$version",

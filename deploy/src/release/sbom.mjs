@@ -1,10 +1,10 @@
-// Reads and extends a release's CycloneDX SBOM, for package.sh and image.sh. The same input gives the same bytes.
+// Reads and extends a release's CycloneDX SBOM, for the scripts beside this one. The same input gives the same bytes.
 //
 //   sbom.mjs licences SBOM JAR                    prints the SPDX ids of a jar's licences, one a line
-//   sbom.mjs add-npm SBOM FOLDER...               adds the npm packages that are installed in these folders
-//   sbom.mjs add-image SBOM JAVA NAME=VERSION...  adds OpenJDK in the version JAVA, and these Debian packages
-//   sbom.mjs keep SBOM SHALLOW NAME...            keeps of the jars only SHALLOW, and the named ones with their
-//                                                 dependencies; prints the jars that go, as NAME-VERSION
+//   sbom.mjs add-npm SBOM PROJECT...              adds the npm packages that these projects run with; prints their folders
+//   sbom.mjs add-runtime SBOM JDK NAME=VERSION... adds the JDK in that folder, this Node.js, and these Debian packages
+//   sbom.mjs keep SBOM NAME...                    keeps of the jars only the named ones with their dependencies;
+//                                                 prints the jars that go, as NAME-VERSION
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /**
@@ -40,12 +40,30 @@ function npmPackage(folder) {
 }
 
 /**
- * @param {string} version
- * @returns {Component}
+ * Returns the folders of the packages that projects run with, one for each name.
+ *
+ * @param {string[]} projects
  */
-function openJdk(version) {
+function installedIn(projects) {
+  const folders = projects.flatMap((project) => {
+    /** @type {{ packages: Record<string, { dev?: boolean }> }} */
+    const { packages } = JSON.parse(readFileSync(`${project}/node_modules/.package-lock.json`, 'utf8'));
+    return Object.keys(packages).flatMap((path) => (packages[path].dev ? [] : `${project}/${path}`));
+  });
+  return [...new Map(folders.map((folder) => [folder.replace(/.*node_modules\//, ''), folder])).values()];
+}
+
+/**
+ * @param {string} jdk
+ * @returns {Component[]}
+ */
+function runtimes(jdk) {
+  const version = /^JAVA_RUNTIME_VERSION="(.*)"/m.exec(readFileSync(`${jdk}/release`, 'utf8'))?.[1] ?? '25';
   const licenses = [{ expression: 'GPL-2.0-only WITH Classpath-exception-2.0' }];
-  return { type: 'platform', name: 'OpenJDK', version, licenses };
+  return [
+    { type: 'platform', name: 'OpenJDK', version, licenses },
+    { type: 'platform', name: 'Node.js', version: process.versions.node, licenses: [{ expression: 'MIT' }] },
+  ];
 }
 
 /**
@@ -63,17 +81,14 @@ function add(components) {
   writeFileSync(file, `${JSON.stringify(sbom, null, 2)}\n`);
 }
 
-/**
- * @param {string} shallow
- * @param {string[]} names
- */
-function keep(shallow, names) {
+/** @param {string[]} names */
+function keep(names) {
   const jars = sbom.components.filter(({ purl }) => purl?.startsWith('pkg:maven/'));
   const needed = new Set(jars.filter(({ name }) => names.includes(name)).map(({ purl }) => purl));
   for (const purl of needed) {
     sbom.dependencies.find(({ ref }) => ref === purl)?.dependsOn.forEach((next) => needed.add(next));
   }
-  const dropped = jars.filter(({ name, purl }) => name !== shallow && !needed.has(purl));
+  const dropped = jars.filter(({ purl }) => !needed.has(purl));
   const gone = new Set(dropped.map(({ purl }) => purl));
   sbom.components = sbom.components.filter(({ purl }) => !gone.has(purl));
   sbom.dependencies = sbom.dependencies
@@ -85,16 +100,17 @@ function keep(shallow, names) {
 
 switch (command) {
   case 'keep':
-    keep(operands[0], operands.slice(1));
+    keep(operands);
     break;
   case 'licences':
     licencesOf(operands[0]).forEach((id) => console.log(id));
     break;
   case 'add-npm':
-    add(operands.map(npmPackage));
+    add(installedIn(operands).map(npmPackage));
+    installedIn(operands).forEach((folder) => console.log(folder));
     break;
-  case 'add-image':
-    add([openJdk(operands[0]), ...operands.slice(1).map(debianPackage)]);
+  case 'add-runtime':
+    add([...runtimes(operands[0]), ...operands.slice(1).map(debianPackage)]);
     break;
   default:
     throw new Error(`sbom.mjs has no command ${command}`);

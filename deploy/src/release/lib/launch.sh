@@ -8,6 +8,11 @@ vectors="--add-modules jdk.incubator.vector"
 # as long, even after minutes.
 unprofiled="-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
 
+# In the C locale, Java cannot open a path with letters beyond ASCII.
+case $(locale charmap 2>/dev/null) in
+    ANSI_X3.4-1968 | '') export LC_ALL=C.UTF-8 ;;
+esac
+
 is_java25() {
     [ -x "$1/bin/java" ] && [ -x "$1/${needs:-bin/java}" ] && [ -r "$1/release" ] &&
         grep -q '^JAVA_VERSION="25[."]' "$1/release"
@@ -93,8 +98,8 @@ server_sizes() (
     explicit="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MORPHOGEN_JAVA_OPTS:-}"
     # The operator's agents and logs are meant for the server alone.
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS
-    # shellcheck disable=SC2046 # options are meant to be split
-    run -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 $(is_good "$archive" && echo "-XX:AOTCache=$archive") \
+    is_good "$archive" || archive=
+    run -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${archive:+"-XX:AOTCache=$archive"} \
         -cp "$home/lib/*" org.morphogen.deploy.launch.JvmSizing "$explicit" "$@" </dev/null 2>/dev/null
 )
 
@@ -153,7 +158,8 @@ launch() {
         *) memory="-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
     esac
 
+    is_good "$archive" || archive=
     # shellcheck disable=SC2086 # options are meant to be split
-    run exec $memory $(is_good "$archive" && echo "-XX:AOTCache=$archive") ${MORPHOGEN_JAVA_OPTS:-} -cp "$jars" \
+    run exec $memory ${archive:+"-XX:AOTCache=$archive"} ${MORPHOGEN_JAVA_OPTS:-} -cp "$jars" \
         org.morphogen.deploy.launch.Main "$@"
 }
