@@ -1,19 +1,26 @@
 package org.morphogen.deploy.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.cluster.LocalCluster;
+import org.morphogen.fixture.Waits;
+import org.morphogen.party.process.ChildProcess;
+import org.morphogen.transport.Endpoint;
 
 /** The example project finds the library by its coordinates, as a project of one's own does. */
 class LibraryExampleIT {
@@ -45,6 +52,44 @@ class LibraryExampleIT {
         buildAndRun(/* ownNetty= */ true);
     }
 
+    @Test
+    void theManualQuotesTheExampleWithWeb3j() throws IOException {
+        String manual = Files.readString(ROOT.resolve("docs/client.md"));
+        String quoted = manual.substring(manual.indexOf("OkHttpClient http"));
+
+        assertThat(ROOT.resolve("client-lib/example-web3j/src/main/java/example/PrivateCall.java"))
+                .content()
+                .containsIgnoringWhitespaces(quoted.substring(0, quoted.indexOf("```")));
+    }
+
+    @Test
+    @Tag("long")
+    void web3jReadsABalanceAndCallsAContractThroughAGateway() throws Exception {
+        FileUtils.copyDirectory(
+                ROOT.resolve("client-lib/example-web3j").toFile(),
+                folder.resolve("example").toFile());
+        build(folder.resolve("repository"));
+        try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), folder)) {
+            Endpoint listen = cluster.freeEndpoint();
+            Path log = folder.resolve("gateway.log");
+            List<String> options = List.of(
+                    "gateway",
+                    "--config=" + cluster.clientSettings(),
+                    "--listen=" + listen,
+                    "--folder=" + folder.resolve("wallet"),
+                    "--max-age=0");
+            ChildProcess gateway = ChildProcess.start(TestLauncher.path(), "gateway", log, options);
+            try {
+                await().atMost(Waits.TIMEOUT).until(() -> Files.readString(log).contains("Answers rest on"));
+
+                assertThat(run("example.PrivateCall", "http://" + listen, SmallChain.CONTRACT, "0x"))
+                        .contains("10 wei; the call returns 0x%064x".formatted(3));
+            } finally {
+                gateway.stop();
+            }
+        }
+    }
+
     private void buildAndRun(boolean ownNetty) throws Exception {
         Path repository = folder.resolve("repository");
         String version = version();
@@ -57,6 +102,21 @@ class LibraryExampleIT {
             Path pom = folder.resolve("example/pom.xml");
             Files.writeString(pom, Files.readString(pom).replace("<dependencies>", "<dependencies>" + NETTY_4_1));
         }
+        build(repository);
+
+        assertThat(folder.resolve("example/target/dependency").toFile().list())
+                .as("only the light client needs BouncyCastle")
+                .noneMatch(jar -> jar.startsWith("bc"))
+                .as("the library brings no plain Netty")
+                .filteredOn(jar -> jar.startsWith("netty-"))
+                .allMatch(jar -> ownNetty && jar.contains("-4.1."));
+        assertThat(balanceByExample())
+                .contains("10 wei at block", "FINE")
+                .as("the shaded Netty logs no frame")
+                .doesNotContain("OUTBOUND", "INBOUND");
+    }
+
+    private void build(Path repository) throws Exception {
         Process maven = new ProcessBuilder(
                         ROOT.resolve("mvnw").toString(),
                         "-B",
@@ -76,33 +136,27 @@ class LibraryExampleIT {
 
         assertThat(maven.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(maven.exitValue()).as(said).isZero();
-        assertThat(folder.resolve("example/target/dependency").toFile().list())
-                .as("only the light client needs BouncyCastle")
-                .noneMatch(jar -> jar.startsWith("bc"))
-                .as("the library brings no plain Netty")
-                .filteredOn(jar -> jar.startsWith("netty-"))
-                .allMatch(jar -> ownNetty && jar.contains("-4.1."));
-        assertThat(balanceByExample(folder.resolve("example/target")))
-                .contains("10 wei at block", "FINE")
-                .as("the shaded Netty logs no frame")
-                .doesNotContain("OUTBOUND", "INBOUND");
     }
 
-    private String balanceByExample(Path built) throws IOException {
+    private String balanceByExample() throws IOException {
         try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), folder)) {
-            Process example = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Djava.util.logging.config.file=" + logEverything(),
-                            "-cp",
-                            built.resolve("classes") + ":" + built.resolve("dependency/*"),
-                            "example.PrivateBalance",
-                            cluster.clientSettings().toString(),
-                            SmallChain.CONTRACT)
-                    .redirectErrorStream(true)
-                    .start();
-            return new String(example.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return run(
+                    "-Djava.util.logging.config.file=" + logEverything(),
+                    "example.PrivateBalance",
+                    cluster.clientSettings().toString(),
+                    SmallChain.CONTRACT);
         }
+    }
+
+    private String run(String... arguments) throws IOException {
+        Path built = folder.resolve("example/target");
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                built.resolve("classes") + ":" + built.resolve("dependency/*")));
+        command.addAll(List.of(arguments));
+        Process example = new ProcessBuilder(command).redirectErrorStream(true).start();
+        return new String(example.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     private Path logEverything() throws IOException {
