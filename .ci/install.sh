@@ -28,14 +28,19 @@ from_conda() {
     fi
 }
 
-if missing cc c++ busybox prometheus chromium firefox-esr openssl shellcheck microsocks tcpdump ip nft pebble; then
-    # The browsers and OpenSSL have no fixed version: Debian keeps only their newest.
+if missing cc c++ busybox prometheus chromium firefox-esr openssl shellcheck microsocks tcpdump ip nft pebble unzip \
+    aarch64-linux-gnu-gcc qemu-aarch64; then
+    # The browsers, OpenSSL, unzip and qemu have no fixed version: Debian keeps only their newest.
     from_debian g++=4:12.2.0-3 busybox-static=1:1.35.0-4+deb12u1+b1 prometheus=2.42.0+ds-5+deb12u1 shellcheck=0.9.0-1 \
         chromium firefox-esr openssl microsocks=1.0.3-2 tcpdump=4.99.3-1 iproute2=6.1.0-3 pebble=2.4.0+ds1-2+b4 \
-        nftables=1.0.6-2+deb12u2
+        nftables=1.0.6-2+deb12u2 unzip qemu-user gcc-aarch64-linux-gnu=4:12.2.0-3 libc6-dev-arm64-cross=2.36-8cross1
+fi
+if missing systemd-analyze; then
+    from_debian systemd
 fi
 from_conda kustomize kustomize=5.8.1
 from_conda rclone rclone=1.73.3
+from_conda actionlint actionlint=1.7.12
 from_conda go go-nocgo=1.26.3
 
 if [ "${1:-}" = --long ]; then
@@ -44,6 +49,10 @@ if [ "${1:-}" = --long ]; then
         mkdir -p /etc/systemd/system
         ln -sf /dev/null /etc/systemd/system/tor@default.service
         from_debian tor
+    fi
+    # For the part platforms.
+    if missing debootstrap systemd-nspawn bsdtar; then
+        from_debian debootstrap systemd-container libarchive-tools
     fi
     # For web3.py. Debian keeps only the newest version.
     python3 -c 'import ensurepip' 2>/dev/null || from_debian python3-venv

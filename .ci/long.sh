@@ -4,7 +4,7 @@ set -eu
 trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
-required="units gpu-9 gpu-10 parties accidents lost-rows partitions members chains large-blocks releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+required="units gpu-9 gpu-10 parties accidents lost-rows partitions members chains large-blocks releases platforms arm64 fresh-clone gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=efa0ed37
@@ -24,6 +24,9 @@ Without a PART, all but soak run. Each of those takes under an hour on two cores
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   large-blocks parties and wallets follow 300 blocks full of logs, at their default heaps
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
+  platforms    the standalone archive runs without Java and under Wine, a node under qemu, the Debian package under systemd
+  arm64        the engines' tests in a JVM under qemu, with and without EOR3
+  fresh-clone  the README's two commands as an ordinary user, in a path with a space, with 127.0.0.1 alone
   gateway-osaka, provider-osaka, gateway-amsterdam, provider-amsterdam
                wallet libraries compare the gateway's or the provider's answers with geth's, on that fork
   bench        small runs of the benchmarks that need geth, and the packed GPU check
@@ -90,12 +93,20 @@ units_in_typescript() {
     SEED=${SEED:-$(date +%s)} TIMES=10 npm test --silent --prefix client-lib/typescript -- two-worlds light-client-sets evm-mainnet
 }
 
+# engines_on PROCESSOR PLAN MAVEN_OPTION...; without the Vector API, whose engine would take hours there.
+engines_on() (
+    export QEMU_CPU="$1" plan="$2"
+    shift 2
+    run -pl shard-node -am -DskipITs "-Djvm=$debian/arm64/jdk/bin/java" "-Dplan=$plan" -Dtest.jvm.compilers=-XX:+TieredCompilation \
+        '-Dtest.groups=!soak' -Dtest=NativeLibraryTest,EngineAnswersTest,KeyExpanderTest,BatchCodeQueryTest "$@"
+)
+
 # The parts units and parties take whatever no other part names, so that a new test cannot be left out.
 run_part() {
     case $part in
         units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" && units_in_typescript ;;
         gpu-*) run -pl shard-node -am -DskipITs -Dtest.groups=gpu "-Dmorphogen.capability=${part#*-}" "$@" ;;
-        parties) run_its "*IT,!AccidentsIT,!DividedPartyIT,!LostRowsIT,!MembersIT,!PartitionsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        parties) run_its "*IT,!AccidentsIT,!DividedPartyIT,!LostRowsIT,!MembersIT,!PartitionsIT,!PlatformsIT,!ZooKeeperQuorumIT,!ReleaseIT,!ThreeCommandsIT,!WalletsIT#allCases+besideARelease+largeBlocks,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
         accidents) build_release && run_its AccidentsIT "-Dreleased=$released" "$@" ;;
         lost-rows) run_its LostRowsIT "$@" ;;
         partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT,DividedPartyIT "-Dreleased=$released" "$@" ;;
@@ -104,6 +115,9 @@ run_part() {
         # These servers live long enough for the second compiler to pay.
         large-blocks) run_its 'WalletsIT#largeBlocks' -Dtest.jvm.compilers=-XX:+TieredCompilation "$@" ;;
         releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;
+        platforms) debian=$(sh .ci/platforms.sh) && run_its PlatformsIT "-Ddebian=$debian" -Dsbom.phase=package "$@" ;;
+        arm64) debian=$(sh .ci/platforms.sh) && engines_on max NEON_EOR3 "$@" && engines_on cortex-a72 NEON "$@" ;;
+        fresh-clone) sh .ci/fresh-clone.sh ;;
         gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" -Dtest.jvm.tier=-XX:TieredStopAtLevel=4 "$@" ;;
         # The GPU check packs the benchmarks' jars, which Maven makes only after their tests.
         bench) MORPHOGEN_NO_BUILD='' ./morphogen bench --version && run -DskipITs '-Dtest=org/morphogen/bench/**/*Test' "-Dtest.groups=$full_forms" "$@" ;;

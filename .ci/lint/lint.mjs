@@ -202,6 +202,11 @@ function includedBy(source) {
   return [...readFileSync(source, 'utf8').matchAll(/^\s*#\s*include\s*"(.+?)"/gm)].map(([, path]) => basename(path));
 }
 
+function checkWorkflows() {
+  const workflows = files.filter((file) => file.startsWith('.github/workflows/'));
+  return run('actionlint', ['-oneline'], workflows, 'Install it (conda-forge or Homebrew: actionlint).');
+}
+
 function checkLinks() {
   const pages = files.filter((file) => file.endsWith('.md'));
   return run('remark', ['--rc-path', `${HERE}/remark.mjs`, '--frail', '--quiet', '--no-stdout', '--no-color'], pages);
@@ -218,6 +223,7 @@ const checks = Object.entries({
   links: checkLinks(),
   types: checkTypes(),
   shellcheck: checkShell(),
+  actionlint: checkWorkflows(),
   compiler: checkC(),
 });
 const failed = [];

@@ -88,6 +88,7 @@ plant $client/src/hen.ts "import type { Egg } from './egg.js';" 'export type Hen
 plant $client/src/egg.ts "import type { Hen } from './hen.js';" 'export type Egg = { hen: Hen };'
 plant $client/src/ping.ts "import { pong } from './pong.js';" 'export const ping = (): void => pong();'
 plant $client/src/pong.ts "import { ping } from './ping.js';" 'export const pong = (): void => ping();'
+plant .github/workflows/empty.yml 'on: push'
 plant docs/faults.md '[a](gone.md)' '[b](page.md#no-heading)' '[c](../README.md)'
 echo moved.sh >>.ci/lint/exempt.txt
 if sh .ci/lint/run.sh >report 2>&1; then
@@ -125,6 +126,7 @@ reported 'ping\.ts:1:.*no-cycle'
 reported 'gone\.md.*missing-file'
 reported 'no-heading.*missing-heading-in-file'
 reported 'README\.md. leaves docs/'
+reported 'empty\.yml:1:.*jobs'
 reported 'moved\.sh names no file'
-reported '^lint: faults found by exemptions, names, oxlint, prettier, links, types, shellcheck, compiler$'
+reported '^lint: faults found by exemptions, names, oxlint, prettier, links, types, shellcheck, actionlint, compiler$'
 echo "lint: every planted fault is reported"

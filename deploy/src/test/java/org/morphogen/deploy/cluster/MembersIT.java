@@ -1,8 +1,5 @@
 package org.morphogen.deploy.cluster;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.morphogen.deploy.cluster.MemberHosts.FIRST;
@@ -19,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.Genesis;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.deploy.launch.Launched;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.settings.ByteSize;
 
 /** A node, a coordinator and the clients run with OpenTelemetry's agent, started as the operators' guide says. */

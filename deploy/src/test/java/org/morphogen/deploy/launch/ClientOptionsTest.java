@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.PartySettings;
-import org.morphogen.coordinator.admin.cli.ExitCode;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.transport.Endpoint;
 import picocli.CommandLine;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.morphogen.coordinator.admin.cli.ExitCode;
+import org.morphogen.runtime.cli.ExitCode;
 
 class OutsideProbeTest {
     private static final Duration MAX_AGE = Duration.ofMinutes(2);

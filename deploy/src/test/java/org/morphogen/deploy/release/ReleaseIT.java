@@ -24,6 +24,7 @@ import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.cluster.EmulatedGpu;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.fixture.Tier;
+import org.morphogen.runtime.metrics.Release;
 
 /** Makes a release, and installs it as the guide says, where nothing of the repository is. */
 @Tag("sized")
@@ -53,11 +54,18 @@ class ReleaseIT {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void makeRelease() throws Exception {
         boolean able = "root".equals(System.getProperty("user.name"))
-                && Stream.of("busybox", "dpkg-deb", "npm", "unshare", "systemd-analyze")
+                && Stream.of(
+                                "busybox",
+                                "dpkg-deb",
+                                "npm",
+                                "unzip",
+                                "aarch64-linux-gnu-gcc",
+                                "unshare",
+                                "systemd-analyze")
                         .allMatch(ReleaseIT::isThere);
         assumeTrue(
                 able || "true".equals(System.getenv("CI")),
-                "needs root, npm, and the packages busybox-static, dpkg, util-linux and systemd");
+                "needs root, npm, and the packages busybox-static, dpkg, unzip, gcc-aarch64-linux-gnu, util-linux and systemd");
         Done made = sh(ROOT, "MORPHOGEN_NO_BUILD=1 ./morphogen package" + (FULL ? "" : " --no-cache"));
         assertThat(made.code()).as(made.out()).isZero();
     }
@@ -77,7 +85,9 @@ class ReleaseIT {
                 archive(".tar.gz"),
                 machine.resolve("data").resolve(archive(".tar.gz").getFileName()));
         Files.writeString(
-                machine.resolve("data/commands"), commands() + "\n" + (FULL ? DEMO : "") + "kill $(jobs -p)\nwait\n");
+                machine.resolve("data/commands"),
+                "mkdir 'My Äpps'; mv *.tar.gz 'My Äpps'; cd 'My Äpps'\n" + commands() + "\n" + (FULL ? DEMO : "")
+                        + "kill $(jobs -p)\nwait\n");
         Done done = runCommandsIn(machine);
         assertThat(done.code()).as(done.out()).isZero();
         assertThat(done.out()).contains("Building the snapshot.", "SERVING at block 1.");
@@ -92,7 +102,7 @@ class ReleaseIT {
         String main = NativeLibraries.class.getName();
         Done copied = sh(
                 machine,
-                "cp -r %s/lib %s/libcuda.so.1 data && cd %s/deploy/target/test-classes && cp --parents %s.class %s/data"
+                "cp -r '%s/lib' '%s/libcuda.so.1' data && cd '%s/deploy/target/test-classes' && cp --parents %s.class %s/data"
                         .formatted(archive(""), EmulatedGpu.driver(), ROOT, main.replace('.', '/'), machine));
         assertThat(copied.code()).as(copied.out()).isZero();
         Files.writeString(
@@ -132,12 +142,12 @@ class ReleaseIT {
         Path wallet = Files.createDirectory(folder.resolve("wallet"));
         Done unpacked = sh(
                 wallet,
-                "tar xzf " + RELEASE + "/wallet/*.tar.gz --strip-components=1"
+                "tar xzf \"$RELEASE\"/wallet/morphogen-wallet-" + Release.VERSION + ".tar.gz --strip-components=1"
                         + " && sha256sum --quiet -c SHA256SUMS && ls lib && bin/morphogen --help");
         assertThat(unpacked.code()).as(unpacked.out()).isZero();
         assertThat(unpacked.out())
                 .contains("evm.mjs")
-                .doesNotContain("zookeeper", "curator", "jcuda", "aws", "acme4j", "jose4j");
+                .doesNotContain("coordinator", "zookeeper", "curator", "jcuda", "aws", "acme4j", "jose4j");
 
         Path parties = Files.createDirectory(folder.resolve("parties"));
         try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), parties)) {
@@ -158,6 +168,22 @@ class ReleaseIT {
         }
     }
 
+    /** The machine has the image's C library and shell alone. {@code PlatformsIT} has the full form. */
+    @Test
+    void theStandaloneArchiveBringsItsJavaAndNodeJs() throws Exception {
+        Path machine = unpackImage(folder.resolve("laptop"));
+        assertThat(machine.resolve("opt/java/bin/node")).isExecutable();
+        Done prepared = sh(machine, "rm -r opt/java && cp \"$RELEASE\"/wallet/*-linux-*.tar.gz data");
+        assertThat(prepared.code()).as(prepared.out()).isZero();
+        Files.copy(ROOT.resolve(".ci/check-wallet.sh"), machine.resolve("data/check.sh"));
+        Files.writeString(machine.resolve("data/commands"), "sh check.sh /data; ls */*/runtime/legal/node");
+
+        Done done = runCommandsIn(machine);
+
+        assertThat(done.code()).as(done.out()).isZero();
+        assertThat(done.out()).contains("The archive works.", "LICENSE");
+    }
+
     /** Returns the commands of the guide's first part, each block as it stands. */
     private static String commands() throws IOException {
         String guide = Files.readString(ROOT.resolve("docs/install.md"));
@@ -170,7 +196,7 @@ class ReleaseIT {
 
     private static Path unpackImage(Path into) throws Exception {
         Path image = Files.createDirectories(folder.resolve("image"));
-        assertThat(sh(image, "tar xf " + archive("-image.tar")).code()).isZero();
+        assertThat(sh(image, "tar xf '" + archive("-image.tar") + "'").code()).isZero();
         JsonNode manifest = new ObjectMapper()
                 .readTree(image.resolve("manifest.json").toFile())
                 .get(0);
@@ -190,7 +216,7 @@ class ReleaseIT {
     @Test
     void theServicesAreValidAndGuarded() throws Exception {
         Path debian = folder.resolve("debian");
-        assertThat(sh(folder, "dpkg-deb -x " + archive(".deb") + " " + debian).code())
+        assertThat(sh(folder, "dpkg-deb -x '" + archive(".deb") + "' " + debian).code())
                 .isZero();
         for (String service : List.of("party", "node", "coordinator", "zookeeper")) {
             Done verified = sh(
@@ -210,7 +236,7 @@ class ReleaseIT {
     void anExampleOfThePackageCanBeChecked() throws Exception {
         Done checked = sh(
                 folder,
-                "dpkg-deb -x " + archive(".deb") + " installed && installed/usr/bin/morphogen check --offline"
+                "dpkg-deb -x '" + archive(".deb") + "' installed && installed/usr/bin/morphogen check --offline"
                         + " installed/usr/share/doc/morphogen/examples/node.yaml");
         assertThat(checked.out()).contains("These settings are valid for a node.");
     }
@@ -245,7 +271,8 @@ class ReleaseIT {
                 .directory(in.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile());
-        builder.environment().putAll(Map.of("MORPHOGEN_JAVA_HOME", System.getProperty("java.home")));
+        builder.environment()
+                .putAll(Map.of("MORPHOGEN_JAVA_HOME", System.getProperty("java.home"), "RELEASE", RELEASE.toString()));
         Process process = builder.start();
         if (!process.waitFor(MINUTES, TimeUnit.MINUTES)) {
             process.destroyForcibly();
