@@ -1,6 +1,5 @@
 package org.morphogen.deploy.cluster;
 
-import org.morphogen.fixture.Loopback;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,8 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
@@ -75,7 +73,7 @@ import org.morphogen.transport.TlsSettings;
  * machine and hit real processes, while honest clients look accounts up. Each attack has a limited size and is
  * disconnected when its test ends. Runs only on Linux, where all loopback addresses work without configuration.
  */
-@EnabledOnOs(OS.LINUX)
+@EnabledIf(value = "org.morphogen.fixture.Loopback#hasSeveralAddresses", disabledReason = "needs several loopback addresses")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HostileCallersIT {
     private static final String ELSEWHERE = "127.0.0.2";
@@ -104,7 +102,6 @@ class HostileCallersIT {
 
     @BeforeAll
     void startCluster() {
-        Loopback.assumeSeveralAddresses();
         cluster = RunningCluster.startInJvmBut(
                 Set.of("zookeeper-0", "coordinator-0", "node-0a"), folder, 1, 1, "", "httpListen: 127.0.0.1:0\n");
         cluster.publish(new SnapshotPlan(
