@@ -19,6 +19,8 @@ jobs:
         with: { distribution: temurin, java-version: 25, cache: maven }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
+      # The checkout belongs to the runner's user.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
 
   readme:

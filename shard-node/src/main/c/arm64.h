@@ -23,6 +23,11 @@
 #define EOR3_TARGET
 #define HAS_EOR3 1
 #else
-#define EOR3_TARGET __attribute__((target("arch=armv8.2-a+sha3")))
+/* EOR3 needs ARMv8.2, but naming that would drop what a compiler for a newer baseline assumes in inlined functions. */
+#ifdef __ARM_FEATURE_ATOMICS
+#define EOR3_TARGET __attribute__((target("+sha3")))
+#else
+#define EOR3_TARGET __attribute__((target("arch=armv8.2-a+crypto+sha3")))
+#endif
 #define HAS_EOR3 HAS_FEATURE(HWCAP_SHA3)
 #endif

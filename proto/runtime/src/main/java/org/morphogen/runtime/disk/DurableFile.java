@@ -1,5 +1,10 @@
 package org.morphogen.runtime.disk;
 
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.nio.file.NoSuchFileException;
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,6 +17,8 @@ import java.util.stream.Stream;
 /** Writes and removes files so that after a crash each is either complete or unchanged. Thread-safe. */
 public final class DurableFile {
     private static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
+    private static final int RENAME_RETRIES = 20;
+    private static final Duration RENAME_PAUSE = Duration.ofMillis(50);
 
     private DurableFile() {}
 
@@ -57,7 +64,18 @@ public final class DurableFile {
 
     /** Renames atomically without waiting for the disk, for what may be lost in a crash. */
     public static void moveUnsynced(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        // On Windows, a rename fails while a virus scanner has either file open.
+        for (int left = IS_WINDOWS ? RENAME_RETRIES : 0; ; left--) {
+            try {
+                Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+                return;
+            } catch (FileSystemException e) {
+                if (left == 0 || e instanceof NoSuchFileException) {
+                    throw e;
+                }
+                Uninterruptibles.sleepUninterruptibly(RENAME_PAUSE);
+            }
+        }
     }
 
     /** Renames a folder so that it survives a crash with all names below it. Its files must be synced already. */
