@@ -81,7 +81,7 @@ class MembersIT {
                 hosts.giveToken(hosts.newToken(FIRST), name);
                 hosts.start(name, memberCommand(name, FIRST) + half).awaitOutput("For details");
             }
-            hosts.service(FIRST).awaitOutput(" at block ");
+            hosts.service(FIRST).awaitOutput("waiting for the other party");
             GatewayReader wallet = hosts.startOtherPartyAndWallet();
             wallet.awaitFresh();
 
