@@ -59,7 +59,8 @@ for jar in "$stage"/lib/*.jar; do
     folder=$stage/licences/$jar_name
     mkdir "$folder"
     # 11 says that a pattern has matched nothing.
-    unzip -qoj -C "$jar" 'META-INF/*license*' 'META-INF/*notice*' LICENSE LICENSE.txt -d "$folder" 2>/dev/null || [ $? = 11 ]
+    unzip -qoj -C "$jar" 'META-INF/*license*' 'META-INF/*notice*' LICENSE LICENSE.txt -d "$folder" 2>/dev/null || [ $? = 11 ] ||
+        fail "Info-ZIP's unzip cannot read $jar"
     for text in "$here"/licences/*.txt; do
         case $jar_name in "$(basename "$text" .txt)"*) cp "$text" "$folder" ;; esac
     done

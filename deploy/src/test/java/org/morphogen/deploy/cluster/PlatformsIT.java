@@ -1,5 +1,7 @@
 package org.morphogen.deploy.cluster;
 
+import org.morphogen.runtime.metrics.Release;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,14 +53,14 @@ class PlatformsIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
-    /** Only BusyBox's and BSD's tools are on the PATH. */
+    /** Only BusyBox's and BSD's tools are on the PATH, and a touch that reads dates as BSD's does. */
     @Test
     void theLinuxArchiveIsMadeWithoutGnuToolsAndNeedsNoJavaOrNodeJs() throws Exception {
         sh("""
                 mkdir tools home 'home/My Äpps'
                 busybox --install -s tools
-                rm -f tools/dpkg* tools/tar tools/unzip tools/touch
-                for tool in node npm unzip touch; do ln -s "$(command -v $tool)" tools; done
+                rm -f tools/dpkg* tools/tar tools/unzip tools/touch tools/sh
+                for tool in node npm unzip touch sh; do ln -s "$(command -v $tool)" tools; done
                 ln -s "$(command -v bsdtar)" tools/tar
                 PATH=$PWD/tools MORPHOGEN_NO_BUILD=1 "$CHECKOUT/morphogen" package --wallet
                 test "$(cat "$RELEASE"/wallet/*-linux-*.tar.gz | wc -c)" -le 110000000
@@ -75,7 +77,7 @@ class PlatformsIT {
         sh("""
                 MORPHOGEN_NO_BUILD=1 "$CHECKOUT/morphogen" package --wallet
                 mkdir home
-                cp -R "$RELEASE"/wallet/*[0-9T]/ wallet
+                cp -R "$RELEASE/wallet/morphogen-wallet-$VERSION" wallet
                 unzip -q "$(sh "$CHECKOUT/deploy/src/release/standalone.sh" "$PWD/wallet" 2027-01-01T00:00:00Z windows-x64 "$DEBIAN/windows/java")" -d home
                 mv home/wallet-windows-x64 'home/My Äpps (1)'
                 """);
@@ -117,7 +119,8 @@ class PlatformsIT {
                 cp -a "$DEBIAN" machine
                 mkdir machine/check
                 cp "$RELEASE"/*.deb "$CHECKOUT/deploy/src/test/resources/check-service.sh" machine/check
-                timeout 900 systemd-nspawn -q -D machine --register=no --keep-unit --private-network --console=pipe -b -- \\
+                unshare --mount sh -ec 'mount -t tmpfs none /run; exec "$@"' sh \\
+                    timeout 900 systemd-nspawn -q -D machine --register=no --keep-unit --private-network --console=pipe -b -- \\
                     'systemd.run="/bin/sh /check/check-service.sh"' </dev/null || true
                 mv machine/check/log check.log
                 rm -rf machine
@@ -227,6 +230,7 @@ class PlatformsIT {
                         "CHECKOUT", ManualCluster.CHECKOUT.toString(),
                         "RELEASE", RELEASE.toString(),
                         "DEBIAN", DEBIAN.toString(),
+"VERSION", Release.VERSION,
                         "JAVA_HOME", System.getProperty("java.home")));
         assertThat(shell.start().waitFor()).as(Files.readString(log)).isZero();
     }

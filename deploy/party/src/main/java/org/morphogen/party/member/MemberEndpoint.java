@@ -1,5 +1,7 @@
 package org.morphogen.party.member;
 
+import org.morphogen.failure.MorphogenException;
+
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import org.morphogen.failure.FailureReason;
@@ -50,21 +52,21 @@ final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
         Member machine = other(request.getMachine());
         boolean hasBegun = !local.roster().has(machine)
                 || (Roster.isLeaving(machine) && (!request.getForce() || machine.getState() == Member.State.ABANDONED));
-        if (!hasBegun) {
-            if (!local.greeting().getHasQuorum()) {
-                throw FailureReason.UNAVAILABLE.because(
-                        "ZooKeeper has no quorum. Bring its machines back, or add --refound if they are lost for good.");
+        RemoveResponse.Builder response = RemoveResponse.newBuilder().setNodeId(Roster.nodeId(machine));
+        try {
+            if (!hasBegun) {
+                var _ = local.update(Removals.begin(machine, request.getForce()));
             }
-            var _ = local.update(Removals.begin(machine, request.getForce()));
+            response.setWaiting(new Removals(local.observation()).progress(machine).orElse(""));
+        } catch (MorphogenException e) {
+            if (e.reason() != FailureReason.UNAVAILABLE) {
+                throw e;
+            }
+            // An election follows the loss of a voter, which is just when operators remove it.
+            response.setWaiting(
+                    "The removal cannot begin until ZooKeeper has a quorum. If its machines are lost for good, press Ctrl-C and add --refound.");
         }
-        send(
-                RemoveResponse.newBuilder()
-                        .setNodeId(Roster.nodeId(machine))
-                        .setWaiting(new Removals(local.observation())
-                                .progress(machine)
-                                .orElse(""))
-                        .build(),
-                reply);
+        send(response.build(), reply);
     }
 
     @Override

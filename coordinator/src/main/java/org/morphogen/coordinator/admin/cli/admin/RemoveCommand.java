@@ -84,7 +84,7 @@ final class RemoveCommand implements Callable<Integer> {
             }
             if (System.nanoTime() - untilNanos >= 0) {
                 throw FailureReason.DEADLINE_PASSED
-                        .because("The removal has not finished in time, and goes on.")
+                        .because("The removal has not finished in time. " + now.getWaiting())
                         .advising("Repeat the command to wait for it.");
             }
             last = now;
