@@ -2,7 +2,7 @@
 # Sums and packs a release's folders, with GNU's tools or BSD's. Expects: time, which all files are to bear.
 
 settle() {
-    find "$1" -exec touch -h -d "${time:?}" {} +
+    TZ=UTC0 find "$1" -exec touch -h -t "$(echo "${time:?}" | tr -d TZ:- | sed 's/..$/.&/')" {} +
     chmod -R u=rwX,go=rX "$1"
 }
 

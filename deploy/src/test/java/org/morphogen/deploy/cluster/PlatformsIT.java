@@ -50,17 +50,19 @@ class PlatformsIT {
     /** Returns slot 0. */
     private static final String CODE = "0x5f545f5260205ff3";
 
+    private static final String WINE_LACKS_A_CALL = "warning: Attempt to get process group affinity failed: Call not implemented";
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
-    /** Only BusyBox's and BSD's tools are on the PATH, and a touch that reads dates as BSD's does. */
+    /** Only BusyBox's and BSD's tools are on the PATH. */
     @Test
     void theLinuxArchiveIsMadeWithoutGnuToolsAndNeedsNoJavaOrNodeJs() throws Exception {
         sh("""
                 mkdir tools home 'home/My Äpps'
                 busybox --install -s tools
-                rm -f tools/dpkg* tools/tar tools/unzip tools/touch tools/sh
-                for tool in node npm unzip touch sh; do ln -s "$(command -v $tool)" tools; done
+                rm -f tools/dpkg* tools/tar tools/unzip tools/sh
+                for tool in node npm unzip sh; do ln -s "$(command -v $tool)" tools; done
                 ln -s "$(command -v bsdtar)" tools/tar
                 PATH=$PWD/tools MORPHOGEN_NO_BUILD=1 "$CHECKOUT/morphogen" package --wallet
                 test "$(cat "$RELEASE"/wallet/*-linux-*.tar.gz | wc -c)" -le 110000000
@@ -120,8 +122,8 @@ class PlatformsIT {
                 mkdir machine/check
                 cp "$RELEASE"/*.deb "$CHECKOUT/deploy/src/test/resources/check-service.sh" machine/check
                 unshare --mount sh -ec 'mount -t tmpfs none /run; exec "$@"' sh \\
-                    timeout 900 systemd-nspawn -q -D machine --register=no --keep-unit --private-network --console=pipe -b -- \\
-                    'systemd.run="/bin/sh /check/check-service.sh"' </dev/null || true
+                    timeout 900 systemd-nspawn -q -D machine --register=no --keep-unit --private-network --console=passive -b -- \\
+                    systemd.run=/check/check-service.sh </dev/null || true
                 mv machine/check/log check.log
                 rm -rf machine
                 """);
@@ -165,7 +167,7 @@ class PlatformsIT {
             }
         }
         for (String log : List.of("first.log", "second.log")) {
-            assertThat(folder.resolve(log)).content().doesNotContainPattern("(?i)warn|error|exception");
+            assertThat(Files.readString(folder.resolve(log)).replace(WINE_LACKS_A_CALL, "")).doesNotContainPattern("(?i)warn|error|exception");
         }
     }
 
