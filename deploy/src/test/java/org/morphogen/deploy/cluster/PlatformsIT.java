@@ -84,8 +84,11 @@ class PlatformsIT {
                 mv home/wallet-windows-x64 'home/My Äpps (1)'
                 """);
 
-        useWallet(
-                "LANG=C.UTF-8 WINEDEBUG=-all WINEDLLOVERRIDES=mscoree,mshtml= wine cmd /c call 'My Äpps (1)\\bin\\morphogen.cmd'");
+        String wine = "LANG=C.UTF-8 XDG_RUNTIME_DIR=/tmp WINEDEBUG=-all WINEDLLOVERRIDES=mscoree,mshtml= wine ";
+        sh("chown 1000:1000 home");
+        ClosedNetwork.run(asUser(wine + "wineboot --init; wineserver --wait; exit"));
+
+        useWallet(wine + "cmd /c call 'My Äpps (1)\\bin\\morphogen.cmd'");
 
         assertThat(folder.resolve("home/.wine/drive_c/users/user/AppData/Local/Morphogen"))
                 .isNotEmptyDirectory();
