@@ -153,10 +153,11 @@ final class SeveralMachines implements Machines {
                             : "warning: MACHINE_AWAY: " + String.join(", ", away)
                                     + " does not answer. Start it, or remove it with 'morphogen admin remove' if it is lost for good.");
         }
-        MachineList list = member.machines();
-        progress.name(list.getName());
+        // This comes first, or the list could be from before this machine counted.
         boolean isCounted =
                 member.roster().active().stream().map(Roster::nodeId).anyMatch(nodeId()::equals);
+        MachineList list = member.machines();
+        progress.name(list.getName());
         if (isCounted && !list.getSurvives().equals(survives)) {
             survives = list.getSurvives();
             progress.say(survives);

@@ -65,7 +65,11 @@ class EarlierReleasePartyIT {
                         MEMORY, "--member-of=" + first.listen(), "--member-token-file=" + first.file("member-token"));
                 member.awaitLine("It survives");
             }
-            assertThat(fourth.admin("machines").out()).containsPattern(fourth.listen() + " +UP +observer, node");
+            await().atMost(PartyService.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(fourth.admin("machines").out())
+                            .containsPattern(fourth.listen() + " +UP +observer, node")
+                            .contains("It survives"));
             assertThat(first.output()).doesNotContain("publishing");
 
             first.killAll();
