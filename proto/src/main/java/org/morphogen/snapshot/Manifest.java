@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -129,6 +130,19 @@ public record Manifest(
                 throw new IllegalArgumentException(field + ": must be ordered by name, without duplicates");
             }
         }
+    }
+
+    /** Whether the tables hold the binary tree, and not Merkle Patricia tries. */
+    public boolean hasBinaryTree() {
+        return tries.stream().anyMatch(trie -> trie.leaves().equals(TrieManifest.BINARY));
+    }
+
+    /** Returns the entry of {@link #tries} with that name; fails with SNAPSHOT_INVALID if there is none. */
+    public TrieManifest trie(String name) {
+        return tries.stream()
+                .filter(trie -> trie.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> FailureReason.SNAPSHOT_INVALID.because("The manifest lacks the trie " + name + "."));
     }
 
     /** Returns the description of the table with that name, if the snapshot has one. */

@@ -11,7 +11,7 @@ import org.morphogen.hash.Bytes32;
  * @param shape whether the piece is a branch or a group
  * @param prefix the nibbles that all keys of the piece's leaves begin with
  */
-public record PieceKey(TrieId trie, Shape shape, Nibbles prefix) {
+public record PieceKey(TrieId trie, Shape shape, Nibbles prefix) implements StoredKey {
     /** The two shapes of pieces. */
     public enum Shape {
         /** A node with up to 16 children, in {@link Branch}'s format. */
@@ -41,6 +41,7 @@ public record PieceKey(TrieId trie, Shape shape, Nibbles prefix) {
     }
 
     /** Returns the key of the piece's row: the trie, the prefix's length, the prefix. */
+    @Override
     public byte[] bytes() {
         int trieBytes = trie.contract().isPresent() ? Bytes32.LENGTH : 0;
         byte[] key = new byte[trieBytes + 1 + (prefix.length() + 1) / 2];

@@ -1,17 +1,16 @@
 package org.morphogen.runtime.disk;
 
-import java.nio.file.FileSystemException;
-import java.time.Duration;
-import java.nio.file.NoSuchFileException;
 import com.google.common.util.concurrent.Uninterruptibles;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /** Writes and removes files so that after a crash each is either complete or unchanged. Thread-safe. */

@@ -1,0 +1,5 @@
+/** The binary tree of EIP-8297, and its pieces; see docs/protocol/binary-tree.md. */
+@NullMarked
+package org.morphogen.bintree;
+
+import org.jspecify.annotations.NullMarked;
