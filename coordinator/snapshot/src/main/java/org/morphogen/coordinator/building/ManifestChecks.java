@@ -2,6 +2,8 @@ package org.morphogen.coordinator.building;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.morphogen.bintree.Zone;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.row.Account32;
@@ -10,6 +12,7 @@ import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SavedEpoch;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
+import org.morphogen.snapshot.TrieManifest;
 
 /** Checks what a manifest claims beside the rows, which no state root covers. All fail with SNAPSHOT_INVALID. */
 public final class ManifestChecks {
@@ -25,6 +28,20 @@ public final class ManifestChecks {
             List.of("accounts", "account", StateTables.ACCOUNT_BRANCHES, StateTables.ACCOUNT_GROUPS),
             List.of("slots", "slot", StateTables.SLOT_BRANCHES, StateTables.SLOT_GROUPS));
 
+    private static final Map<String, RowSchema> BINARY_SCHEMAS = Map.of(
+            StateTables.ACCOUNT_BRANCHES, StateTables.BINARY_BRANCHES,
+            StateTables.ACCOUNT_GROUPS, StateTables.GROUPS,
+            StateTables.CHUNK_BRANCHES, StateTables.BINARY_BRANCHES,
+            StateTables.CHUNK_GROUPS, StateTables.GROUPS,
+            StateTables.SLOT_BRANCHES, StateTables.BINARY_BRANCHES,
+            StateTables.SLOT_GROUPS, StateTables.GROUPS,
+            StateTables.CODE, StateTables.CODE_PAGES);
+
+    private static final List<List<String>> BINARY_ZONES = Stream.of(Zone.values())
+            .map(zone -> List.of(
+                    zone.label(), TrieManifest.BINARY, StateTables.branchesOf(zone), StateTables.groupsOf(zone)))
+            .toList();
+
     private ManifestChecks() {}
 
     /** Requires that a snapshot has the tables of a state, as the builder makes them, and no others. */
@@ -32,9 +49,13 @@ public final class ManifestChecks {
         List<List<String>> tries = snapshot.manifest().tries().stream()
                 .map(trie -> List.of(trie.name(), trie.leaves(), trie.branches(), trie.groups()))
                 .toList();
-        require(tries.equals(STATE_TRIES), snapshot, "the tries do not describe a chain's state");
+        boolean isBinary = snapshot.manifest().hasBinaryTree();
+        require(
+                tries.equals(isBinary ? BINARY_ZONES : STATE_TRIES),
+                snapshot,
+                "the tries do not describe a chain's state");
         for (TableManifest table : snapshot.manifest().tables()) {
-            RowSchema expected = STATE_SCHEMAS.get(table.name());
+            RowSchema expected = (isBinary ? BINARY_SCHEMAS : STATE_SCHEMAS).get(table.name());
             require(
                     expected != null && expected.name().equals(table.schema()),
                     snapshot,

@@ -62,7 +62,10 @@ final class SnapshotBuild {
                 stateStage.get().collectCode(node);
                 rooms = stateStage.get().rooms(summary.orElseThrow());
             }
-            List<TableManifest> tables = tables(plan.seed().orElseGet(() -> MasterSeed.of(block)), rooms);
+            List<TableManifest> tables = tables(
+                    plan.seed().orElseGet(() -> MasterSeed.of(block)),
+                    rooms,
+                    summary.filter(StateSummary::isBinaryTree).isPresent());
             List<SourceInfo> limits = limits(tables, rooms);
             Manifest manifest = new Manifest(
                     Manifest.FORMAT,
@@ -111,9 +114,10 @@ final class SnapshotBuild {
                 .toList();
     }
 
-    private List<TableManifest> tables(MasterSeed seed, StateForecast.Rooms rooms) throws IOException {
+    private List<TableManifest> tables(MasterSeed seed, StateForecast.Rooms rooms, boolean isBinaryTree)
+            throws IOException {
         List<TableLayout> layouts = Stream.concat(
-                        plan.state().stream().flatMap(state -> state.tables(plan.chunkRows()).stream()),
+                        plan.state().stream().flatMap(state -> state.tables(plan.chunkRows(), isBinaryTree).stream()),
                         plan.ownLayouts().stream())
                 .map(layout -> layout.withMinRows(
                         rooms.of(layout.name()).map(TableRoom::minRows).orElse(0L)))

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import org.morphogen.bintree.Zone;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.state.StateOrigin;
@@ -55,7 +56,20 @@ public record StatePlan(
     }
 
     /** Returns the layouts of all tables at their fixed load factors; a forecast adds rows to these. */
-    List<TableLayout> tables(OptionalInt chunkRows) {
+    List<TableLayout> tables(OptionalInt chunkRows, boolean isBinaryTree) {
+        if (isBinaryTree) {
+            return Stream.concat(
+                            Stream.of(Zone.values())
+                                    .flatMap(zone -> Stream.of(
+                                            layout(
+                                                    StateTables.branchesOf(zone),
+                                                    StateTables.BINARY_BRANCHES,
+                                                    chunkRows,
+                                                    0.85),
+                                            layout(StateTables.groupsOf(zone), StateTables.GROUPS, chunkRows, 0.85))),
+                            Stream.of(layout(StateTables.CODE, StateTables.CODE_PAGES, chunkRows, 0.78)))
+                    .toList();
+        }
         Stream<TableLayout> tries = Stream.of(
                 layout(StateTables.ACCOUNT_BRANCHES, StateTables.BRANCHES, chunkRows, 0.85),
                 layout(StateTables.ACCOUNT_GROUPS, StateTables.GROUPS, chunkRows, 0.85),

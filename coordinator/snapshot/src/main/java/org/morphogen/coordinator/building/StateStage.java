@@ -2,13 +2,20 @@ package org.morphogen.coordinator.building;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.morphogen.bintree.Leaf;
+import org.morphogen.bintree.Piece;
+import org.morphogen.bintree.Zone;
 import org.morphogen.coordinator.building.journal.BuildJournal;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.BinaryForecast;
 import org.morphogen.coordinator.building.sizing.StateForecast;
 import org.morphogen.coordinator.building.sizing.TableSizing;
+import org.morphogen.coordinator.building.state.BinaryReading;
 import org.morphogen.coordinator.building.state.BuildFiles;
 import org.morphogen.coordinator.building.state.CodeCollector;
 import org.morphogen.coordinator.building.state.StateInputs;
@@ -35,11 +42,17 @@ record StateStage(
             return before.get();
         }
         try (StateSource source = plan.state().open(files.folder(), workers, listener)) {
-            StateSummary summary = new StateReading(
-                            files, journal, StatePlan.LIMIT, plan.accounts(), plan.bytesPerSave())
-                    .read(source, workers, listener);
+            Optional<Iterator<Leaf>> binary = source.binaryLeaves();
+            if (binary.isPresent() && plan.accounts()) {
+                throw FailureReason.SETTINGS_INVALID.because(
+                        "accounts: a chain with the binary tree cannot have that table. Leave the option out.");
+            }
+            StateSummary summary = binary.isPresent()
+                    ? new BinaryReading(files).read(binary.get(), source)
+                    : new StateReading(files, journal, StatePlan.LIMIT, plan.accounts(), plan.bytesPerSave())
+                            .read(source, workers, listener);
             journal.done("state", summary);
-            Files.delete(files.contracts());
+            Files.deleteIfExists(files.contracts());
             return summary;
         }
     }
@@ -75,7 +88,10 @@ record StateStage(
         }
         StateForecast.Rooms rooms = switch (plan.sizing()) {
             case FIXED -> none;
-            case FORECAST -> new StateForecast(files, StatePlan.LIMIT, workers).rooms(summary, plan.accounts());
+            case FORECAST ->
+                summary.isBinaryTree()
+                        ? new BinaryForecast(files).rooms(summary)
+                        : new StateForecast(files, StatePlan.LIMIT, workers).rooms(summary, plan.accounts());
         };
         journal.done("rooms", rooms);
         return rooms;
@@ -91,6 +107,17 @@ record StateStage(
 
     /** Returns the manifest's entries for the tries. */
     static List<TrieManifest> tries(StateSummary summary) {
+        if (summary.isBinaryTree()) {
+            return Stream.of(Zone.values())
+                    .map(zone -> new TrieManifest(
+                            zone.label(),
+                            TrieManifest.BINARY,
+                            StateTables.branchesOf(zone),
+                            StateTables.groupsOf(zone),
+                            Piece.LIMIT,
+                            levels(summary.of(zone))))
+                    .toList();
+        }
         return List.of(
                 new TrieManifest(
                         "accounts",

@@ -18,7 +18,7 @@ import org.morphogen.transport.http.PrintableText;
 
 /**
  * Reads the accounts of a genesis file as geth and Besu do: one JSON object whose {@code alloc} maps addresses to accounts with
- * {@code balance}, {@code nonce}, {@code code} and {@code storage}. Everything else is ignored. Used once; not thread-safe.
+ * {@code balance}, {@code nonce}, {@code code} and {@code storage}. Of the rest, only what tells the tree is read. Used once; not thread-safe.
  */
 public final class GenesisAccounts {
     private static final int NONCE_BITS = 63;
@@ -30,6 +30,7 @@ public final class GenesisAccounts {
     private final InputErrors errors;
     private final Handler handler;
     private final EntryFields fields = new EntryFields();
+    private final GenesisTree tree = new GenesisTree();
     private byte[] code = new byte[0];
 
     /** Receives the accounts of a genesis file. The slots of an account come before the account. */
@@ -53,7 +54,8 @@ public final class GenesisAccounts {
      *
      * @param input the file's name for messages
      */
-    public static void read(InputStream in, String input, InputErrors errors, Handler handler) throws IOException {
+    public static GenesisTree read(InputStream in, String input, InputErrors errors, Handler handler)
+            throws IOException {
         try (JsonParser parser = JsonFieldReader.JSON.createParser(in)) {
             parser.enable(JsonReadFeature.ALLOW_JAVA_COMMENTS.mappedFeature());
             GenesisAccounts accounts = new GenesisAccounts(parser, input, errors, handler);
@@ -64,6 +66,7 @@ public final class GenesisAccounts {
             } catch (CharConversionException e) {
                 accounts.error("is not JSON: " + PrintableText.of(e.getMessage()));
             }
+            return accounts.tree;
         }
     }
 
@@ -74,14 +77,15 @@ public final class GenesisAccounts {
         }
         int allocs = 0;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            boolean alloc = parser.currentName().equalsIgnoreCase("alloc");
+            String field = parser.currentName();
+            boolean alloc = field.equalsIgnoreCase("alloc");
             parser.nextToken();
             if (alloc && ++allocs == 1 && parser.currentToken() == JsonToken.START_OBJECT) {
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
                     account(parser.currentName());
                 }
             } else {
-                parser.skipChildren();
+                tree.read(field, parser);
             }
         }
         if (allocs != 1) {

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.building.records.RecordSorter;
+import org.morphogen.coordinator.building.records.Records;
 import org.morphogen.coordinator.building.records.SortedRecords;
+import org.morphogen.coordinator.building.state.StateEntryKind;
+import org.morphogen.coordinator.building.state.StateSource;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -118,6 +121,15 @@ final class CodeSearch implements AutoCloseable {
             return Optional.of(join(Bytes32.of(hash), candidates, 0, new byte[0])
                     .map(code -> new FoundItem(hash, code))
                     .orElseThrow(() -> tables.missing("the code with the hash " + Bytes32.of(hash), first, table)));
+        }
+
+        /** Adds the next codes to an empty list, as a {@link StateSource} does. */
+        Optional<StateEntryKind> copyTo(Records batch) throws IOException {
+            while (more && !StateSource.isFull(batch)) {
+                FoundItem code = next().orElseThrow();
+                batch.add(code.key(), code.content());
+            }
+            return batch.count() > 0 ? Optional.of(StateEntryKind.CODE) : Optional.empty();
         }
 
         /** Whether some code so far has enough other pages under its tags to hide it from a client. */

@@ -12,7 +12,8 @@ import org.morphogen.snapshot.SnapshotDirectory;
 public record SnapshotOrigin(SnapshotDirectory snapshot) implements StateOrigin {
     @Override
     public StateSource open(Path folder, BuildWorkers workers, BuildListener listener) throws IOException {
-        return SnapshotState.read(new StoredTables(snapshot, folder, workers, listener));
+        StoredTables tables = new StoredTables(snapshot, folder, workers, listener);
+        return snapshot.manifest().hasBinaryTree() ? new BinarySnapshotState(tables) : SnapshotState.read(tables);
     }
 
     @Override

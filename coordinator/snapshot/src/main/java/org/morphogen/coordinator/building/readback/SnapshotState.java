@@ -66,14 +66,7 @@ final class SnapshotState implements StateSource {
         if (slots.copyTo(batch)) {
             return Optional.of(StateEntryKind.SLOT);
         }
-        while (!StateSource.isFull(batch)) {
-            Optional<FoundItem> code = codes.orElseThrow().next();
-            if (code.isEmpty()) {
-                break;
-            }
-            batch.add(code.get().key(), code.get().content());
-        }
-        return batch.count() > 0 ? Optional.of(StateEntryKind.CODE) : Optional.empty();
+        return codes.orElseThrow().copyTo(batch);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.morphogen.coordinator.building.state.AccountRows;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
 import org.morphogen.snapshot.TrieManifest;
@@ -52,14 +53,28 @@ public final class StateProof {
     }
 
     private Proved prove() throws IOException {
+        Manifest manifest = tables.snapshot().manifest();
+        long codes = manifest.hasBinaryTree() ? proveBinaryTree() : proveTries();
+        for (TrieManifest trie : manifest.tries()) {
+            requireNoMore(trie.branches(), tables.found(trie.branches()));
+            requireNoMore(trie.groups(), tables.found(trie.groups()));
+        }
+        return new Proved(accounts, slots, codes, unusedPages);
+    }
+
+    private long proveBinaryTree() throws IOException {
+        accountRows.ifPresent(table -> requireNoMore(table.name(), 0));
+        try (BinarySearch search = new BinarySearch(tables);
+                FoundCodes codes = search.run(_ -> {})) {
+            accounts = search.census().accounts();
+            slots = search.census().slots();
+            return proveCodes(codes, search.census().codeHashes().size());
+        }
+    }
+
+    private long proveTries() throws IOException {
         try (StateSearch search = new StateSearch(tables)) {
-            long codes =
-                    accountRows.isPresent() ? proveWithRows(search, accountRows.get()) : prove(search, leaves -> {});
-            for (TrieManifest trie : tables.snapshot().manifest().tries()) {
-                requireNoMore(trie.branches(), tables.found(trie.branches()));
-                requireNoMore(trie.groups(), tables.found(trie.groups()));
-            }
-            return new Proved(accounts, slots, codes, unusedPages);
+            return accountRows.isPresent() ? proveWithRows(search, accountRows.get()) : prove(search, leaves -> {});
         }
     }
 
@@ -100,19 +115,27 @@ public final class StateProof {
                 slots += group.leaves().count();
             }
         })) {
-            long count = 0;
-            long pages = 0;
-            for (Optional<FoundItem> code = codes.next(); code.isPresent(); code = codes.next()) {
-                count++;
-                pages += Math.ceilDiv(code.get().content().length, StateTables.CODE_PAGES.capacityBytes());
-            }
-            search.requireCodes(count);
-            if (tables.snapshot().manifest().saved().isPresent() && !codes.isCrowded()) {
-                unusedPages = Math.max(0, tables.keys(tables.table(StateTables.CODE)) - pages);
-            }
-            requireNoMore(StateTables.CODE, pages + unusedPages);
-            return count;
+            return proveCodes(codes, search.codeCount());
         }
+    }
+
+    private long proveCodes(FoundCodes codes, long expected) throws IOException {
+        long count = 0;
+        long pages = 0;
+        for (Optional<FoundItem> code = codes.next(); code.isPresent(); code = codes.next()) {
+            count++;
+            pages += Math.ceilDiv(code.get().content().length, StateTables.CODE_PAGES.capacityBytes());
+        }
+        if (count != expected) {
+            throw FailureReason.SNAPSHOT_INVALID.because(
+                    "In " + tables.snapshot().folder() + ", code is missing for " + (expected - count) + " of the "
+                            + expected + " code hashes that accounts refer to.");
+        }
+        if (tables.snapshot().manifest().saved().isPresent() && !codes.isCrowded()) {
+            unusedPages = Math.max(0, tables.keys(tables.table(StateTables.CODE)) - pages);
+        }
+        requireNoMore(StateTables.CODE, pages + unusedPages);
+        return count;
     }
 
     private void requireNoMore(String name, long needed) {

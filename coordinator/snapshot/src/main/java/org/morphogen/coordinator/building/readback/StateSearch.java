@@ -61,13 +61,9 @@ final class StateSearch implements AutoCloseable {
         return code.run(codeHashes);
     }
 
-    /** Fails with SNAPSHOT_INVALID if fewer codes were found than accounts have. */
-    void requireCodes(long found) {
-        if (found != codeHashes.size()) {
-            throw FailureReason.SNAPSHOT_INVALID.because(
-                    "In " + tables.snapshot().folder() + ", code is missing for " + (codeHashes.size() - found)
-                            + " of the " + codeHashes.size() + " code hashes that accounts refer to.");
-        }
+    /** Returns the number of different codes that the accounts have. */
+    int codeCount() {
+        return codeHashes.size();
     }
 
     private void follow(Leaves leaves) throws IOException {

@@ -6,9 +6,13 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.bintree.Leaf;
+import org.morphogen.bintree.TreeKeys;
 import org.morphogen.coordinator.building.input.GenesisAccounts;
+import org.morphogen.coordinator.building.input.GenesisTree;
 import org.morphogen.coordinator.building.input.InputErrors;
 import org.morphogen.coordinator.building.records.RecordSorter;
 import org.morphogen.coordinator.building.records.Records;
@@ -17,6 +21,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
+import org.morphogen.rlp.RlpReader;
 import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
@@ -39,6 +44,8 @@ final class GenesisState implements StateSource {
     /** Goes through the slots too, to compute the storage roots in the order of the accounts. */
     private final StorageRoots roots;
 
+    private final Optional<BinaryGenesis> binary;
+
     private byte[] lastAccount = new byte[0];
 
     /** Reads the whole file. Puts files into the folder, which must not have any of the same names. */
@@ -48,12 +55,43 @@ final class GenesisState implements StateSource {
         this.slotSorter = new RecordSorter(folder, "genesis-slots", RecordSorter.DEFAULT_BYTES);
         this.codeSorter = new RecordSorter(folder, "genesis-codes", RecordSorter.DEFAULT_BYTES);
         InputErrors errors = new InputErrors();
-        GenesisAccounts.read(in.stream(), in.name(), errors, new Hashing());
+        GenesisTree tree = GenesisAccounts.read(in.stream(), in.name(), errors, new Hashing());
         errors.failIfAny();
+        this.binary = tree.isBinary(in.name()) ? Optional.of(new BinaryGenesis(folder)) : Optional.empty();
         this.accounts = accountSorter.read();
         this.slots = slotSorter.read();
         this.codes = codeSorter.read();
         this.roots = new StorageRoots(slotSorter.read());
+    }
+
+    /** A file may tell its tree after its accounts, so these are sorted twice. */
+    @Override
+    public Optional<Iterator<Leaf>> binaryLeaves() throws IOException {
+        if (binary.isEmpty()) {
+            return Optional.empty();
+        }
+        BinaryGenesis tree = binary.get();
+        try (SortedRecords all = codeSorter.read()) {
+            while (all.advance()) {
+                tree.addCode(Bytes32.of(all.key()), all.content());
+            }
+        }
+        boolean more = slots.advance();
+        while (accounts.advance()) {
+            String name = nextAccount();
+            byte[] padding = new byte[Bytes32.LENGTH - ADDRESS_BYTES];
+            Bytes32 address = Bytes32.read(Bytes.concat(padding, accounts.content()), 0);
+            tree.addAccount(address, currentLeaf(), name);
+            for (byte[] last = new byte[0]; more && slots.compareKeyStart(lastAccount) == 0; more = slots.advance()) {
+                last = nextSlot(slots, last, name);
+                byte[] digits =
+                        word(slots).map(rlp -> new RlpReader(rlp).string()).orElse(new byte[0]);
+                tree.add(
+                        TreeKeys.slot(address, Bytes32.read(slots.content(), 0)),
+                        Bytes32.of(Bytes.concat(new byte[Bytes32.LENGTH - digits.length], digits)));
+            }
+        }
+        return Optional.of(tree.leaves());
     }
 
     @Override
@@ -74,16 +112,36 @@ final class GenesisState implements StateSource {
     }
 
     private void addAccount(Records batch) {
+        String name = nextAccount();
+        AccountLeaf leaf = currentLeaf();
+        Bytes32 root = roots.of(lastAccount, name);
+        batch.add(lastAccount, new AccountLeaf(leaf.nonce(), leaf.balance(), root, leaf.codeHash()).stored());
+    }
+
+    /** Notes the current account, which must be new, and returns its name for messages. */
+    private String nextAccount() {
         byte[] key = accounts.key();
-        byte[] content = accounts.content();
-        String account = in.name() + ": account 0x" + HexFormat.of().formatHex(content, 0, ADDRESS_BYTES);
+        String name = in.name() + ": account 0x" + HexFormat.of().formatHex(accounts.content(), 0, ADDRESS_BYTES);
         if (Arrays.equals(lastAccount, key)) {
-            throw FailureReason.REQUEST_INVALID.because(account + ": appears twice.");
+            throw FailureReason.REQUEST_INVALID.because(name + ": appears twice.");
         }
         lastAccount = key;
-        AccountLeaf leaf = AccountLeaf.ofStored(Arrays.copyOfRange(content, ADDRESS_BYTES, content.length));
-        Bytes32 root = roots.of(key, account);
-        batch.add(key, new AccountLeaf(leaf.nonce(), leaf.balance(), root, leaf.codeHash()).stored());
+        return name;
+    }
+
+    private AccountLeaf currentLeaf() {
+        byte[] content = accounts.content();
+        return AccountLeaf.ofStored(Arrays.copyOfRange(content, ADDRESS_BYTES, content.length));
+    }
+
+    /** Returns the key of the current slot within its contract, which must differ from the last one. */
+    private static byte[] nextSlot(SortedRecords slots, byte[] last, String account) {
+        byte[] key = Arrays.copyOfRange(slots.key(), Bytes32.LENGTH, 2 * Bytes32.LENGTH);
+        if (Arrays.equals(key, last)) {
+            throw FailureReason.REQUEST_INVALID.because(account + ": slot 0x"
+                    + HexFormat.of().formatHex(slots.content(), 0, Bytes32.LENGTH) + " appears twice.");
+        }
+        return key;
     }
 
     @Override
@@ -103,6 +161,9 @@ final class GenesisState implements StateSource {
         }
         for (RecordSorter sorter : List.of(accountSorter, slotSorter, codeSorter)) {
             sorter.close();
+        }
+        if (binary.isPresent()) {
+            binary.get().close();
         }
         in.close();
     }
@@ -143,11 +204,7 @@ final class GenesisState implements StateSource {
             byte[] last = new byte[0];
             TrieBuilder trie = new TrieBuilder(KIND, TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (key, piece) -> {});
             while (more && slots.compareKeyStart(account) == 0) {
-                byte[] key = Arrays.copyOfRange(slots.key(), Bytes32.LENGTH, 2 * Bytes32.LENGTH);
-                if (Arrays.equals(key, last)) {
-                    throw FailureReason.REQUEST_INVALID.because(name + ": slot 0x"
-                            + HexFormat.of().formatHex(slots.content(), 0, Bytes32.LENGTH) + " appears twice.");
-                }
+                byte[] key = nextSlot(slots, last, name);
                 last = key;
                 word(slots).ifPresent(word -> trie.add(key, word));
                 more = slots.advance();

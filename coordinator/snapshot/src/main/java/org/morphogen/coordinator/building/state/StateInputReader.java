@@ -140,7 +140,8 @@ final class StateInputReader implements AutoCloseable {
                 slotCounts,
                 contracts.records(),
                 codeHashes.size(),
-                slots.roots().strays());
+                slots.roots().strays(),
+                Optional.empty());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.morphogen.coordinator.building.state;
 
+import java.util.Optional;
+import org.morphogen.bintree.Zone;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.TrieCounts;
 
@@ -13,6 +15,26 @@ import org.morphogen.trie.TrieCounts;
  * @param codes number of different codes that accounts have
  * @param strayContracts number of contracts whose slots were left out, since no account has them any more; geth's exports
  *     can have such slots
+ * @param chunks present for a binary tree, whose counts have a branch's level in place of its prefix's length
  */
 public record StateSummary(
-        Bytes32 stateRoot, TrieCounts accounts, TrieCounts slots, long contracts, long codes, long strayContracts) {}
+        Bytes32 stateRoot,
+        TrieCounts accounts,
+        TrieCounts slots,
+        long contracts,
+        long codes,
+        long strayContracts,
+        Optional<TrieCounts> chunks) {
+    public boolean isBinaryTree() {
+        return chunks.isPresent();
+    }
+
+    /** Returns the counts of a binary tree's zone. */
+    public TrieCounts of(Zone zone) {
+        return switch (zone) {
+            case ACCOUNTS -> accounts;
+            case CHUNKS -> chunks.orElseThrow();
+            case SLOTS -> slots;
+        };
+    }
+}

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.building.state;
 
 import java.util.Set;
+import org.morphogen.bintree.Zone;
 import org.morphogen.row.BinsN;
 import org.morphogen.row.BytesN;
 
@@ -14,21 +15,43 @@ public final class StateTables {
     public static final String SLOT_BRANCHES = "slot-branches";
     /** The groups of all storage tries. */
     public static final String SLOT_GROUPS = "slot-groups";
+    /** The branches of the binary tree's code chunks. */
+    public static final String CHUNK_BRANCHES = "eip8297-chunk-branches";
+    /** The groups of the binary tree's code chunks. */
+    public static final String CHUNK_GROUPS = "eip8297-chunk-groups";
     /** The code of all contracts, in pages. */
     public static final String CODE = "code";
     /** Balance and nonce of all accounts, without proofs. */
     public static final String ACCOUNTS = "accounts";
 
     /** The names of all tables that are built from a state. */
-    public static final Set<String> ALL =
-            Set.of(ACCOUNT_BRANCHES, ACCOUNT_GROUPS, SLOT_BRANCHES, SLOT_GROUPS, CODE, ACCOUNTS);
+    public static final Set<String> ALL = Set.of(
+            ACCOUNT_BRANCHES, ACCOUNT_GROUPS, SLOT_BRANCHES, SLOT_GROUPS, CHUNK_BRANCHES, CHUNK_GROUPS, CODE, ACCOUNTS);
 
     /** The schema of rows with a branch. */
     public static final BytesN BRANCHES = new BytesN(560);
+    /** The schema of rows with a branch of the binary tree. */
+    public static final BytesN BINARY_BRANCHES = new BytesN(640);
     /** The schema of rows with groups. */
     public static final BinsN GROUPS = new BinsN(4096);
     /** The schema of rows with a page of code. */
     public static final BytesN CODE_PAGES = new BytesN(2048);
 
     private StateTables() {}
+
+    public static String branchesOf(Zone zone) {
+        return switch (zone) {
+            case ACCOUNTS -> ACCOUNT_BRANCHES;
+            case CHUNKS -> CHUNK_BRANCHES;
+            case SLOTS -> SLOT_BRANCHES;
+        };
+    }
+
+    public static String groupsOf(Zone zone) {
+        return switch (zone) {
+            case ACCOUNTS -> ACCOUNT_GROUPS;
+            case CHUNKS -> CHUNK_GROUPS;
+            case SLOTS -> SLOT_GROUPS;
+        };
+    }
 }
