@@ -20,6 +20,8 @@ import org.morphogen.coordinator.following.delta.RowChange;
 import org.morphogen.coordinator.following.delta.RowEdit;
 import org.morphogen.coordinator.following.delta.RowReader;
 import org.morphogen.coordinator.following.delta.TablePlanner;
+import org.morphogen.coordinator.following.tries.BinaryBlockApplier;
+import org.morphogen.coordinator.following.tries.BinaryTables;
 import org.morphogen.coordinator.following.tries.BlockApplier;
 import org.morphogen.coordinator.following.tries.ChangedState;
 import org.morphogen.coordinator.following.tries.StatePlanners;
@@ -66,7 +68,7 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
      * trie of slots.
      */
     ChangeScope wanted() {
-        boolean slots = manifest.tries().stream().anyMatch(TrieManifest::hasSlots);
+        boolean slots = manifest.hasBinaryTree() || manifest.tries().stream().anyMatch(TrieManifest::hasSlots);
         return slots ? ChangeScope.CHECKED_STATE : ChangeScope.ACCOUNTS;
     }
 
@@ -90,6 +92,9 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
         }
         Function<TableManifest, RowReader> rows =
                 table -> Optional.ofNullable(readers.get(table.name())).orElseThrow();
+        if (manifest.hasBinaryTree()) {
+            return inBinaryTree(parent, before, block, rows);
+        }
         Optional<StateTries> tries = StateTries.of(manifest);
         if (tries.isEmpty()) {
             return build(parent, before, block, rows, Map.of(), Optional.empty());
@@ -117,6 +122,28 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
                 fork.needsChangeList(block) ? applier.changeList(block.block().hash()) : Optional.empty();
         return build(
                 parent, before, block, rows, StatePlanners.of(manifest, tries.get(), state.get(), block), changeList);
+    }
+
+    /** Such a chain has access lists, and so needs no change lists. */
+    private BuiltDelta inBinaryTree(
+            Epoch parent, Overflow before, BlockChanges block, Function<TableManifest, RowReader> rows) {
+        BinaryTables tables = new BinaryTables(manifest);
+        return switch (new BinaryBlockApplier(
+                        block, tables.editor(parent.block().stateRoot(), before, rows))
+                .apply()) {
+            case BinaryBlockApplier.TooLarge _ -> tooLarge(block);
+            case BinaryBlockApplier.CodeUntold(Bytes32 hash) -> codeUntold(block, hash);
+            case BinaryBlockApplier.Applied applied
+            when !applied.tree().root().equals(block.block().stateRoot()) ->
+                wrongState(block, applied.tree().root());
+            case BinaryBlockApplier.Applied applied -> {
+                long neededBytes =
+                        PlanningHeap.bytesFor(tables, applied.tree().pieces().keySet());
+                yield neededBytes > heapBytes
+                        ? heapLacking(block, neededBytes)
+                        : build(parent, before, block, rows, tables.planners(applied), Optional.empty());
+            }
+        };
     }
 
     private BuiltDelta build(
@@ -177,7 +204,8 @@ record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
                         + block.block().number() + " ("
                         + block.block().hash()
                         + ") do not produce its state root " + block.block().stateRoot() + ", but " + root
-                        + ". The party serves the previous block and retries. After a hard fork, upgrade Morphogen. If"
+                        + ". The party serves the previous block and retries. After a hard fork, upgrade Morphogen;"
+                        + " if the fork has changed the state tree, no party can follow it. If"
                         + " the block comes from a recording, set ethereumNode too, so that it can be repaired. If"
                         + " this is the first block after a snapshot, check that with 'morphogen snapshot verify"
                         + " --ethereum-node'. Otherwise add a different execution client implementation to"

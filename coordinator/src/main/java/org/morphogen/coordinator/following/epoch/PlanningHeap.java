@@ -1,6 +1,11 @@
 package org.morphogen.coordinator.following.epoch;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.morphogen.bintree.PieceId;
+import org.morphogen.coordinator.following.tries.BinaryTables;
 import org.morphogen.coordinator.following.tries.ChangedState;
 import org.morphogen.coordinator.following.tries.StateTries;
 import org.morphogen.coordinator.following.tries.TrieTables;
@@ -26,6 +31,15 @@ final class PlanningHeap {
             rowBytes += rowBytes(trie.branches(), pieces(state, trie, PieceKey.Shape.BRANCH));
             rowBytes += rowBytes(trie.groups(), pieces(state, trie, PieceKey.Shape.GROUP));
         }
+        return OTHER_BYTES + COPIES_OF_A_ROW * rowBytes;
+    }
+
+    static long bytesFor(BinaryTables tables, Set<PieceId> changed) {
+        Map<String, List<PieceId>> byTable = changed.stream()
+                .collect(Collectors.groupingBy(id -> tables.tableOf(id).name()));
+        long rowBytes = byTable.values().stream()
+                .mapToLong(ids -> rowBytes(tables.tableOf(ids.getFirst()), ids.size()))
+                .sum();
         return OTHER_BYTES + COPIES_OF_A_ROW * rowBytes;
     }
 

@@ -68,18 +68,21 @@ final class AccountEdit {
      * @param storageRoot the root of its storage after the block
      */
     Optional<AccountLeaf> after(Optional<AccountLeaf> before, Bytes32 storageRoot) {
+        return after(before.map(old -> new AccountValue(old.balance(), old.nonce(), old.codeHash())))
+                .map(value -> leaf(value, storageRoot));
+    }
+
+    /** Returns the account after the block; either value is empty if it does not exist. */
+    Optional<AccountValue> after(Optional<AccountValue> before) {
         if (change.isPresent()) {
-            return change.get().after().map(value -> leaf(value, storageRoot));
+            return change.get().after();
         }
         if (update.isPresent()) {
-            return update.get()
-                    .after(before.map(old -> new AccountValue(old.balance(), old.nonce(), old.codeHash())))
-                    .map(value -> leaf(value, storageRoot));
+            return update.get().after(before);
         }
-        boolean exists = before.isPresent() || credit.signum() > 0;
-        AccountLeaf old = before.orElse(NEW);
-        return exists
-                ? Optional.of(new AccountLeaf(old.nonce(), old.balance().add(credit), storageRoot, old.codeHash()))
+        AccountValue old = before.orElse(AccountValue.NONE);
+        return before.isPresent() || credit.signum() > 0
+                ? Optional.of(new AccountValue(old.balance().add(credit), old.nonce(), old.codeHash()))
                 : Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.morphogen.addressing.TableAddressing;
 import org.morphogen.coordinator.following.delta.DeltaPlan;
 import org.morphogen.coordinator.following.delta.DeltaPlanner;
@@ -15,23 +16,23 @@ import org.morphogen.row.BytesN;
 import org.morphogen.row.RowSchema;
 import org.morphogen.snapshot.TableManifest;
 import org.morphogen.trie.PieceChange;
-import org.morphogen.trie.PieceKey;
+import org.morphogen.trie.StoredKey;
 
 /**
  * Plans the table of a trie's branches. Clients look branches up in rows by the first prefixes of a key only, {@code
  * levels} of them. Branches with longer prefixes go into the overflow and never into a row. Anybody can make such branches,
  * by searching for addresses whose hashes begin alike.
  */
-record BranchPlanner(TrieTables trie, Map<PieceKey, PieceChange> changes) implements TablePlanner {
+record BranchPlanner<K extends StoredKey>(TableManifest table, Map<K, PieceChange> changes, Predicate<K> isInRows)
+        implements TablePlanner {
     @Override
     public DeltaPlan plan(long epoch, List<OverflowEntry> overflow, RowReader rows) {
-        TableManifest table = trie.branches();
         RowSchema schema = table.rowSchema();
         List<RowEdit> edits = new ArrayList<>();
         List<OverflowEntry> outsideRows = new ArrayList<>(
                 overflow.stream().filter(entry -> !entry.isWaiting(schema)).toList());
         changes.forEach((key, change) -> {
-            if (key.prefix().length() < trie.trie().levels()) {
+            if (isInRows.test(key)) {
                 edits.add(RowEdit.ofContent(schema, key.bytes(), row(key, change.before()), row(key, change.after())));
             } else {
                 change.before().ifPresent(piece -> outsideRows.remove(entry(key, piece)));
@@ -50,8 +51,8 @@ record BranchPlanner(TrieTables trie, Map<PieceKey, PieceChange> changes) implem
         return new DeltaPlan(inRows.changes(), outsideRows);
     }
 
-    private Optional<byte[]> row(PieceKey key, Optional<byte[]> piece) {
-        return piece.map(value -> encode(trie.branches(), key.bytes(), value));
+    private Optional<byte[]> row(K key, Optional<byte[]> piece) {
+        return piece.map(value -> encode(table, key.bytes(), value));
     }
 
     /** Returns the row that has this value under a key, without its seal. */
@@ -61,9 +62,9 @@ record BranchPlanner(TrieTables trie, Map<PieceKey, PieceChange> changes) implem
         return row;
     }
 
-    private OverflowEntry entry(PieceKey key, byte[] piece) {
-        TableAddressing addressing = trie.branches().addressing();
+    private OverflowEntry entry(K key, byte[] piece) {
+        TableAddressing addressing = table.addressing();
         byte[] bytes = key.bytes();
-        return new OverflowEntry(trie.branches().name(), addressing.row(0, bytes), addressing.tag(bytes), piece);
+        return new OverflowEntry(table.name(), addressing.row(0, bytes), addressing.tag(bytes), piece);
     }
 }

@@ -24,10 +24,10 @@ import org.morphogen.row.BinsN;
 import org.morphogen.row.RowItem;
 import org.morphogen.snapshot.TableManifest;
 import org.morphogen.trie.PieceChange;
-import org.morphogen.trie.PieceKey;
+import org.morphogen.trie.StoredKey;
 
 /** Plans the table of a trie's groups, whose rows hold several items. */
-record GroupPlanner(TableManifest table, Map<PieceKey, PieceChange> changes) implements TablePlanner {
+record GroupPlanner(TableManifest table, Map<? extends StoredKey, PieceChange> changes) implements TablePlanner {
     @Override
     public DeltaPlan plan(long epoch, List<OverflowEntry> overflow, RowReader rows) {
         RowPositions positions = new RowPositions(table.addressing());

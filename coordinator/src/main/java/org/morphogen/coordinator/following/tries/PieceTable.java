@@ -16,7 +16,7 @@ import org.morphogen.row.RowItem;
 import org.morphogen.row.RowSchema;
 import org.morphogen.row.RowTag;
 import org.morphogen.snapshot.TableManifest;
-import org.morphogen.trie.PieceKey;
+import org.morphogen.trie.StoredKey;
 
 /** Looks pieces up in one table: in the rows that may hold them, and among the table's entries of the overflow. */
 final class PieceTable {
@@ -26,7 +26,7 @@ final class PieceTable {
     private final Map<Long, List<OverflowEntry>> overflow = new HashMap<>();
 
     /** A key, its tag, and the places of the rows that may hold it. */
-    private record Candidates(PieceKey key, long tag, List<RowPlace> places) {}
+    private record Candidates<K>(K key, long tag, List<RowPlace> places) {}
 
     /**
      * Creates a view of a table as it is before a block.
@@ -42,8 +42,8 @@ final class PieceTable {
     }
 
     /** Returns what stands under each of these keys, in rows and in the overflow. */
-    Map<PieceKey, List<byte[]>> read(List<PieceKey> keys) {
-        Map<PieceKey, List<byte[]>> found = new HashMap<>();
+    <K extends StoredKey> Map<K, List<byte[]>> read(List<K> keys) {
+        Map<K, List<byte[]>> found = new HashMap<>();
         int keysPerCall = RowReader.MAX_PLACES / addressing.ways();
         for (int from = 0; from < keys.size(); from += keysPerCall) {
             readSome(keys.subList(from, Math.min(keys.size(), from + keysPerCall)), found);
@@ -51,14 +51,14 @@ final class PieceTable {
         return found;
     }
 
-    private void readSome(List<PieceKey> keys, Map<PieceKey, List<byte[]>> found) {
-        List<Candidates> all = keys.stream().map(this::candidates).toList();
+    private <K extends StoredKey> void readSome(List<K> keys, Map<K, List<byte[]>> found) {
+        List<Candidates<K>> all = keys.stream().map(this::candidates).toList();
         Map<RowPlace, byte[]> read = rows.find(all.stream()
                 .flatMap(candidates ->
                         candidates.places().stream().map(place -> new PossibleRow(place, candidates.tag())))
                 .distinct()
                 .toList());
-        for (Candidates candidates : all) {
+        for (Candidates<K> candidates : all) {
             List<byte[]> items = new ArrayList<>(overflowing(candidates.key()));
             for (RowPlace place : candidates.places()) {
                 Optional.ofNullable(read.get(place)).ifPresent(row -> items.addAll(items(row, candidates.tag())));
@@ -67,18 +67,18 @@ final class PieceTable {
         }
     }
 
-    private Candidates candidates(PieceKey key) {
+    private <K extends StoredKey> Candidates<K> candidates(K key) {
         byte[] bytes = key.bytes();
         long[] numbers = addressing.rows(bytes);
         List<RowPlace> places = new ArrayList<>(numbers.length);
         for (int way = 0; way < numbers.length; way++) {
             places.add(new RowPlace(way, numbers[way]));
         }
-        return new Candidates(key, addressing.tag(bytes), places);
+        return new Candidates<>(key, addressing.tag(bytes), places);
     }
 
     /** Returns what stands under a key in the overflow alone. */
-    List<byte[]> overflowing(PieceKey key) {
+    List<byte[]> overflowing(StoredKey key) {
         if (overflow.isEmpty()) {
             return List.of();
         }

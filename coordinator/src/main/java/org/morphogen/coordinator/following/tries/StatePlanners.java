@@ -29,7 +29,12 @@ public final class StatePlanners {
         Map<String, TablePlanner> planners = new HashMap<>();
         for (TrieTables trie : List.of(tries.accounts(), tries.slots())) {
             boolean slots = trie.trie().hasSlots();
-            planners.put(trie.branches().name(), new BranchPlanner(trie, pieces(state, slots, PieceKey.Shape.BRANCH)));
+            planners.put(
+                    trie.branches().name(),
+                    new BranchPlanner<>(
+                            trie.branches(),
+                            pieces(state, slots, PieceKey.Shape.BRANCH),
+                            key -> key.prefix().length() < trie.trie().levels()));
             planners.put(
                     trie.groups().name(), new GroupPlanner(trie.groups(), pieces(state, slots, PieceKey.Shape.GROUP)));
         }
