@@ -40,6 +40,12 @@ export function readManifest(json: string): Manifest {
   if (format !== FORMAT) {
     throw new MorphogenError('SNAPSHOT_INVALID', `The parties serve snapshots of format ${format}, not ${FORMAT}.`);
   }
+  if (tries.some((of: { leaves: string }) => of.leaves.startsWith('eip8297'))) {
+    throw new MorphogenError(
+      'TABLE_UNKNOWN',
+      "The parties serve the binary tree, which wallets cannot read yet. Use 'morphogen query' or the Java library.",
+    );
+  }
   const trie = (leaves: string): TrieTables => {
     const found = tries.find((of: { leaves: string }) => of.leaves === leaves);
     if (found === undefined) {

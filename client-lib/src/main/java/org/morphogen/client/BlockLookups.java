@@ -15,6 +15,8 @@ import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.LookupKey;
 import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.client.lookup.StateVersion;
+import org.morphogen.client.proof.BinaryAccount;
+import org.morphogen.client.proof.BinaryCode;
 import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
@@ -116,6 +118,21 @@ public final class BlockLookups {
      */
     public ProvenCode code(Address address) {
         return counts.counted(() -> state.code(address, block.get()));
+    }
+
+    /**
+     * Like {@link #accounts}, on a chain with the {@linkplain MorphogenClient#stateTree binary tree}. The parties see no more: not
+     * whether a slot is below 64, nor whether an account is delegated.
+     *
+     * @throws MorphogenException TABLE_UNKNOWN on another chain; else as {@link #accounts}
+     */
+    public List<BinaryAccount> binaryAccounts(List<AccountSlots> accounts) {
+        return accounts.isEmpty() ? List.of() : counts.counted(() -> state.binaryAccounts(accounts, block.get()));
+    }
+
+    /** Like {@link #code}, on a chain with the binary tree. */
+    public BinaryCode binaryCode(Address address) {
+        return counts.counted(() -> state.binaryCode(address, block.get()));
     }
 
     /**

@@ -40,6 +40,7 @@ import org.morphogen.client.proof.HeadSource;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
+import org.morphogen.client.proof.StateTree;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.round.Rounds;
 import org.morphogen.client.tokens.Holdings;
@@ -349,6 +350,11 @@ public final class MorphogenClient implements AutoCloseable {
     /** Returns whether both parties state that the chain has had a fork after Amsterdam, which headers may not show. */
     public boolean isPastAmsterdam() {
         return view().isPastAmsterdam();
+    }
+
+    /** Returns the kind of tree that the parties serve, which decides among the reads of {@link BlockLookups}. */
+    public StateTree stateTree() {
+        return view().snapshot().manifest().hasBinaryTree() ? StateTree.BINARY : StateTree.MERKLE_PATRICIA;
     }
 
     /**

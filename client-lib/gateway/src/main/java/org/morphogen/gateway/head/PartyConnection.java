@@ -12,6 +12,7 @@ import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.StateTree;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.client.proof.WaveOptions;
@@ -55,6 +56,10 @@ public final class PartyConnection implements Parties, AutoCloseable {
                 refusal = e.facts();
                 throw FirstCause.atStart(e);
             }
+        }
+        if (client().stateTree() == StateTree.BINARY) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "The parties serve the binary tree, which wallets cannot read yet. Use 'morphogen query' or the Java library.");
         }
         chain = client().chain();
         isPastAmsterdam = client().isPastAmsterdam();

@@ -13,7 +13,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.RlpException;
 
 /** The question for some accounts and some of their slots. Secret; used once, by one thread. */
-final class AccountRead {
+final class AccountRead implements ProvenRead<ProvenAccount> {
     private final StateVersion asOf;
     private final HeaderCheck headers;
     private final List<AccountSlots> wanted;
@@ -38,11 +38,8 @@ final class AccountRead {
                 BatchSizes.sizeFor(slots.size()));
     }
 
-    /**
-     * Asks both rounds and checks the proofs. Returns the accounts in their order; empty if the answers for one of them prove
-     * nothing, whatever is wrong with them.
-     */
-    Optional<List<ProvenAccount>> ask() throws InterruptedException {
+    @Override
+    public Optional<List<ProvenAccount>> ask() throws InterruptedException {
         CompletableFuture<Optional<Bytes32>> header = headers.begin(asOf.block());
         FoundPieces found = rounds.ask(() -> {}, () -> {});
         headers.finish(header, asOf.block());
@@ -57,8 +54,8 @@ final class AccountRead {
         }
     }
 
-    /** Returns when the last answer arrived, as {@link System#nanoTime} tells it. */
-    long answeredAt() {
+    @Override
+    public long answeredAt() {
         return rounds.answeredAt();
     }
 

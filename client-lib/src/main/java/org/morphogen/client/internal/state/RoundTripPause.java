@@ -21,6 +21,11 @@ record RoundTripPause(Duration pause) {
         return forLeaves(BatchSizes.sizeFor(accounts) + BatchSizes.sizeFor(slots));
     }
 
+    /** Returns the same in the binary tree, whose fullest groups take about four times as long to check. */
+    RoundTripPause forBinaryQuestion(int accounts, int slots) {
+        return forLeaves(4 * (BatchSizes.sizeFor(accounts) + BatchSizes.sizeFor(slots)));
+    }
+
     /** Returns the pause for {@code leaves} accounts and slots, random ones included. */
     RoundTripPause forLeaves(int leaves) {
         return new RoundTripPause(pause.multipliedBy(Math.max(1, Math.ceilDiv(leaves, LEAVES_PER_PAUSE))));

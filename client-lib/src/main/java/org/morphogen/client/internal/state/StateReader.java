@@ -6,11 +6,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.morphogen.client.internal.query.Lookups;
 import org.morphogen.client.internal.query.PinnedLookups;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
+import org.morphogen.client.proof.BinaryAccount;
+import org.morphogen.client.proof.BinaryCode;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
@@ -54,12 +58,39 @@ public final class StateReader {
 
     /** Looks accounts and some of their slots up. Fails with PROOF_INVALID if the answers for one of them prove nothing. */
     public List<ProvenAccount> accounts(List<AccountSlots> accounts, BlockChoice block) throws InterruptedException {
-        return ask(block, at -> accounts(at, accounts));
+        return ask(block, at -> accounts(at, accounts, AccountRead::new));
     }
+
+    /** Like {@link #accounts}, in the binary tree. */
+    public List<BinaryAccount> binaryAccounts(List<AccountSlots> accounts, BlockChoice block)
+            throws InterruptedException {
+        BinaryWarmUp.run();
+        return ask(block, at -> accounts(at, accounts, BinaryRead::new));
+    }
+
+    /** Like {@link #code}, in the binary tree. */
+    public BinaryCode binaryCode(Address address, BlockChoice block) throws InterruptedException {
+        BinaryWarmUp.run();
+        CodeOf<BinaryAccount, BinaryCode> tree = new CodeOf<>(
+                BinaryRead::new,
+                found -> found.header().codeHash(),
+                found -> found.header().delegation(),
+                BinaryCode::new);
+        return ask(block, at -> code(at, address, tree));
+    }
+
+    /** How a kind of tree tells an account's code; {@code inline} is code that needs no page. */
+    private record CodeOf<A, C>(
+            ProvenRead.Factory<A> read,
+            Function<A, Bytes32> hash,
+            Function<A, Optional<byte[]>> inline,
+            BiFunction<A, byte[], C> result) {}
 
     /** Looks the code of an account up. Fails with PROOF_INVALID if the answers prove nothing. */
     public ProvenCode code(Address address, BlockChoice block) throws InterruptedException {
-        return ask(block, at -> code(at, address));
+        CodeOf<ProvenAccount, ProvenCode> tree =
+                new CodeOf<>(AccountRead::new, ProvenAccount::codeHash, unused -> Optional.empty(), ProvenCode::new);
+        return ask(block, at -> code(at, address, tree));
     }
 
     /** Sends one wave. It is never repeated here, and what it finds counts towards no limit. */
@@ -86,24 +117,27 @@ public final class StateReader {
      * Returns the accounts a fixed time after the last answer. So what the program does next, which the parties may see, does
      * not tell how long checking the proof has taken.
      */
-    private List<ProvenAccount> accounts(PinnedLookups at, List<AccountSlots> accounts) throws InterruptedException {
-        RoundTripPause own = pause.forQuestion(
-                accounts.size(),
-                accounts.stream().mapToInt(one -> one.slots().size()).sum());
-        AccountRead question = new AccountRead(at, own, headers, accounts);
+    private <A> List<A> accounts(PinnedLookups at, List<AccountSlots> accounts, ProvenRead.Factory<A> read)
+            throws InterruptedException {
+        int slots = accounts.stream().mapToInt(one -> one.slots().size()).sum();
+        RoundTripPause own = at.manifest().hasBinaryTree()
+                ? pause.forBinaryQuestion(accounts.size(), slots)
+                : pause.forQuestion(accounts.size(), slots);
+        ProvenRead<A> question = read.of(at, own, headers, accounts);
         return afterPause(own, question.ask(), ProofVerifier.invalid(), question.answeredAt());
     }
 
     /** Asks for the code's pages after the account, whatever the account's proof says. */
-    private ProvenCode code(PinnedLookups at, Address address) throws InterruptedException {
-        AccountRead question = new AccountRead(at, pause, headers, List.of(new AccountSlots(address, List.of())));
-        Optional<ProvenAccount> account = question.ask().map(List::getFirst);
-        pause.await(question.answeredAt());
+    private <A, C> C code(PinnedLookups at, Address address, CodeOf<A, C> tree) throws InterruptedException {
+        ProvenRead<A> question = tree.read().of(at, pause, headers, List.of(new AccountSlots(address, List.of())));
+        Optional<A> account = question.ask().map(List::getFirst);
         int pageCount = settings.codePages(at.maxCodeBytes());
-        Optional<Bytes32> hash = account.map(ProvenAccount::codeHash);
-        Optional<byte[]> cached =
-                hash.flatMap(one -> one.equals(AccountLeaf.NO_CODE) ? Optional.of(new byte[0]) : knownCode.find(one));
+        Optional<Bytes32> hash = account.map(tree.hash());
+        Optional<byte[]> cached = account.flatMap(tree.inline())
+                .or(() -> hash.flatMap(
+                        one -> one.equals(AccountLeaf.NO_CODE) ? Optional.of(new byte[0]) : knownCode.find(one)));
         Optional<Bytes32> wanted = hash.filter(one -> cached.isEmpty());
+        pause.await(question.answeredAt());
         CodePages pages = new CodePages(at, new PagePool(wanted.stream().toList(), 1, pageCount, Optional.empty()));
         boolean intact = pages.ask();
         PagePool.Joined joined = pages.join();
@@ -114,7 +148,7 @@ public final class StateReader {
         MorphogenException tooLong = tooLong(pageCount);
         return afterPause(
                 pause,
-                account.flatMap(found -> code.map(bytes -> new ProvenCode(found, bytes))),
+                account.flatMap(found -> code.map(bytes -> tree.result().apply(found, bytes))),
                 intact && !joined.tooLong().isEmpty() ? tooLong : invalid,
                 pages.answeredAt());
     }

@@ -8,6 +8,10 @@ import org.morphogen.snapshot.TrieManifest;
 public record TrieTableNames(TrieManifest accounts, TrieManifest slots) {
     /** Returns the tables of a snapshot; fails with TABLE_UNKNOWN if it has no proofs. */
     public static TrieTableNames of(Manifest manifest) {
+        if (manifest.hasBinaryTree()) {
+            throw FailureReason.TABLE_UNKNOWN.because(
+                    "The parties serve the binary tree, which has no storage roots. Read it with binaryAccounts and binaryCode.");
+        }
         return new TrieTableNames(trie(manifest, "account"), trie(manifest, "slot"));
     }
 
