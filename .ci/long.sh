@@ -5,7 +5,7 @@ trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
 required="units gpu-9 gpu-10 parties accidents lost-rows partitions members chains large-blocks releases platforms arm64 fresh-clone gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
-chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
+chains=BinaryTreeIT,GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
 release=efa0ed37
 
@@ -97,7 +97,7 @@ units_in_typescript() {
 engines_on() (
     export QEMU_CPU="$1" plan="$2"
     shift 2
-    run -pl shard-node -am -DskipITs "-Djvm=$debian/arm64/jdk/bin/java" "-Dplan=$plan" -Dtest.jvm.compilers=-XX:+TieredCompilation \
+    run -pl shard-node -am -DskipITs -DforkCount=1 "-Djvm=$debian/arm64/jdk/bin/java" "-Dplan=$plan" -Dtest.jvm.compilers=-XX:+TieredCompilation \
         '-Dtest.groups=!soak' -Dtest=NativeLibraryTest,EngineAnswersTest,KeyExpanderTest,BatchCodeQueryTest "$@"
 )
 
@@ -111,7 +111,7 @@ run_part() {
         lost-rows) run_its LostRowsIT "$@" ;;
         partitions) build_release && run_its PartitionsIT,ZooKeeperQuorumIT,DividedPartyIT "-Dreleased=$released" "$@" ;;
         members) build_release && run_its MembersIT "-Dreleased=$released" "$@" ;;
-        chains) run_its "$chains" "$@" ;;
+        chains) build_release && run_its "$chains" "-Dreleased=$released" "$@" ;;
         # These servers live long enough for the second compiler to pay.
         large-blocks) run_its 'WalletsIT#largeBlocks' -Dtest.jvm.compilers=-XX:+TieredCompilation "$@" ;;
         releases) build_release && run_its 'ReleaseIT,ThreeCommandsIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;

@@ -27,6 +27,7 @@ class ArchitectureTest {
         "org.morphogen.hash..",
         "org.morphogen.rlp..",
         "org.morphogen.trie..",
+        "org.morphogen.bintree..",
         "org.morphogen.row..",
         "org.morphogen.snapshot..",
         "org.morphogen.transport..",

@@ -66,7 +66,7 @@ public record GethBench(Path program, Path folder) {
         }
     }
 
-    private static long time(FollowedGeth party, List<Map<String, Object>> block) throws InterruptedException {
+    static long time(FollowedGeth party, List<Map<String, Object>> block) throws InterruptedException {
         Thread.sleep(BETWEEN_BLOCKS);
         return party.nanosToHead(block);
     }

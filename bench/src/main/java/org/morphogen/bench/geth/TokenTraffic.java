@@ -62,7 +62,7 @@ final class TokenTraffic {
                 "to", contract(random.nextInt(CONTRACTS)), "data", "0x" + slots + payee, "gas", Anvil.hex(200_000));
     }
 
-    private static String contract(int number) {
+    static String contract(int number) {
         return "0x%040x".formatted(0x200000 + number);
     }
 

@@ -12,6 +12,7 @@ import org.HdrHistogram.Histogram;
 import org.morphogen.bench.endtoend.EndToEndLookupBench;
 import org.morphogen.bench.endtoend.RandomSnapshot;
 import org.morphogen.bench.endtoend.RandomTable;
+import org.morphogen.bench.geth.TreesBench;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
@@ -20,6 +21,8 @@ import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
@@ -66,8 +69,15 @@ final class EndToEndLookupCommand implements Callable<Integer> {
             })
     private boolean proofs;
 
-    @Option(names = "--accounts", defaultValue = "20000000", description = "Accounts for --proofs (${DEFAULT-VALUE}).")
-    private long accounts;
+    @Option(
+            names = "--binary-tree",
+            description =
+                    "Instead compare whole reads and blocks in the binary tree with those in Merkle Patricia tries,"
+                            + " on the geth that " + Geth.VARIABLE + " names.")
+    private boolean binaryTree;
+
+    @Option(names = "--accounts", description = "Accounts for --proofs (20000000), or for --binary-tree (1000000).")
+    private Optional<Long> accountCount = Optional.empty();
 
     @Option(names = "--seconds", defaultValue = "5", description = "Duration of each load (${DEFAULT-VALUE}).")
     private int seconds;
@@ -80,6 +90,9 @@ final class EndToEndLookupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (binaryTree) {
+            return compareTrees();
+        }
         List<Result> results = new ArrayList<>();
         for (ScanEngine engine : engines.engines()) {
             Path folder = Files.createTempDirectory("morphogen-bench-");
@@ -93,7 +106,22 @@ final class EndToEndLookupCommand implements Callable<Integer> {
         return 0;
     }
 
+    private int compareTrees() throws Exception {
+        Path geth = Geth.program()
+                .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
+                        "--binary-tree: needs geth. Set " + Geth.VARIABLE + "=$(sh .ci/geth.sh)."));
+        Path folder = Files.createTempDirectory("morphogen-bench-");
+        try {
+            TreesBench bench = new TreesBench(geth, folder, Math.toIntExact(accountCount.orElse(1_000_000L)));
+            report.show("the same in Merkle Patricia tries", bench.run(report.rounds()));
+            return 0;
+        } finally {
+            WorkFolder.remove(folder);
+        }
+    }
+
     private List<RandomTable> tables() {
+        long accounts = accountCount.orElse(20_000_000L);
         return proofs
                 ? List.of(
                         new RandomTable(

@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
-import org.morphogen.client.PartySettings;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.coordinator.building.SnapshotBuilder;
@@ -37,7 +36,6 @@ import org.morphogen.deploy.demo.DemoReport.TokenBalance;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.snapshot.Manifest;
@@ -301,29 +299,13 @@ final class Demo implements AutoCloseable {
         return chunks;
     }
 
-    /**
-     * Puts a party that lies in the place of party 1, and returns whether a client notices it. A client cannot know which
-     * party has lied, only that the answers prove nothing.
-     */
     private boolean isLieNoticed(DemoChain chain) {
-        ClientSettings honest = SettingsFile.load(cluster.clientSettings(), ClientSettings.class);
-        try (LyingParty liar = new LyingParty(1, cluster.party(1).coordinator(), cluster::freeEndpoint)) {
-            ClientSettings settings = new ClientSettings(
-                    honest.party0(),
-                    PartySettings.onLoopback(List.of(liar.coordinator())),
-                    honest.connectTimeout(),
-                    honest.lookupDeadline(),
-                    honest.maxAttempts(),
-                    honest.maxKeysPerMessage(),
-                    honest.roundPause(),
-                    honest.maxCodeBytes());
-            try (MorphogenClient client = MorphogenClient.connect(settings, chain.headers())) {
-                client.account(Address.parse(DemoAccount.ALL.getFirst().address()));
-                return false;
-            } catch (MorphogenException e) {
-                return e.reason() == FailureReason.PROOF_INVALID;
-            }
-        }
+        return LyingParty.isCaught(
+                cluster,
+                SettingsFile.load(cluster.clientSettings(), ClientSettings.class),
+                chain.headers(),
+                client ->
+                        client.account(Address.parse(DemoAccount.ALL.getFirst().address())));
     }
 
     private static boolean haveSameShape(List<LookupLine> lookups) {

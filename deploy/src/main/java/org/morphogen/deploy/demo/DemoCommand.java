@@ -12,12 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.ethereum.AnvilInstaller;
+import org.morphogen.deploy.ethereum.GethFollowers;
 import org.morphogen.deploy.ethereum.GethInstaller;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.cli.CommandOutput;
 import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.cli.OutputFormat;
+import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,11 +81,17 @@ public final class DemoCommand implements Callable<Integer> {
             description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
+    @Option(
+            names = "--binary-tree",
+            description = "Instead show reads in the draft of Ethereum's binary tree. That needs geth 1.17.12, or Go to"
+                    + " build it, and takes no other option but --keep.")
+    private boolean binaryTree;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws Exception {
         if (nodes < 1 || nodes > 16) {
             throw FailureReason.SETTINGS_INVALID.because("--nodes: must be from 1 to 16.");
         }
@@ -97,16 +105,15 @@ public final class DemoCommand implements Callable<Integer> {
             spec.commandLine().getErr().println(text);
             spec.commandLine().getErr().flush();
         };
+        if (binaryTree) {
+            return showBinaryTree(out, notice);
+        }
         Optional<Path> geth = findGeth(notice);
         ClusterPlan plan = new ClusterPlan(ClusterPlan.ownLauncher(), freshFolder(), nodes, 1, NODE_MEMORY);
         ChainChoice choice =
                 new ChainChoice(chain, Optional.ofNullable(anvil), new AnvilInstaller("npm"), geth, notice);
         Demo demo = new Demo(plan, choice, story);
-        // Cleans up in a shutdown hook too, because the finally block below does not run after Ctrl-C.
-        Thread cleaner = new Thread(() -> cleanUp(demo, plan), "clean-up");
-        Runtime.getRuntime().addShutdownHook(cleaner);
-        boolean hasFailed = true;
-        try {
+        return runIn(plan.folder(), demo::close, notice, () -> {
             DemoReport report = demo.run();
             if (output == OutputFormat.JSON) {
                 new CommandOutput(out, output).print(report, DemoReport::toString);
@@ -120,17 +127,48 @@ public final class DemoCommand implements Callable<Integer> {
                         report,
                         demo.openEndpoint(),
                         demo.wallet());
+            }
+            return report.allAsExpected();
+        });
+    }
+
+    private int showBinaryTree(PrintWriter out, Consumer<String> notice) throws Exception {
+        if (spec.commandLine().getParseResult().matchedOptions().size() > (keep ? 2 : 1)) {
+            throw FailureReason.SETTINGS_INVALID.because("--binary-tree: takes no other option but --keep.");
+        }
+        Path geth = new GethInstaller(System.getenv()).find(notice);
+        ClusterPlan plan = new ClusterPlan(ClusterPlan.ownLauncher(), freshFolder(), 1, 1, NODE_MEMORY);
+        ClosingStack running = new ClosingStack(_ -> {});
+        return runIn(plan.folder(), running::close, notice, () -> {
+            notice.accept("Starting geth with the binary tree of EIP-8297, a draft, and two parties that follow it.");
+            return new BinaryTreeDemo(running.add(new GethFollowers(geth, plan, BinaryTreeDemo.genesis(), 2, "")), out)
+                    .run();
+        });
+    }
+
+    /** Runs a demo, which returns whether all was as expected. In the end stops it, and clears its folder. */
+    private int runIn(Path folder, Runnable stop, Consumer<String> notice, Callable<Boolean> demo) throws Exception {
+        Runnable cleanUp = () -> {
+            stop.run();
+            FolderRemoval.remove(folder);
+        };
+        // The finally block below does not run after Ctrl-C.
+        Thread cleaner = new Thread(cleanUp, "clean-up");
+        Runtime.getRuntime().addShutdownHook(cleaner);
+        boolean hasFailed = true;
+        try {
+            hasFailed = !demo.call();
+            if (keep) {
                 new CountDownLatch(1).await();
             }
-            hasFailed = !report.allAsExpected();
             return hasFailed ? ExitCode.FAILED : ExitCode.OK;
         } finally {
             if (hasFailed && withdraw(cleaner)) {
-                demo.close();
-                FolderRemoval.removeAllButLogs(plan.folder());
-                notice.accept("The demo's logs are in " + plan.folder() + ".");
+                stop.run();
+                FolderRemoval.removeAllButLogs(folder);
+                notice.accept("The demo's logs are in " + folder + ".");
             } else {
-                cleanUp(demo, plan);
+                cleanUp.run();
             }
         }
     }
@@ -164,11 +202,6 @@ public final class DemoCommand implements Callable<Integer> {
         } catch (MorphogenException e) {
             return e.explain();
         }
-    }
-
-    private static void cleanUp(Demo demo, ClusterPlan plan) {
-        demo.close();
-        FolderRemoval.remove(plan.folder());
     }
 
     private static Path freshFolder() {

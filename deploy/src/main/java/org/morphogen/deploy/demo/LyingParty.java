@@ -15,8 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.PartySettings;
+import org.morphogen.client.proof.HeaderSource;
+import org.morphogen.deploy.cluster.LocalCluster;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.BlockHeaders;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
@@ -74,6 +82,31 @@ final class LyingParty implements AutoCloseable {
         this.freeEndpoint = freeEndpoint;
         ManagedChannel channel = connect(honest);
         this.coordinator = listen(List.of(new Views(channel), new Files(channel)));
+    }
+
+    /**
+     * Puts a party that lies in the place of party 1, and returns whether a read notices it. A client cannot know which
+     * party has lied, only that the answers prove nothing.
+     */
+    static boolean isCaught(
+            LocalCluster cluster, ClientSettings honest, HeaderSource headers, Consumer<MorphogenClient> read) {
+        try (LyingParty liar = new LyingParty(1, cluster.party(1).coordinator(), cluster::freeEndpoint)) {
+            ClientSettings settings = new ClientSettings(
+                    honest.party0(),
+                    PartySettings.onLoopback(List.of(liar.coordinator())),
+                    honest.connectTimeout(),
+                    honest.lookupDeadline(),
+                    honest.maxAttempts(),
+                    honest.maxKeysPerMessage(),
+                    honest.roundPause(),
+                    honest.maxCodeBytes());
+            try (MorphogenClient client = MorphogenClient.connect(settings, headers)) {
+                read.accept(client);
+                return false;
+            } catch (MorphogenException e) {
+                return e.reason() == FailureReason.PROOF_INVALID;
+            }
+        }
     }
 
     /** Returns the endpoint that clients take for a coordinator of the party. */

@@ -39,6 +39,12 @@ public final class GethGenesis {
         return this;
     }
 
+    /** Has the headers commit to the binary tree from the start. That needs Amsterdam, and balances below 2^128. */
+    public GethGenesis binaryTree() {
+        config.put("amsterdamTime", 0).put("binaryTrieTime", 0);
+        return account(Geth.SENDER, BigInteger.TWO.pow(120));
+    }
+
     public GethGenesis chainId(long id) {
         config.put("chainId", id);
         return this;

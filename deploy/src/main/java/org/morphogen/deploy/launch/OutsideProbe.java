@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.client.lookup.BlockChoice;
+import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.cli.ExitCode;
@@ -43,7 +46,7 @@ record OutsideProbe(
         new SecureRandom().nextBytes(address);
         long begin = System.nanoTime();
         try (MorphogenClient client = parties.connect(settings)) {
-            BlockInfo block = client.account(Address.of(address)).asOf().block();
+            BlockInfo block = read(client, Address.of(address)).block();
             double seconds = secondsSince(begin);
             Optional<Duration> age = client.headers(List.of(block)).stream()
                     .findFirst()
@@ -60,6 +63,17 @@ record OutsideProbe(
                     : e;
             return new OutsideProbe(false, "no. " + told.explain(), secondsSince(begin), null, null, code);
         }
+    }
+
+    private static StateVersion read(MorphogenClient client, Address address) {
+        return switch (client.stateTree()) {
+            case MERKLE_PATRICIA -> client.account(address).asOf();
+            case BINARY ->
+                client.atBlock(BlockChoice.LATEST)
+                        .binaryAccounts(List.of(new AccountSlots(address, List.of())))
+                        .getFirst()
+                        .asOf();
+        };
     }
 
     static OutsideProbe of(long block, Optional<Duration> age, Duration maxAge, double seconds) {

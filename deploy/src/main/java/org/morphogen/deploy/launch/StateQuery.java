@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.proof.ExecutionClientHeaders;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
+import org.morphogen.client.proof.StateTree;
 import org.morphogen.deploy.launch.StateReport.AccountLine;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -100,13 +102,16 @@ final class StateQuery {
         List<NamedToken> named = tokens.stream().map(NamedToken::parse).toList();
         // The answers are looked at only once the connections are closed. Otherwise the parties could learn from the
         // time of closing whether a proof has failed, or how long a code is.
-        Answers answers = connectAndAsk(parties, settings, nodes, choice, accounts, words, named);
+        Read read = connectAndAsk(parties, settings, nodes, choice, accounts, words, named);
         return new StateReport(
-                answers.block().number(),
-                answers.block().hash().toString(),
+                read.block().number(),
+                read.block().hash().toString(),
                 headers == null ? "both parties" : "header",
-                lines(answers, addresses, named));
+                read.lines().apply(addresses));
     }
+
+    /** A block, and what turns the answers at it into lines for the addresses as they were typed. */
+    private record Read(BlockInfo block, Function<List<String>, List<AccountLine>> lines) {}
 
     /**
      * What the questions of one command have brought; each is empty if its answers proved nothing.
@@ -116,7 +121,6 @@ final class StateQuery {
      * @param said the balances that the tokens' contracts say, if they were asked
      */
     private record Answers(
-            BlockInfo block,
             Optional<List<ProvenAccount>> found,
             List<Optional<ProvenCode>> codes,
             List<List<Optional<BigInteger>>> said) {
@@ -126,7 +130,7 @@ final class StateQuery {
         }
     }
 
-    private Answers connectAndAsk(
+    private Read connectAndAsk(
             ClientOptions parties,
             ClientSettings settings,
             ExecutionClientProxy nodes,
@@ -148,6 +152,9 @@ final class StateQuery {
             BlockLookups lookups = client.atBlock(block.hash());
             List<AccountSlots> wanted = new ArrayList<>();
             accounts.forEach(account -> wanted.add(new AccountSlots(account, words)));
+            if (client.stateTree() == StateTree.BINARY) {
+                return new Read(block, askBinaryTree(client, lookups, wanted)::lines);
+            }
             named.forEach(one -> wanted.add(one.token().balancesOf(accounts)));
             Optional<List<ProvenAccount>> found = proven(client, () -> lookups.accounts(wanted));
             List<Optional<ProvenCode>> codes = code
@@ -155,10 +162,24 @@ final class StateQuery {
                             .map(account -> proven(client, () -> lookups.code(account)))
                             .toList()
                     : List.of();
-            return new Answers(block, found, codes, saidByContracts(nodes, lookups, accounts, named));
+            Answers answers = new Answers(found, codes, saidByContracts(nodes, lookups, accounts, named));
+            return new Read(block, addresses -> lines(answers, addresses, named));
         } finally {
             node.ifPresent(ExecutionClientHeaders::close);
         }
+    }
+
+    private BinaryAnswers askBinaryTree(MorphogenClient client, BlockLookups lookups, List<AccountSlots> wanted) {
+        if (!tokens.isEmpty()) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--token: does not work in the binary tree. Read the balance's slot with --slot.");
+        }
+        return new BinaryAnswers(
+                proven(client, () -> lookups.binaryAccounts(wanted)),
+                wanted.stream()
+                        .filter(_ -> code)
+                        .map(one -> proven(client, () -> lookups.binaryCode(one.account())))
+                        .toList());
     }
 
     private List<AccountLine> lines(Answers answers, List<String> addresses, List<NamedToken> named) {

@@ -1,5 +1,6 @@
 package org.morphogen.deploy.launch;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
      * @param code hex, if it was asked for
      * @param tokens balances of the tokens that were asked for, by name
      * @param proof the account, its slots and their proofs, as {@code eth_getProof} returns them
+     * @param binaryProof takes its place in the binary tree
      */
     record AccountLine(
             String address,
@@ -37,7 +39,8 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
             Optional<String> nonce,
             Optional<String> code,
             Map<String, String> tokens,
-            Optional<AccountProof> proof) {
+            Optional<AccountProof> proof,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BinaryAnswers.Proof> binaryProof) {
         static AccountLine unreadable(String address) {
             return new AccountLine(
                     address,
@@ -46,6 +49,7 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
                     Optional.empty(),
                     Optional.empty(),
                     Map.of(),
+                    Optional.empty(),
                     Optional.empty());
         }
 
@@ -58,7 +62,8 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
                     Optional.of(Long.toString(account.nonce())),
                     code.map(found -> "0x" + HexFormat.of().formatHex(found.code())),
                     tokens,
-                    Optional.of(AccountProof.of(address, account)));
+                    Optional.of(AccountProof.of(address, account)),
+                    Optional.empty());
         }
     }
 
@@ -73,7 +78,12 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
         List<String> details = new ArrayList<>();
         for (AccountLine line : accounts) {
             summary.row(line.address(), line.outcome(), value(line));
-            line.proof().ifPresent(proof -> details.addAll(details(proof, withProofs)));
+            line.proof()
+                    .ifPresent(
+                            proof -> details.addAll(details(proof.accountProof(), proof.storageProof(), withProofs)));
+            line.binaryProof()
+                    .ifPresent(
+                            proof -> details.addAll(details(proof.accountProof(), proof.storageProof(), withProofs)));
             line.tokens().forEach((token, amount) -> details.add(token + " of " + line.address() + ": " + amount));
             line.code().ifPresent(code -> details.add("code of " + line.address() + ": " + code));
         }
@@ -92,12 +102,12 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
                 .orElse("");
     }
 
-    private static List<String> details(AccountProof proof, boolean withProofs) {
+    private static List<String> details(List<String> nodes, List<AccountProof.SlotProof> slots, boolean withProofs) {
         List<String> lines = new ArrayList<>();
         if (withProofs) {
-            proof.accountProof().forEach(node -> lines.add("node " + node));
+            nodes.forEach(node -> lines.add("node " + node));
         }
-        proof.storageProof().forEach(slot -> {
+        slots.forEach(slot -> {
             lines.add("slot " + slot.key() + ": " + slot.value());
             if (withProofs) {
                 slot.proof().forEach(node -> lines.add("node " + node));

@@ -1,6 +1,5 @@
 package org.morphogen.deploy.cluster;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -73,7 +72,9 @@ import org.morphogen.transport.TlsSettings;
  * machine and hit real processes, while honest clients look accounts up. Each attack has a limited size and is
  * disconnected when its test ends. Runs only on Linux, where all loopback addresses work without configuration.
  */
-@EnabledIf(value = "org.morphogen.fixture.Loopback#hasSeveralAddresses", disabledReason = "needs several loopback addresses")
+@EnabledIf(
+        value = "org.morphogen.fixture.Loopback#hasSeveralAddresses",
+        disabledReason = "needs several loopback addresses")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HostileCallersIT {
     private static final String ELSEWHERE = "127.0.0.2";

@@ -1,7 +1,5 @@
 package org.morphogen.deploy.cluster;
 
-import org.morphogen.runtime.metrics.Release;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,6 +32,7 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.fixture.Waits;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.runtime.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
 /** Runs the release on other platforms, in the Debian 13 of .ci/platforms.sh, which the property "debian" names. */
@@ -50,7 +49,8 @@ class PlatformsIT {
     /** Returns slot 0. */
     private static final String CODE = "0x5f545f5260205ff3";
 
-    private static final String WINE_LACKS_A_CALL = "warning: Attempt to get process group affinity failed: Call not implemented";
+    private static final String WINE_LACKS_A_CALL =
+            "warning: Attempt to get process group affinity failed: Call not implemented";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -170,7 +170,8 @@ class PlatformsIT {
             }
         }
         for (String log : List.of("first.log", "second.log")) {
-            assertThat(Files.readString(folder.resolve(log)).replace(WINE_LACKS_A_CALL, "")).doesNotContainPattern("(?i)warn|error|exception");
+            assertThat(Files.readString(folder.resolve(log)).replace(WINE_LACKS_A_CALL, ""))
+                    .doesNotContainPattern("(?i)warn|error|exception");
         }
     }
 
@@ -232,11 +233,16 @@ class PlatformsIT {
                 .redirectOutput(log.toFile());
         shell.environment()
                 .putAll(Map.of(
-                        "CHECKOUT", ManualCluster.CHECKOUT.toString(),
-                        "RELEASE", RELEASE.toString(),
-                        "DEBIAN", DEBIAN.toString(),
-"VERSION", Release.VERSION,
-                        "JAVA_HOME", System.getProperty("java.home")));
+                        "CHECKOUT",
+                        ManualCluster.CHECKOUT.toString(),
+                        "RELEASE",
+                        RELEASE.toString(),
+                        "DEBIAN",
+                        DEBIAN.toString(),
+                        "VERSION",
+                        Release.VERSION,
+                        "JAVA_HOME",
+                        System.getProperty("java.home")));
         assertThat(shell.start().waitFor()).as(Files.readString(log)).isZero();
     }
 

@@ -61,6 +61,17 @@ class DemoIT {
     }
 
     @Test
+    void theBinaryTreeIsReadOnGethAndALieIsCaught() throws Exception {
+        assumeTrue(Geth.program().isPresent(), "needs geth, which ./morphogen test --all installs where Go is");
+
+        Launched demo = Launched.run(folder, temporaryFiles(), "demo", "--binary-tree");
+
+        assertThat(demo.code()).as(demo.err()).isZero();
+        assertThat(demo.out()).contains("has 42 wei: as geth says", "does not exist", "holds 99", "refuses the answer");
+        assertThat(leftFolders()).isEmpty();
+    }
+
+    @Test
     void aFailedDemoKeepsItsLogsAlone() throws Exception {
         Path anvil = TestScript.write(folder.resolve("anvil"), "echo no chain today; exit 1");
 

@@ -1,10 +1,9 @@
 package org.morphogen.party.member;
 
-import org.morphogen.failure.MorphogenException;
-
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.GreetRequest;
 import org.morphogen.protocol.v1.Greeting;
 import org.morphogen.protocol.v1.MachineList;
@@ -57,7 +56,8 @@ final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBase {
             if (!hasBegun) {
                 var _ = local.update(Removals.begin(machine, request.getForce()));
             }
-            response.setWaiting(new Removals(local.observation()).progress(machine).orElse(""));
+            response.setWaiting(
+                    new Removals(local.observation()).progress(machine).orElse(""));
         } catch (MorphogenException e) {
             if (e.reason() != FailureReason.UNAVAILABLE) {
                 throw e;
