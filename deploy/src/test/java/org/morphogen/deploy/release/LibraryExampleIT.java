@@ -2,6 +2,7 @@ package org.morphogen.deploy.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,9 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.deploy.ethereum.GethFollowers;
+import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.fixture.Waits;
 import org.morphogen.party.process.ChildProcess;
+import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;
 
 /** The example project finds the library by its coordinates, as a project of one's own does. */
@@ -65,11 +71,16 @@ class LibraryExampleIT {
     @Test
     @Tag("long")
     void web3jReadsABalanceAndCallsAContractThroughAGateway() throws Exception {
+        assumeTrue(Geth.program().isPresent(), "needs geth, which ./morphogen test --all installs where Go is");
         FileUtils.copyDirectory(
                 ROOT.resolve("client-lib/example-web3j").toFile(),
                 folder.resolve("example").toFile());
         build(folder.resolve("repository"));
-        try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), folder)) {
+        GethGenesis genesis = new GethGenesis().contract(SmallChain.CONTRACT, "0x600160020160005260206000f3", 1);
+        ClusterPlan plan =
+                new ClusterPlan(TestLauncher.path(), folder.resolve("parties"), 1, 1, new ByteSize(64 << 20));
+        try (GethFollowers parties = new GethFollowers(Geth.program().orElseThrow(), plan, genesis, 2, "")) {
+            LocalCluster cluster = parties.cluster();
             Endpoint listen = cluster.freeEndpoint();
             Path log = folder.resolve("gateway.log");
             List<String> options = List.of(
@@ -83,7 +94,7 @@ class LibraryExampleIT {
                 await().atMost(Waits.TIMEOUT).until(() -> Files.readString(log).contains("Answers rest on"));
 
                 assertThat(run("example.PrivateCall", "http://" + listen, SmallChain.CONTRACT, "0x"))
-                        .contains("10 wei; the call returns 0x%064x".formatted(3));
+                        .contains("1000000 wei; the call returns 0x%064x".formatted(3));
             } finally {
                 gateway.stop();
             }
