@@ -65,7 +65,7 @@ final class SnapshotBuild {
             List<TableManifest> tables = tables(
                     plan.seed().orElseGet(() -> MasterSeed.of(block)),
                     rooms,
-                    summary.filter(StateSummary::isBinaryTree).isPresent());
+                    summary.filter(StateSummary::hasBinaryTree).isPresent());
             List<SourceInfo> limits = limits(tables, rooms);
             Manifest manifest = new Manifest(
                     Manifest.FORMAT,

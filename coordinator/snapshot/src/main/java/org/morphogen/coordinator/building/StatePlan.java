@@ -66,7 +66,8 @@ public record StatePlan(
                                                     StateTables.BINARY_BRANCHES,
                                                     chunkRows,
                                                     0.85),
-                                            layout(StateTables.groupsOf(zone), StateTables.GROUPS, chunkRows, 0.85))),
+                                            layout(StateTables.groupsOf(zone), StateTables.GROUPS, chunkRows, 0.85)))
+                                    .map(TableLayout::ofBinaryTree),
                             Stream.of(layout(StateTables.CODE, StateTables.CODE_PAGES, chunkRows, 0.78)))
                     .toList();
         }

@@ -89,7 +89,7 @@ record StateStage(
         StateForecast.Rooms rooms = switch (plan.sizing()) {
             case FIXED -> none;
             case FORECAST ->
-                summary.isBinaryTree()
+                summary.hasBinaryTree()
                         ? new BinaryForecast(files).rooms(summary)
                         : new StateForecast(files, StatePlan.LIMIT, workers).rooms(summary, plan.accounts());
         };
@@ -107,7 +107,7 @@ record StateStage(
 
     /** Returns the manifest's entries for the tries. */
     static List<TrieManifest> tries(StateSummary summary) {
-        if (summary.isBinaryTree()) {
+        if (summary.hasBinaryTree()) {
             return Stream.of(Zone.values())
                     .map(zone -> new TrieManifest(
                             zone.label(),

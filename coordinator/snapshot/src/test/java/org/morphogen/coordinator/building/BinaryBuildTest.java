@@ -14,15 +14,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.input.TableInput;
+import org.morphogen.coordinator.building.journal.BuildJournal;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.readback.SnapshotOrigin;
 import org.morphogen.coordinator.building.readback.StateProof;
 import org.morphogen.coordinator.building.state.StateOrigin;
+import org.morphogen.coordinator.building.state.StateSummary;
 import org.morphogen.coordinator.building.state.StateTables;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TrieManifest;
+import org.morphogen.trie.TrieCounts;
 
 class BinaryBuildTest {
     private static final String CONFIG = "\"config\": {\"chainId\": 1, \"binaryTrieTime\": 0}";
@@ -48,6 +52,34 @@ class BinaryBuildTest {
         SnapshotDirectory small = build("{" + CONFIG + ", \"alloc\": {\"%040x\": {\"balance\": \"1\"}}}".formatted(1));
 
         assertThat(prove(small)).isEqualTo(new StateProof.Proved(1, 0, 0, 0));
+    }
+
+    /** Their groups have row keys of all kinds: short ones, ones beyond the address's hash, and hashed ones. */
+    @Test
+    void contractsWithFullStemsAreBuiltAndRebuilt() throws IOException {
+        String slots = IntStream.range(0, 2100)
+                .mapToObj(slot -> "\"0x%064x\": \"0x%s\"".formatted(slot, "ab".repeat(32)))
+                .collect(Collectors.joining(","));
+        String contracts = IntStream.range(1, 9)
+                .mapToObj(i -> "\"%040x\": {\"nonce\": \"0x1\", \"storage\": {%s}}".formatted(i, slots))
+                .collect(Collectors.joining(","));
+
+        SnapshotDirectory first = build("{" + CONFIG + ", \"alloc\": {" + contracts + "}}");
+
+        assertThat(prove(first)).isEqualTo(new StateProof.Proved(8, 8 * 2100, 0, 0));
+        assertThat(build(new SnapshotOrigin(first), false).digest()).isEqualTo(first.digest());
+    }
+
+    @Test
+    void aResumedBuildFindsTheSummaryOfEitherTree() throws IOException {
+        for (Optional<TrieCounts> chunks : List.of(Optional.<TrieCounts>empty(), Optional.of(TrieCounts.NONE))) {
+            StateSummary summary = new StateSummary(Bytes32.ZERO, TrieCounts.NONE, TrieCounts.NONE, 1, 2, 3, chunks);
+            try (BuildJournal journal = new BuildJournal(folder.resolve("journal"))) {
+                journal.done("state", summary);
+
+                assertThat(journal.find("state", StateSummary.class)).contains(summary);
+            }
+        }
     }
 
     @Test

@@ -25,7 +25,7 @@ public record StateSummary(
         long codes,
         long strayContracts,
         Optional<TrieCounts> chunks) {
-    public boolean isBinaryTree() {
+    public boolean hasBinaryTree() {
         return chunks.isPresent();
     }
 

@@ -12,10 +12,10 @@ import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.row.BinsN;
 
 /** Finds rows for pieces of tries of which several share a row. */
-record BinPlacing(String table, BinsN schema, RecordFile records, BuildWorkers workers, BuildListener listener) {
+record BinPlacing(TableLayout table, BinsN schema, RecordFile records, BuildWorkers workers, BuildListener listener) {
     /** Returns the way of each record, or empty if one finds no row. */
     Optional<byte[]> place(TableAddressing addressing) {
-        int[] numbers = PieceOrder.numbers(records);
+        int[] numbers = table.isBinaryTree() ? PieceOrder.numbersBySorting(records) : PieceOrder.numbers(records);
         BinsPlacement placement = new BinsPlacement(addressing, schema, numbers.length, new Watcher(numbers));
         workers.forEach(records.blocks(), block -> {
             Records keys = new Records();
@@ -57,7 +57,7 @@ record BinPlacing(String table, BinsN schema, RecordFile records, BuildWorkers w
 
         @Override
         public void placed(int items) {
-            listener.progress(table, Stage.PLACING, items, numbers.length);
+            listener.progress(table.name(), Stage.PLACING, items, numbers.length);
         }
     }
 }

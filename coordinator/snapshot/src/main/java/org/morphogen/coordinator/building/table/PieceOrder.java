@@ -1,6 +1,10 @@
 package org.morphogen.coordinator.building.table;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.morphogen.coordinator.building.records.RecordFile;
 import org.morphogen.coordinator.building.records.Records;
 import org.morphogen.hash.Bytes32;
@@ -41,6 +45,23 @@ final class PieceOrder {
         }
         order.number(first, record);
         return order.numbers;
+    }
+
+    /** Returns the number of each record with all keys in memory, since the binary tree's keys stand in no such order. */
+    static int[] numbersBySorting(RecordFile records) {
+        List<byte[]> all = new ArrayList<>();
+        Records keys = new Records();
+        for (int block = 0; block < records.blocks(); block++) {
+            records.readKeys(block, keys);
+            IntStream.range(0, keys.count()).forEach(i -> all.add(keys.key(i)));
+        }
+        List<Integer> ascending = IntStream.range(0, all.size())
+                .boxed()
+                .sorted(Comparator.comparing(all::get, Arrays::compareUnsigned))
+                .toList();
+        int[] numbers = new int[all.size()];
+        IntStream.range(0, numbers.length).forEach(number -> numbers[ascending.get(number)] = number);
+        return numbers;
     }
 
     /** Numbers the records of one trie. */

@@ -41,7 +41,7 @@ final class RecordPlacer {
             TableSeeds seeds = TableSeeds.derive(seed.bytes(), table.name(), CandidateRows.WAYS, attempt);
             TableAddressing addressing = new TableAddressing(seeds, rows.perWay());
             Optional<byte[]> ways = table.schema() instanceof BinsN bins
-                    ? new BinPlacing(table.name(), bins, records, workers, listener).place(addressing)
+                    ? new BinPlacing(table, bins, records, workers, listener).place(addressing)
                     : new CuckooPlacing(table.name(), records, workers, listener).place(addressing, duplicates);
             duplicates.failIfAny();
             if (ways.isPresent()) {

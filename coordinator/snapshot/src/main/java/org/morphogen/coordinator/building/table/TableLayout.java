@@ -9,15 +9,22 @@ import org.morphogen.row.RowSchema;
  * @param load how full the rows are to be: records for each row, or, where a row holds several, bytes of records for each
  *     byte that rows have for them
  * @param minRows rows that all ways have together at least, whatever the load
+ * @param isBinaryTree whether its keys name pieces of the binary tree
  */
-public record TableLayout(String name, RowSchema schema, int chunkRows, double load, long minRows) {
+public record TableLayout(
+        String name, RowSchema schema, int chunkRows, double load, long minRows, boolean isBinaryTree) {
     /** Creates a layout whose rows follow from the load alone. */
     public TableLayout(String name, RowSchema schema, int chunkRows, double load) {
-        this(name, schema, chunkRows, load, 0);
+        this(name, schema, chunkRows, load, 0, false);
     }
 
     /** Returns this layout with at least that number of rows. */
     public TableLayout withMinRows(long rows) {
-        return new TableLayout(name, schema, chunkRows, load, rows);
+        return new TableLayout(name, schema, chunkRows, load, rows, isBinaryTree);
+    }
+
+    /** Returns this layout for pieces of the binary tree. */
+    public TableLayout ofBinaryTree() {
+        return new TableLayout(name, schema, chunkRows, load, minRows, true);
     }
 }
