@@ -28,6 +28,7 @@ case $* in
     *) fail "its options are --no-cache or --wallet" ;;
 esac
 [ -d "$jars" ] || fail "nothing is built; run ./morphogen --version first"
+[ -f "$root/deploy/target/bom.json" ] || fail "there is no SBOM, which Maven writes only online; remove -o from MAVEN_ARGS, and build again"
 [ -n "$version" ] && [ -n "$time" ] || fail "cannot read the version from $root/pom.xml"
 command -v node >/dev/null || fail "the SBOM, the gateway's EVM and the demo's page need Node.js 20 or newer with npm"
 node "$here/copy-node.mjs"

@@ -59,7 +59,7 @@ final class BinaryTreeDemo {
     }
 
     /** Returns whether all answers were geth's, and the lie was caught. */
-    boolean run() throws InterruptedException {
+    boolean run(boolean isKept) throws InterruptedException {
         long block = chain.geth()
                 .mine(List.of(
                         Map.of("to", PAYEE, "value", "0x2a", "gas", "0x80000"),
@@ -86,9 +86,14 @@ final class BinaryTreeDemo {
             SLOTS.forEach(slot -> readSlot(lookups, slot));
             isAllRight &= isLieCaught(settings, headers);
         }
-        say(
-                "%nTo read for yourself, add --keep, and run: morphogen query --config %s --proof %s",
-                chain.cluster().clientSettings(), PAYEE);
+        if (isKept) {
+            say("%nThe parties keep running until Ctrl-C. In another terminal, run:");
+            say(
+                    "    ./morphogen query --config '%s' --headers %s --proof --slot 7 --slot 1000 --code %s",
+                    chain.cluster().clientSettings(), chain.geth().url(), STORE);
+        } else {
+            say("%nTo read for yourself, run the demo with --keep.");
+        }
         return isAllRight;
     }
 
@@ -139,7 +144,7 @@ final class BinaryTreeDemo {
                 client -> client.atBlock(BlockChoice.LATEST)
                         .binaryAccounts(List.of(new AccountSlots(Address.parse(PAYEE), List.of()))));
         say(
-                "%nParty 1 now changes a bit in each row: %s.",
+                "%nFor one read, party 1 changes a bit in each row: %s.",
                 isCaught ? "the client refuses the answer" : "WRONG, the client does not notice");
         return isCaught;
     }

@@ -142,7 +142,7 @@ public final class DemoCommand implements Callable<Integer> {
         return runIn(plan.folder(), running::close, notice, () -> {
             notice.accept("Starting geth with the binary tree of EIP-8297, a draft, and two parties that follow it.");
             return new BinaryTreeDemo(running.add(new GethFollowers(geth, plan, BinaryTreeDemo.genesis(), 2, "")), out)
-                    .run();
+                    .run(keep);
         });
     }
 
