@@ -164,7 +164,13 @@ class StateBuildTest {
         assertThat(LoadLimit.of(manifest))
                 .allMatch(limit -> limit.checkBlocks() == LoadLimit.DEFAULT_CHECK_BLOCKS)
                 .extracting(LoadLimit::table)
-                .containsExactlyInAnyOrderElementsOf(StateTables.ALL);
+                .containsExactlyInAnyOrder(
+                        StateTables.ACCOUNT_BRANCHES,
+                        StateTables.ACCOUNT_GROUPS,
+                        StateTables.SLOT_BRANCHES,
+                        StateTables.SLOT_GROUPS,
+                        StateTables.CODE,
+                        StateTables.ACCOUNTS);
         assertThat(manifest.tries()).hasSize(2).allSatisfy(trie -> {
             assertThat(trie.limit()).isEqualTo(3072);
             assertThat(trie.levels()).isEqualTo(8);
