@@ -3,8 +3,10 @@
 # only address. Needs root, and takes copies of root's caches of Maven and npm, since there is no network.
 set -eu
 cd "$(dirname -- "$0")/.."
+summary=$PWD/target/summary.txt
 laptop=$(mktemp -d)
-trap 'rm -rf "$laptop"' EXIT
+mkdir -p target
+trap 'cp target/summary.txt "$summary" || true; rm -rf "$laptop"' EXIT
 git clone -q . "$laptop/My Äpps/morphogen"
 cp -R "$HOME/.m2" "$HOME/.npm" "$laptop"
 chown -R 1000:1000 "$laptop"
