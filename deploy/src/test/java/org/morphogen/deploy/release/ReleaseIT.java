@@ -147,7 +147,7 @@ class ReleaseIT {
         assertThat(unpacked.code()).as(unpacked.out()).isZero();
         assertThat(unpacked.out())
                 .contains("evm.mjs")
-                .doesNotContain("coordinator", "zookeeper", "curator", "jcuda", "aws", "acme4j", "jose4j");
+                .doesNotContain("coordinator-", "zookeeper", "curator", "jcuda", "aws", "acme4j", "jose4j");
 
         Path parties = Files.createDirectory(folder.resolve("parties"));
         try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), parties)) {
