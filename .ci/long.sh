@@ -54,6 +54,7 @@ fi
 PATH=$PATH:/opt/nvcc/bin
 
 if data=$(cd "${MORPHOGEN_TEST_DATA:-../shared/data}" 2>/dev/null && pwd); then
+    export MORPHOGEN_TEST_DATA="$data"
     [ ! -d "$data/mainnet" ] || set -- "-DmainnetBlocks=$data/mainnet" "$@"
     [ ! -d "$data/light-client" ] || set -- "-DlightClient=$data/light-client" "$@"
     [ ! -d "$data/execution-apis" ] || set -- "-DexecutionApis=$data/execution-apis" "$@"

@@ -1,16 +1,14 @@
 // The long tier's real transactions. MORPHOGEN_TEST_DATA names the folder with the public test sets.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Hex } from '../src/hex.js';
 import { type CallState, Evm, type EvmMethod } from '../src/wallet/evm/evm.js';
 import type { Leaf } from '../src/wallet/evm/leaves.js';
 import { quantity } from '../src/wallet/rpc/parameters.js';
 import { ProviderError } from '../src/wallet/rpc/rpc-error.js';
-import { callBlockOf, FOLDER, readerOf, readRecord, type RecordedBlock } from './mainnet-calls.js';
+import { callBlockOf, FOLDER, readerOf, readRecord, type RecordedBlock, skip } from './mainnet-calls.js';
 
-const skip = !existsSync(FOLDER) && !process.env.CI && 'needs the public test sets; see CONTRIBUTING.md';
 const BLOCK_WITH_RECEIPTS = 22244135;
 /** The SHA-256 of all estimates and errors, as a JSON list, from the EVM of 0.6.0, which forces no jumps. */
 const RELEASED_OUTCOMES = 'dc78c8116dadb30a4146afb76295c5626d3ff300b9f9f146498b0b98cd377253';

@@ -1,8 +1,6 @@
 // The long tier's vectors of the light client. MORPHOGEN_TEST_DATA names the folder with the public test sets.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { test } from 'node:test';
 import { ChainConfig } from '../src/consensus/chain-config.js';
 import type { Header } from '../src/consensus/header.js';
@@ -11,9 +9,9 @@ import { toHex } from '../src/consensus/ssz.js';
 import { Verifier } from '../src/consensus/verifier.js';
 import { configOf, followAndDamage, readGzip, TEST_CHAIN, VECTORS } from './light-client/vectors.js';
 import { CONSENSUS } from './party/consensus.js';
+import { publicSet } from './public-sets.js';
 
-const FOLDER = resolve('../..', process.env.MORPHOGEN_TEST_DATA ?? '../shared/data', 'light-client');
-const skip = !existsSync(FOLDER) && !process.env.CI && 'needs the public test sets; see CONTRIBUTING.md';
+const { folder: FOLDER, skip } = publicSet('light-client');
 
 test('from Fulu to Gloas, every change to a signed or proven value is refused', async (t) => {
   const file = readGzip(`${VECTORS}/fulu-to-gloas.json.gz`);

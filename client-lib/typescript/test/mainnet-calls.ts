@@ -1,6 +1,5 @@
 // Real transactions with the state that they read, from the folder mainnet-calls of the public test sets.
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { Hex } from '../src/hex.js';
 import { EMPTY_ROOT } from '../src/trie/account.js';
@@ -10,8 +9,9 @@ import type { CallBlock } from '../src/wallet/evm/environment.js';
 import type { Found, Leaf } from '../src/wallet/evm/leaves.js';
 import { word } from '../src/wallet/rpc/parameters.js';
 import { accountOf, isCode, slotOf } from '../src/wallet/state/leaf.js';
+import { publicSet } from './public-sets.js';
 
-export const FOLDER = resolve('../..', process.env.MORPHOGEN_TEST_DATA ?? '../shared/data', 'mainnet-calls');
+export const { folder: FOLDER, skip } = publicSet('mainnet-calls');
 const CANCUN_HEADER_FIELDS = 20;
 
 type Accounts = Record<Hex, { balance: Hex; nonce: Hex; code?: Hex; codeHash?: Hex; storage: Record<Hex, Hex> }>;
