@@ -15,6 +15,7 @@ import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.readback.SnapshotOrigin;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.state.StateInputs;
 import org.morphogen.coordinator.building.state.StateOrigin;
 import org.morphogen.coordinator.building.state.StateSource;
@@ -65,48 +66,52 @@ public final class BuildBench {
     }
 
     /**
-     * Builds the state {@code rounds} times, and hashes its nodes as often. One more round comes first, which warms up. Its
-     * snapshot stays, and has the table of accounts too, which is not built unless asked for.
+     * Builds the state {@code rounds} times, and hashes its nodes as often. One more round comes first, which warms up and
+     * makes {@link #tightSnapshot}.
      */
     public List<Round> run(int rounds) throws IOException {
-        run(snapshot(), true);
+        // An earlier benchmark in this JVM must not count for the peak.
+        System.gc();
+        ManagementFactory.getMemoryPoolMXBeans().forEach(MemoryPoolMXBean::resetPeakUsage);
+        run(tightSnapshot(), true);
         List<Round> all = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
-            all.add(run(folder.resolve("again"), false));
-            delete.accept(folder.resolve("again"));
+            if (round > 0) {
+                delete.accept(snapshot());
+            }
+            all.add(run(snapshot(), false));
         }
         return all;
     }
 
-    private Round run(Path out, boolean accounts) throws IOException {
+    private Round run(Path out, boolean isTight) throws IOException {
         long start = System.nanoTime();
         try (BuildWorkers workers = new BuildWorkers(threads)) {
             lengths.hashAll(workers);
         }
         long hashed = System.nanoTime();
         long[] read = new long[1];
-        SnapshotBuilder.build(
-                plan(StateOrigin.of(TableInput.file(state)), accounts), out, threads, new BuildListener() {
-                    @Override
-                    public void progress(String table, Stage stage, long done, long total) {}
+        SnapshotBuilder.build(plan(StateOrigin.of(TableInput.file(state)), isTight), out, threads, new BuildListener() {
+            @Override
+            public void progress(String table, Stage stage, long done, long total) {}
 
-                    @Override
-                    public void placementFailed(String table, int attempt) {}
+            @Override
+            public void placementFailed(String table, int attempt) {}
 
-                    @Override
-                    public void blockKnown(BlockInfo block) {
-                        read[0] = System.nanoTime();
-                    }
-                });
+            @Override
+            public void blockKnown(BlockInfo block) {
+                read[0] = System.nanoTime();
+            }
+        });
         long built = System.nanoTime();
-        return new Round(hashed - start, read[0] - hashed, built - hashed, renew());
+        return new Round(hashed - start, read[0] - hashed, built - hashed, renew(out));
     }
 
-    private long renew() throws IOException {
+    private long renew(Path source) throws IOException {
         long start = System.nanoTime();
         Path renewed = folder.resolve("renewed");
         SnapshotBuilder.build(
-                plan(new SnapshotOrigin(SnapshotDirectory.open(snapshot())), false),
+                plan(new SnapshotOrigin(SnapshotDirectory.open(source)), false),
                 renewed,
                 threads,
                 BuildListener.SILENT);
@@ -115,12 +120,22 @@ public final class BuildBench {
         return nanos;
     }
 
-    private static SnapshotPlan plan(StateOrigin origin, boolean accounts) {
+    private static SnapshotPlan plan(StateOrigin origin, boolean isTight) {
         return SnapshotPlan.ofState(
                 new SnapshotBlock.WithRootOfState(1, Bytes32.ZERO),
-                new StatePlan(origin, Optional.empty(), Optional.empty(), accounts));
+                new StatePlan(origin, Optional.empty(), Optional.empty(), isTight)
+                        .with(isTight ? TableSizing.FIXED : TableSizing.FORECAST));
     }
 
+    /**
+     * Returns a snapshot without room for growth, and with the table of accounts. A small state gets twice the room that
+     * mainnet's does, so only this one's sizes carry over.
+     */
+    public Path tightSnapshot() {
+        return folder.resolve("tight");
+    }
+
+    /** Returns the last round's snapshot, which has the default sizing. */
     public Path snapshot() {
         return folder.resolve("snapshot");
     }

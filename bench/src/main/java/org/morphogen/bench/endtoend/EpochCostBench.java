@@ -57,6 +57,8 @@ public final class EpochCostBench implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
     private static final int ANSWER_SECONDS = 60;
     private static final String SNAPSHOT = "noise";
+    /** The most processor time that an idle node takes in a second. */
+    private static final Duration IDLE_TIME = Duration.ofMillis(30);
 
     private final LocalCluster cluster;
     private final ChunkGeometry geometry;
@@ -165,6 +167,18 @@ public final class EpochCostBench implements AutoCloseable {
         long nanos = send(header, pieces);
         epochs.add(header.epoch());
         return nanos;
+    }
+
+    /** Waits, for a minute at most, until the node has finished the merges and checkpoints that a rush of blocks leaves. */
+    public void awaitIdle() throws InterruptedException {
+        ProcessHandle follower = ProcessHandle.of(followerPid).orElseThrow();
+        for (int second = 0; second < ANSWER_SECONDS; second++) {
+            Duration before = follower.info().totalCpuDuration().orElseThrow();
+            Thread.sleep(Duration.ofSeconds(1));
+            if (follower.info().totalCpuDuration().orElseThrow().minus(before).compareTo(IDLE_TIME) <= 0) {
+                return;
+            }
+        }
     }
 
     private long send(DeltaHeader header, List<DeltaPiece> pieces) throws Exception {

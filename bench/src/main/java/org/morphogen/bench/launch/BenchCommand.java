@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
         description = "Measures this machine. Every figure is a ratio to a baseline of the same run.",
         mixinStandardHelpOptions = true,
         subcommands = {
+            HeadlineCommand.class,
             ScanCommand.class,
             BatchScanCommand.class,
             NarrowVectorsCommand.class,

@@ -14,9 +14,12 @@ import org.morphogen.bench.building.BuildBench;
 import org.morphogen.bench.building.BuildBench.Round;
 import org.morphogen.bench.building.MainnetBytes;
 import org.morphogen.bench.building.MainnetLikeState;
+import org.morphogen.bench.building.TableLoads;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.measure.Value;
+import org.morphogen.coordinator.building.sizing.TrieForecast;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.SnapshotDirectory;
 import picocli.CommandLine.Command;
@@ -88,18 +91,26 @@ final class BuildCommand implements Callable<Integer> {
                 ratio(rounds, Round::renewing),
                 Optional.empty(),
                 speed(bench, rounds, Round::renewing)));
-        MainnetBytes mainnet =
-                bench.mainnet(SnapshotDirectory.open(bench.snapshot()).manifest());
+        SnapshotDirectory tight = SnapshotDirectory.open(bench.tightSnapshot());
+        results.add(Result.ratio(
+                "the tables' load without room", Spread.of(TableLoads.of(tight)), Optional.empty(), "--sizing fixed"));
+        results.add(Result.ratio(
+                "the tables' load with room",
+                Spread.of(TableLoads.of(SnapshotDirectory.open(bench.snapshot()))),
+                Optional.empty(),
+                "for " + TrieForecast.growthPercent(bench.leaves()) + "% more leaves"));
+        MainnetBytes mainnet = bench.mainnet(tight.manifest());
         double over = mainnet.overBare();
         results.add(Result.ratio(
-                "tables with proofs over bare keys, values, code",
-                new Spread(over, over, over),
-                Optional.of(GOAL_BYTES),
-                String.format(
-                        Locale.ROOT,
-                        "%.1f over %.1f GB at mainnet's counts",
-                        mainnet.provedBytes() / GIGA,
-                        mainnet.bare() / GIGA)));
+                        "tables with proofs over bare keys, values, code",
+                        new Spread(over, over, over),
+                        Optional.of(GOAL_BYTES),
+                        String.format(
+                                Locale.ROOT,
+                                "%.1f over %.1f GB at mainnet's counts, without room",
+                                mainnet.provedBytes() / GIGA,
+                                mainnet.bare() / GIGA))
+                .with(Value.BARE_BYTES, mainnet.bare()));
         mainnet.tables()
                 .forEach((table, bytes) -> results.add(Result.ratio(
                         "  " + table + " over bare keys, values, code",
@@ -107,7 +118,7 @@ final class BuildCommand implements Callable<Integer> {
                         Optional.empty(),
                         String.format(
                                 Locale.ROOT,
-                                "%.1f GB; %.1f bytes for each account, slot or code",
+                                "%.1f GB without room; %.1f bytes for each account, slot or code",
                                 bytes / GIGA,
                                 mainnet.perLeaf().get(table)))));
         report.show("hashing the nodes of the same tries and nothing else, as many threads", results);

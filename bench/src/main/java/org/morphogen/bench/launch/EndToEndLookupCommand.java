@@ -17,6 +17,7 @@ import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.measure.Value;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.coordinator.building.state.StateTables;
@@ -149,14 +150,16 @@ final class EndToEndLookupCommand implements Callable<Integer> {
             Iterations rest = bench.atRest(bare, Math.max(report.rounds(), LEAST_AT_REST));
             String name = engine.name() + (proofs ? ", accounts with proofs" : "");
             results.add(Result.ratio(
-                    name + ", p50 at rest",
-                    rest.subjectInBaselines(),
-                    Optional.of(proofs ? PROOF_AT_REST : AT_REST),
-                    String.format(
-                            Locale.ROOT,
-                            "%.1f ms; bare scan %.1f ms",
-                            rest.subjectMillis().median(),
-                            rest.baselineMillis().median())));
+                            name + ", p50 at rest",
+                            rest.subjectInBaselines(),
+                            Optional.of(proofs ? PROOF_AT_REST : AT_REST),
+                            String.format(
+                                    Locale.ROOT,
+                                    "%.1f ms; bare scan %.1f ms",
+                                    rest.subjectMillis().median(),
+                                    rest.baselineMillis().median()))
+                    .with(Value.MILLIS, rest.subjectMillis().median())
+                    .with(Value.BYTES, (double) bytes));
             double perSecond = saturated(bench, bare, engine, name, results);
             busy(bench, bare, perSecond, name, results);
         }

@@ -14,6 +14,7 @@ import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
+import org.morphogen.bench.measure.Value;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
@@ -32,6 +33,8 @@ final class EpochCostCommand implements Callable<Integer> {
     private static final double ALLOWED_SHARE = 1.05;
     private static final double ALLOWED_MILLIS = 0.5;
     private static final double ALLOWED_MEMORY = 0.10;
+    private static final double SMALL_DELTA_MILLIS = 20;
+    private static final long SMALL_DELTA_BYTES = 64 << 10;
     private static final double MEBI = 1 << 20;
     private static final Duration PACE = Duration.ofMillis(100);
 
@@ -73,18 +76,21 @@ final class EpochCostCommand implements Callable<Integer> {
         for (int block = 0; block < 2 * WINDOW; block++) {
             millis.add(bench.apply(rows) / 1e6);
         }
+        bench.awaitIdle();
         Iterations head = bench.lookups(0, lookups);
         Spread apply = Spread.of(millis.subList(WINDOW, millis.size()));
-        String detail = String.format(
-                Locale.ROOT, "%.2f ms (%.2f to %.2f); goal under 20 ms", apply.median(), apply.least(), apply.most());
+        String detail =
+                String.format(Locale.ROOT, "%.2f ms (%.2f to %.2f)", apply.median(), apply.least(), apply.most());
         double scan = head.baselineMillis().median();
         results.add(Result.ratio(
-                engine + ", a block of " + rows + " rows acknowledged",
-                new Spread(apply.least() / scan, apply.median() / scan, apply.most() / scan),
-                Optional.of(Goal.atMost(20 / scan)),
-                detail));
+                        engine + ", a block of " + rows + " rows acknowledged",
+                        new Spread(apply.least() / scan, apply.median() / scan, apply.most() / scan),
+                        Optional.of(Goal.atMost(SMALL_DELTA_MILLIS / scan))
+                                .filter(_ -> (long) rows * rowBytes <= SMALL_DELTA_BYTES),
+                        detail)
+                .with(Value.MILLIS, apply.median()));
         results.add(lookup(engine + ", at the head, full window", head, true));
-        results.add(lookup(engine + ", at the oldest epoch", bench.lookups(WINDOW - 1, lookups), false));
+        results.add(oldest(engine, bench.lookups(WINDOW - 1, lookups)));
         results.add(lookup(
                 engine + ", at the head, a block every " + PACE.toMillis() + " ms",
                 bench.lookupsDuringBlocks(rows, PACE, lookups),
@@ -92,20 +98,34 @@ final class EpochCostCommand implements Callable<Integer> {
         results.add(memory(engine, bench.memory()));
     }
 
+    /** A delta that is not merged yet costs a lookup as much as each of these. One alone would drown in the noise. */
+    private static Result oldest(String engine, Iterations rounds) {
+        double added = rounds.addedMillis().median();
+        double each = added / (WINDOW - 1);
+        return Result.ratio(
+                        engine + ", at the oldest epoch",
+                        rounds.subjectInBaselines(),
+                        Optional.empty(),
+                        String.format(Locale.ROOT, "adds %.2f ms, or %.2f ms for each delta", added, each))
+                .with(Value.MILLIS, each);
+    }
+
     /** Returns how much more memory a node needs if it follows the chain, as a share of its matrix. */
     private static Result memory(String engine, EpochCostBench.Memory memory) {
         double more = (double) (memory.follower() - memory.baseline()) / memory.matrix();
         return new Result(
-                engine + ", memory for epochs over the matrix",
-                new Spread(more, more, more),
-                Unit.RATIO,
-                Optional.of(Goal.atMost(ALLOWED_MEMORY)),
-                String.format(
-                        Locale.ROOT,
-                        "processes of %.0f and, standing still, %.0f MiB; matrix %.0f MiB",
-                        memory.follower() / MEBI,
-                        memory.baseline() / MEBI,
-                        memory.matrix() / MEBI));
+                        engine + ", memory for epochs over the matrix",
+                        new Spread(more, more, more),
+                        Unit.RATIO,
+                        Optional.of(Goal.atMost(ALLOWED_MEMORY)),
+                        String.format(
+                                Locale.ROOT,
+                                "processes of %.0f and, standing still, %.0f MiB; matrix %.0f MiB",
+                                memory.follower() / MEBI,
+                                memory.baseline() / MEBI,
+                                memory.matrix() / MEBI))
+                .with(Value.BYTES, (double) memory.matrix())
+                .with(Value.RESIDENT_BYTES, (double) memory.follower());
     }
 
     private static Result lookup(String name, Iterations rounds, boolean hasGoal) {

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.measure.Value;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.settings.ByteSize;
@@ -74,6 +75,8 @@ final class ScanCommand implements Callable<Integer> {
                 rounds.baselineMillis().median(),
                 load.memoryBytes() / 1e6 / rounds.baselineMillis().median());
         String name = String.format(Locale.ROOT, "%s, %d B rows, %d threads", engine.name(), width, threadCount);
-        return Result.ratio(name, rounds.ratio(1), Optional.of(Goal.atLeast(GOAL)), detail);
+        return Result.ratio(name, rounds.ratio(1), Optional.of(Goal.atLeast(GOAL)), detail)
+                .with(Value.MILLIS, rounds.subjectMillis().median())
+                .with(Value.BYTES, (double) load.memoryBytes());
     }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         name = "sizing",
         description = {
             "Simulates wallets at a party's busiest node, with the real placement and scheduler on a virtual clock. Measures nothing.",
-            "Finds how many the party supports, and compares that with wallets of release 0.6.0.",
+            "Finds how many the party supports.",
             "Each iteration is one small wave. The defaults are mainnet, and a guess at a server with 96 cores and GFNI."
         },
         mixinStandardHelpOptions = true)
@@ -122,32 +122,23 @@ final class SizingCommand implements Callable<Integer> {
         SimulatedCrowd.Outcome outcome = simulate(state, HalfHour.CURRENT, wallets);
         return Result.ratio(
                 wallets + " wallets, simulated: a small wave's p99",
-                one(outcome.p99Seconds() / lone),
+                Spread.of(outcome.p99Seconds() / lone),
                 Optional.empty(),
                 detail(outcome));
     }
 
     private List<Result> capacities(SimulatedState state) {
         HalfHour now = HalfHour.CURRENT;
-        HalfHour before = HalfHour.RELEASE_0_6;
         List<Result> rows = new ArrayList<>();
         Optional<Capacity> carried = capacity(state, now);
         rows.add(new Result(
                 "wallets carried, simulated",
-                one(carried.map(Capacity::wallets).orElse(0)),
+                Spread.of(carried.map(Capacity::wallets).orElse(0)),
                 Unit.COUNT,
                 Optional.empty(),
                 carried.map(found -> "p99 " + detail(found.outcome())).orElse("no crowd meets --p99; raise it")));
-        carried.flatMap(_ -> capacity(state, before))
-                .ifPresent(old -> rows.add(Result.ratio(
-                        "  over those of release 0.6.0",
-                        one((double) carried.orElseThrow().wallets() / old.wallets()),
-                        Optional.of(Goal.atLeast(1.5)),
-                        old.wallets() + " wallets; p99 " + detail(old.outcome()))));
-        Optional<Goal> goal = Optional.of(Goal.atMost(0.6));
-        rows.add(keyBytes("a new unlisted call", now.unlistedCall(), before.unlistedCall(), goal));
-        rows.add(keyBytes("a real estimate", now.estimate(), before.estimate(), Optional.empty()));
-        rows.add(keyBytes("the half hour", now.waves(), before.waves(), Optional.empty()));
+        rows.add(share("a new unlisted call", now.unlistedCall()));
+        rows.add(share("a real estimate", now.estimate()));
         if (!levels().equals(Levels.USUAL)) {
             rows.add(overUsualLevels(now.estimate()));
         }
@@ -171,20 +162,20 @@ final class SizingCommand implements Callable<Integer> {
         return new WaveModel(tables, ofTries, !withoutFolds);
     }
 
-    private Result keyBytes(String name, List<WaveShape> now, List<WaveShape> before, Optional<Goal> goal) {
+    private Result share(String name, List<WaveShape> waves) {
         return arithmetic(
-                name + ": arithmetic over 0.6.0's, computed",
-                model(levels()).keyBytes(now),
-                model(levels()).keyBytes(before),
-                goal);
+                name + ": share of the half hour's arithmetic, computed",
+                model(levels()).keyBytes(waves),
+                model(levels()).keyBytes(HalfHour.CURRENT.waves()),
+                Optional.empty());
     }
 
-    private static Result arithmetic(String name, double work, double oldWork, Optional<Goal> goal) {
+    private static Result arithmetic(String name, double work, double baseline, Optional<Goal> goal) {
         return Result.ratio(
                 name,
-                one(work / oldWork),
+                Spread.of(work / baseline),
                 goal,
-                String.format(Locale.ROOT, "%.0f and %.0f GB times keys", work / 1e9, oldWork / 1e9));
+                String.format(Locale.ROOT, "%.0f and %.0f GB times keys", work / 1e9, baseline / 1e9));
     }
 
     private Optional<Capacity> capacity(SimulatedState state, HalfHour halfHour) {
@@ -201,10 +192,6 @@ final class SizingCommand implements Callable<Integer> {
 
     private SimulatedServer server() {
         return new SimulatedServer(bandwidth, arithmetic);
-    }
-
-    private static Spread one(double value) {
-        return new Spread(value, value, value);
     }
 
     private void check() {

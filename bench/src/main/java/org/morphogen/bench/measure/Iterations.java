@@ -3,6 +3,7 @@ package org.morphogen.bench.measure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 
 /**
  * The times of a benchmark's subject, which is what it measures, and of the baseline with which it is compared. Both
@@ -56,6 +57,13 @@ public record Iterations(List<Long> baselineNanos, List<Long> subjectNanos) {
         Spread subject = subjectMillis();
         double baseline = baselineMillis().median();
         return new Spread(subject.least() / baseline, subject.median() / baseline, subject.most() / baseline);
+    }
+
+    /** Returns how much longer the subject took than the baseline just before it, which cancels the machine's drift. */
+    public Spread addedMillis() {
+        return millis(IntStream.range(0, subjectNanos.size())
+                .mapToObj(round -> subjectNanos.get(round) - baselineNanos.get(round))
+                .toList());
     }
 
     public Spread baselineMillis() {

@@ -61,10 +61,24 @@ public record Report(String command, String baseline, Machine machine, List<Resu
                 result.detail());
     }
 
+    /** Returns the first result whose name contains this text. */
+    public Result result(String partOfName) {
+        return results.stream()
+                .filter(result -> result.name().contains(partOfName))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(command + " has no result '" + partOfName + "'"));
+    }
+
     public void writeJson(Path file) throws IOException {
-        ObjectMapper mapper =
-                new ObjectMapper().registerModule(new Jdk8Module()).enable(SerializationFeature.INDENT_OUTPUT);
-        Files.write(file, mapper.writeValueAsBytes(this));
+        Files.write(file, mapper().writeValueAsBytes(this));
+    }
+
+    public static Report readJson(Path file) throws IOException {
+        return mapper().readValue(file.toFile(), Report.class);
+    }
+
+    private static ObjectMapper mapper() {
+        return new ObjectMapper().registerModule(new Jdk8Module()).enable(SerializationFeature.INDENT_OUTPUT);
     }
 
     /** Writes a bar plot of the results to an SVG file, each with its goal. */

@@ -1,6 +1,10 @@
 package org.morphogen.bench.measure;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * One measured figure of a benchmark.
@@ -9,10 +13,30 @@ import java.util.Optional;
  * @param figure least, median and greatest value over all rounds; a ratio compares with the baseline of the same run
  * @param goal the value that the figure should reach, if there is one
  * @param detail the absolute values behind the figure
+ * @param values those of them that other figures are computed from
  */
-public record Result(String name, Spread figure, Unit unit, Optional<Goal> goal, String detail) {
+public record Result(
+        String name, Spread figure, Unit unit, Optional<Goal> goal, String detail, Map<Value, Double> values) {
+    public Result {
+        values = Collections.unmodifiableMap(new TreeMap<>(values));
+    }
+
+    public Result(String name, Spread figure, Unit unit, Optional<Goal> goal, String detail) {
+        this(name, figure, unit, goal, detail, Map.of());
+    }
+
     /** Returns a result whose figure is a ratio to the baseline. */
     public static Result ratio(String name, Spread ratio, Optional<Goal> goal, String detail) {
         return new Result(name, ratio, Unit.RATIO, goal, detail);
+    }
+
+    public Result with(Value key, double value) {
+        Map<Value, Double> all = new TreeMap<>(values);
+        all.put(key, value);
+        return new Result(name, figure, unit, goal, detail, all);
+    }
+
+    public double value(Value key) {
+        return Objects.requireNonNull(values.get(key), () -> name + " has no " + key);
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import org.morphogen.client.proof.WaveShape;
 
 /**
- * The waves of a wallet's reference half hour, padding included. Its quote and its portfolio are alike in all releases.
+ * The waves of a wallet's reference half hour, padding included.
  *
  * @param unlistedCall a first call of a token that is not listed
  * @param estimate one burst that stands for the real transactions of {@code docs/performance.md}, other than transfers
@@ -18,16 +18,10 @@ public record HalfHour(List<WaveShape> unlistedCall, List<WaveShape> estimate) {
     static final WaveShape SMALL = new WaveShape(8, 8, 0);
 
     private static final WaveShape LARGE = new WaveShape(16, 32, 0);
-    private static final WaveShape LARGE_WITH_CODE = new WaveShape(16, 32, 8);
     private static final List<WaveShape> ALTERNATING = List.of(new WaveShape(4, 0, 2), new WaveShape(0, 8, 0));
-    private static final WaveShape WITH_CODE_0_6 = new WaveShape(4, 4, 1);
 
     public static final HalfHour CURRENT =
             new HalfHour(concat(nCopies(4, ALTERNATING)), concat(nCopies(6, ALTERNATING)));
-
-    public static final HalfHour RELEASE_0_6 = new HalfHour(
-            nCopies(8, WITH_CODE_0_6),
-            concat(List.of(List.of(SMALL), nCopies(8, WITH_CODE_0_6), nCopies(3, LARGE_WITH_CODE))));
 
     /** Returns a quote, the unlisted call, three accounts with 20 tokens, and the estimate. */
     List<List<WaveShape>> bursts() {

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -18,8 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.bench.endurance.Quantity;
+import org.morphogen.bench.headline.Headline;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.engine.NativeEngine;
@@ -203,11 +206,11 @@ class BenchCommandTest {
 
     @Test
     @Tag("long")
-    void aSimulatedServersWalletsAreComparedWithTheReleasedOnes() {
+    void aSimulatedServersLargestCrowdIsFound() {
         int code = run("sizing", "--tables=0.05,1,0.2,4,0.01", "--bandwidth=10", "--arithmetic=200", "--iterations=9");
 
         assertThat(code).as(err.toString()).isZero();
-        assertThat(out.toString()).contains("wallets carried", "over those of release 0.6.0", "a real estimate");
+        assertThat(out.toString()).contains("wallets carried", "a new unlisted call", "a real estimate");
     }
 
     @Test
@@ -305,6 +308,47 @@ class BenchCommandTest {
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString()).contains(expected);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void theHeadlineBenchmarksWriteTheirFiguresAndPlots() {
+        int code = run("headline", "--trial", "--out=" + folder);
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(folder.resolve("figures.txt"))
+                .content()
+                .containsSubsequence(
+                        "bench scan", "bench epochs", "bench shards", "the design's targets", "two generations")
+                .doesNotContain(folder.toString());
+        assertThat(folder.resolve("proof.svg")).content().contains("accounts with proofs");
+        assertThat(folder.resolve("targets.svg")).content().contains("a scan for one lookup");
+    }
+
+    @Test
+    void theHeadlineBenchmarksDoNotBeginWithoutAFolder() throws Exception {
+        Path file = Files.writeString(folder.resolve("notes"), "kept");
+
+        assertThat(run("headline", "--out=" + file)).isNotZero();
+
+        assertThat(err.toString()).contains("--out", "Name a folder").doesNotContain("1 of");
+        assertThat(file).hasContent("kept");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachHeadlineBenchmarkTakesItsArguments(Headline benchmark) {
+        for (boolean trial : new boolean[] {false, true}) {
+            List<String> arguments = benchmark.arguments("scalar", trial);
+
+            assertThat(Main.commandLine()
+                            .parseArgs(arguments.toArray(String[]::new))
+                            .subcommand()
+                            .commandSpec()
+                            .name())
+                    .isEqualTo(arguments.getFirst());
+        }
     }
 
     @Test

@@ -27,6 +27,14 @@ class IterationsTest {
     }
 
     @Test
+    void addedTimeIsTakenRoundByRound() {
+        Iterations drifting = new Iterations(
+                List.of(10_000_000L, 30_000_000L, 20_000_000L), List.of(11_000_000L, 31_000_000L, 27_000_000L));
+
+        assertThat(drifting.addedMillis()).isEqualTo(new Spread(1, 1, 7));
+    }
+
+    @Test
     void warmUpsDoNotCount() throws Exception {
         List<String> ran = new ArrayList<>();
         Iterations rounds = Iterations.run(2, 3, () -> ran.add("baseline"), () -> ran.add("subject"));
