@@ -7,7 +7,7 @@ import { type CallState, Evm, type EvmMethod } from '../src/wallet/evm/evm.js';
 import type { Leaf } from '../src/wallet/evm/leaves.js';
 import { quantity } from '../src/wallet/rpc/parameters.js';
 import { ProviderError } from '../src/wallet/rpc/rpc-error.js';
-import { callBlockOf, FOLDER, readerOf, readRecord, type RecordedBlock, skip } from './mainnet-calls.js';
+import { callBlockOf, readerOf, readRecord, type RecordedBlock, skip } from './mainnet-calls.js';
 
 const BLOCK_WITH_RECEIPTS = 22244135;
 /** The SHA-256 of all estimates and errors, as a JSON list, from the EVM of 0.6.0, which forces no jumps. */
