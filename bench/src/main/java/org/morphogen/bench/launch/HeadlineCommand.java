@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs the servers' main benchmarks in turn, and sets their figures against the design's targets.",
             "Writes each one's JSON and plot, and all figures as figures.txt. It takes some ten minutes on two"
-                    + " cores, and 6 GB of memory."
+                    + " cores, and runs two nodes of 2.5 GB each."
         },
         mixinStandardHelpOptions = true)
 final class HeadlineCommand implements Callable<Integer> {
@@ -68,7 +68,7 @@ final class HeadlineCommand implements Callable<Integer> {
             if (code != 0) {
                 return code;
             }
-            reports.put(benchmark, record(benchmark.fileName(), withoutFiles(benchmark, engineName)));
+            reports.put(benchmark, record(benchmark.fileName(), reportOf(benchmark, engineName)));
         }
         Report targets = new Report(
                 "morphogen bench headline" + (trial ? " --trial" : ""),
@@ -116,8 +116,8 @@ final class HeadlineCommand implements Callable<Integer> {
                 .execute(arguments.toArray(String[]::new));
     }
 
-    /** Returns the benchmark's report under a command that names no path of this machine. */
-    private Report withoutFiles(Headline benchmark, String engineName) throws IOException {
+    /** Reads the report that the benchmark has written, and drops the local path of --json from its command line. */
+    private Report reportOf(Headline benchmark, String engineName) throws IOException {
         Report report = Report.readJson(json(benchmark.fileName()));
         String typed = "morphogen bench " + String.join(" ", benchmark.arguments(engineName, trial));
         return new Report(typed, report.baseline(), report.machine(), report.results());
