@@ -78,12 +78,15 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
         List<String> details = new ArrayList<>();
         for (AccountLine line : accounts) {
             summary.row(line.address(), line.outcome(), value(line));
+            List<String> proven = new ArrayList<>();
             line.proof()
-                    .ifPresent(
-                            proof -> details.addAll(details(proof.accountProof(), proof.storageProof(), withProofs)));
+                    .ifPresent(proof -> proven.addAll(details(proof.accountProof(), proof.storageProof(), withProofs)));
             line.binaryProof()
-                    .ifPresent(
-                            proof -> details.addAll(details(proof.accountProof(), proof.storageProof(), withProofs)));
+                    .ifPresent(proof -> proven.addAll(details(proof.accountProof(), proof.storageProof(), withProofs)));
+            if (accounts.size() > 1 && !proven.isEmpty()) {
+                details.add("account " + line.address() + ":");
+            }
+            details.addAll(proven);
             line.tokens().forEach((token, amount) -> details.add(token + " of " + line.address() + ": " + amount));
             line.code().ifPresent(code -> details.add("code of " + line.address() + ": " + code));
         }
