@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 final class MorphogenCommand {
     private static final HelpGroups COMMAND_GROUPS = new HelpGroups(
             Group.of("Try it", "demo"),
-            Group.of("Read privately", "gateway", "query", "tokens", "round"),
+            Group.of("Read privately", "gateway", "query", "tokens", "round", "settings"),
             Group.of("Run a party", "party", "admin", "probe"),
             Group.of(
                     "Run a cluster",
@@ -40,7 +40,6 @@ final class MorphogenCommand {
                     "snapshot",
                     "record",
                     "certificates",
-                    "settings",
                     "check"));
 
     @Spec

@@ -171,8 +171,9 @@ final class StateQuery {
 
     private BinaryAnswers askBinaryTree(MorphogenClient client, BlockLookups lookups, List<AccountSlots> wanted) {
         if (!tokens.isEmpty()) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    "--token: does not work in the binary tree. Read the balance's slot with --slot.");
+            throw FailureReason.SETTINGS_INVALID
+                    .because("--token: does not work in the binary tree.")
+                    .advising("Read the balance's slot with --slot.");
         }
         return new BinaryAnswers(
                 proven(client, () -> lookups.binaryAccounts(wanted)),

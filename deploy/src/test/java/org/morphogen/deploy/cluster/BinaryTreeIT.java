@@ -244,7 +244,7 @@ class BinaryTreeIT {
                 "--no-evm",
                 "--folder=" + folder.resolve("wallet"));
         assertThat(gateway.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(gateway.err()).contains("binary tree");
+        assertThat(gateway.err()).contains("binary tree").doesNotContain("Correct the settings");
         String released = System.getProperty("released");
         if (released != null) {
             Process old = new ProcessBuilder(released + "/morphogen", "query", config, FILLER)

@@ -58,8 +58,9 @@ public final class PartyConnection implements Parties, AutoCloseable {
             }
         }
         if (client().stateTree() == StateTree.BINARY) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    "The parties serve the binary tree, which wallets cannot read yet. Use 'morphogen query' or the Java library.");
+            throw FailureReason.SETTINGS_INVALID
+                    .because("The parties serve the binary tree, which wallets cannot read yet.")
+                    .advising("Use 'morphogen query' or the Java library.");
         }
         chain = client().chain();
         isPastAmsterdam = client().isPastAmsterdam();
