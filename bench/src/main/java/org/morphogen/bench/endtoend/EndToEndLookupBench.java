@@ -47,8 +47,11 @@ public final class EndToEndLookupBench implements AutoCloseable {
      */
     public record Party(Path launcher, int nodes, String nodeSettings) {}
 
-    /** Who sends a full load. A node schedules the queries of light callers by their age, and those of a heavy one by their cost. */
+    /** Who sends a full load. A node keeps its passes short while some connections are light and others heavy. */
     public enum Callers {
+        /** One caller, with one connection to each node. */
+        ONE_CLIENT,
+        /** One caller, with four. */
         ONE,
         MANY
     }
@@ -92,9 +95,11 @@ public final class EndToEndLookupBench implements AutoCloseable {
     }
 
     private LookupLoad connect(Callers callers, List<RandomTable> asked) {
-        Function<Endpoint, QuerySender> sender = callers == Callers.MANY
-                ? LookupLoad::manyCallers
-                : node -> LookupLoad.oneCaller(node, TlsSettings.NONE);
+        Function<Endpoint, QuerySender> sender = switch (callers) {
+            case ONE_CLIENT -> node -> new QuerySender(node, TlsSettings.NONE, 1);
+            case ONE -> node -> LookupLoad.oneCaller(node, TlsSettings.NONE);
+            case MANY -> LookupLoad::manyCallers;
+        };
         return new LookupLoad(
                 shard -> sender.apply(Endpoint.parse(shard.getReplicas(0).getEndpoint())), asked, manifest, serving);
     }

@@ -286,6 +286,7 @@ final class ShardsCommand implements Callable<Integer> {
                     found.manyCallers(),
                     goals.stream().skip(1).findFirst());
             add("  the same, all from one caller", found.oneCaller(), Optional.empty());
+            add("  that with one connection to each node", found.oneClient(), Optional.empty());
         } finally {
             WorkFolder.remove(folder);
         }

@@ -36,7 +36,7 @@ public final class TimedParties {
     private TimedParties() {}
 
     /** The subject's figures over the baseline's. */
-    public record Comparison(Iterations lone, Throughput manyCallers, Throughput oneCaller) {}
+    public record Comparison(Iterations lone, Throughput manyCallers, Throughput oneCaller, Throughput oneClient) {}
 
     public record Throughput(Spread ratio, List<Load> baseline, List<Load> subject) {}
 
@@ -81,7 +81,8 @@ public final class TimedParties {
         return new Comparison(
                 times,
                 throughput(baseline, subject, Callers.MANY, iterations, load),
-                throughput(baseline, subject, Callers.ONE, iterations, load));
+                throughput(baseline, subject, Callers.ONE, iterations, load),
+                throughput(baseline, subject, Callers.ONE_CLIENT, iterations, load));
     }
 
     private static Throughput throughput(
