@@ -58,6 +58,10 @@ final class FakeOtherParty implements AutoCloseable {
                 .build();
     }
 
+    void listCoordinators(String... addresses) {
+        view = view.toBuilder().addAllCoordinators(List.of(addresses)).build();
+    }
+
     private static ServedGeneration generation(SnapshotDirectory snapshot) {
         EpochBinding base =
                 EpochRecord.base(snapshot.digest(), snapshot.manifest().block()).binding();

@@ -49,6 +49,38 @@ class SilentOtherPartyTest {
         }
     }
 
+    @Test
+    void aPartyThatHasGrownOutlastsItsOnlyNamedCoordinator() {
+        FakeOtherParty named = new FakeOtherParty();
+        FakeOtherParty added = new FakeOtherParty();
+        try {
+            named.listCoordinators(
+                    named.endpoint().toString(),
+                    "no\naddress:1",
+                    added.endpoint().toString());
+            added.listCoordinators(added.endpoint().toString());
+            OtherPartySettings one =
+                    new OtherPartySettings(List.of(named.endpoint()), List.of(), TrustSettings.NONE, Optional.empty());
+            OtherPartyWatch watch = new OtherPartyWatch(0, Optional.of(one), Duration.ofSeconds(1), () -> 0);
+            IntStream.range(0, 3).forEach(_ -> watch.poll());
+            assertThat(added.asked()).isZero();
+
+            named.close();
+            for (int i = 0; i < 6; i++) {
+                watch.poll();
+                assertThat(watch.reach().silence()).isEmpty();
+            }
+            assertThat(watch.reach().views()).hasSize(1);
+
+            added.close();
+            IntStream.range(0, 2).forEach(_ -> watch.poll());
+            assertThat(watch.reach().silence()).isNotEmpty().doesNotContain("\n");
+        } finally {
+            named.close();
+            added.close();
+        }
+    }
+
     private List<String> messages() {
         return List.copyOf(log.list).stream()
                 .map(ILoggingEvent::getFormattedMessage)

@@ -29,12 +29,14 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PartyDialer;
 import org.morphogen.transport.PartyHeader;
+import org.morphogen.transport.PartyName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reads the other party's cluster view periodically, as clients do, and keeps the last answer for a limited time. The
- * other party's coordinators are called in turn, one call at a time, each with a deadline. Thread-safe.
+ * other party's coordinators are called in turn, one call at a time, each with a deadline. While none of those in the
+ * settings answers, the ones that its last view lists are called too. Thread-safe.
  */
 public final class OtherPartyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(OtherPartyWatch.class);
@@ -59,7 +61,11 @@ public final class OtherPartyWatch {
     /** The view of each coordinator that answered when it was last asked. */
     private final Map<Endpoint, ClusterView> answering = new HashMap<>();
 
-    private int calls;
+    /** The coordinators that are called now. */
+    private volatile List<Endpoint> called;
+
+    /** The index in {@link #called} of the coordinator whose turn it is. */
+    private int next;
     /** Calls in a row that failed. The party is silent once each of its coordinators has failed. */
     private int failures;
 
@@ -85,7 +91,8 @@ public final class OtherPartyWatch {
         this.clock = clock;
         this.last = new Answer(Optional.empty(), clock.nanos(), NOT_ASKED);
         this.reach = settings.isPresent() ? new OtherPartyReach(true, List.of(), "") : OtherPartyReach.NOT_NAMED;
-        settings.ifPresent(named -> named.coordinators().forEach(this::requireUsable));
+        this.called = settings.map(OtherPartySettings::coordinators).orElse(List.of());
+        called.forEach(this::requireUsable);
     }
 
     /** Asks the next of the other party's coordinators. One thread calls this. */
@@ -137,8 +144,7 @@ public final class OtherPartyWatch {
     public OtherPartyReadiness readiness(Bytes32 snapshot) {
         boolean manual = settings.isEmpty();
         OtherPartyReadiness otherwise = OtherPartyReadiness.AWAY;
-        for (Endpoint coordinator :
-                settings.map(OtherPartySettings::coordinators).orElse(List.of())) {
+        for (Endpoint coordinator : called) {
             ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
             try {
                 if (RenewalServiceGrpc.newBlockingStub(channel)
@@ -172,12 +178,12 @@ public final class OtherPartyWatch {
     }
 
     private void ask(OtherPartySettings named) {
-        Endpoint coordinator =
-                named.coordinators().get(calls++ % named.coordinators().size());
+        Endpoint coordinator = called.get(next);
+        boolean wasSilent = failures >= called.size();
         boolean isMisnamed = false;
         try {
             ClusterView view = read(coordinator);
-            if (last.view().isEmpty() || failures >= named.coordinators().size()) {
+            if (last.view().isEmpty() || wasSilent) {
                 LOG.info("Party {} answers at {}", 1 - party, coordinator);
             }
             failures = 0;
@@ -190,18 +196,46 @@ public final class OtherPartyWatch {
         } catch (RuntimeException e) {
             String problem =
                     FailureCodec.fromStatus("Coordinator " + coordinator, e).getMessage();
-            if (++failures == named.coordinators().size()) {
-                LOG.warn("Party {} does not answer. {}", 1 - party, problem);
-            }
+            failures++;
             last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
             answering.remove(coordinator);
-            isMisnamed = e instanceof MorphogenException own && own.reason() == FailureReason.SETTINGS_INVALID;
+            isMisnamed = named.coordinators().contains(coordinator)
+                    && e instanceof MorphogenException own
+                    && own.reason() == FailureReason.SETTINGS_INVALID;
+        }
+        called = toCall(named.coordinators());
+        next = (called.indexOf(coordinator) + 1) % called.size();
+        answering.keySet().retainAll(called);
+        boolean isSilent = failures >= called.size();
+        if (isSilent && !wasSilent) {
+            LOG.warn("Party {} does not answer. {}", 1 - party, last.problem());
         }
         List<ClusterView> views = answering.values().stream()
                 .sorted(Comparator.comparingLong(ClusterView::getVersion).reversed())
                 .toList();
-        reach = new OtherPartyReach(
-                true, views, failures >= named.coordinators().size() ? last.problem() : "", isMisnamed);
+        reach = new OtherPartyReach(true, views, isSilent ? last.problem() : "", isMisnamed);
+    }
+
+    /** The view's addresses may be out of this machine's reach, so they are left alone while a named one answers. */
+    private List<Endpoint> toCall(List<Endpoint> named) {
+        if (named.stream().anyMatch(answering::containsKey)) {
+            return named;
+        }
+        Stream<Endpoint> listed = last.view().stream()
+                .flatMap(view -> view.getCoordinatorsList().stream())
+                .limit(PartyName.MAX_HOSTS)
+                .flatMap(address -> usable(address).stream());
+        return Stream.concat(named.stream(), listed).distinct().toList();
+    }
+
+    private Optional<Endpoint> usable(String address) {
+        try {
+            Endpoint coordinator = PartyName.parse(address).endpoint();
+            requireUsable(coordinator);
+            return Optional.of(coordinator);
+        } catch (IllegalArgumentException | MorphogenException _) {
+            return Optional.empty();
+        }
     }
 
     /** Asks one coordinator for its view now. Fails with a MorphogenException, or with the status of the call. */
