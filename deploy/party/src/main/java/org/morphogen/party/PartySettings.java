@@ -166,7 +166,7 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
                 .skip(1)
                 .forEach(url -> settings.withArrayProperty("spareEthereumNodes").add(url));
         if (options.isPublic()) {
-            settings.withObject("/probe/tls").put("publicTrust", true);
+            trustPublicCas(settings, "probe");
         }
         options.other().ifPresent(name -> {
             ObjectNode other = settings.putObject("otherParty");
@@ -175,10 +175,16 @@ record PartySettings(PartyOptions options, PartyFolder folder, int party, Capaci
                 other.withArrayProperty("blockArchives").add(host.toString());
             }
             if (name.tls()) {
-                other.putObject("tls").put("publicTrust", true);
+                trustPublicCas(settings, "otherParty");
             }
         });
         return settings;
+    }
+
+    private void trustPublicCas(ObjectNode coordinator, String block) {
+        if (!options.sets("coordinator." + block + ".tls.trusted")) {
+            coordinator.withObject("/" + block + "/tls").put("publicTrust", true);
+        }
     }
 
     private ObjectNode node() {

@@ -52,6 +52,16 @@ class PartySettingsTest {
     }
 
     @Test
+    void aPrivateCaReplacesThePublicOnes() throws IOException {
+        Path ca = Files.createFile(folder.resolve("ca.pem"));
+
+        write("--set=coordinator.probe.tls.trusted=" + ca);
+
+        assertThat(coordinator().probe().tls().trusted()).contains(ca);
+        assertThat(coordinator().otherParty().orElseThrow().tls().publicTrust()).isTrue();
+    }
+
+    @Test
     void furtherSettingsStayAsTyped() throws IOException {
         write(
                 "--set=node.zone=no: #010",

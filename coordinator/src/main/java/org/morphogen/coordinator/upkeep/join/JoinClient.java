@@ -183,7 +183,7 @@ public final class JoinClient implements AutoCloseable {
             return FailureReason.SETTINGS_INVALID
                     .because(message)
                     .advising(
-                            "The token was not sent. Check the party's name, and ask its operator about the certificate.")
+                            "The token was not sent. Check the party's name, and ask its operator about the certificate. A private CA must be in Java's trust store; see Certificates in first-party.md.")
                     .causedBy(failure);
         }
         if (reason == FailureReason.NOT_ALLOWED) {
