@@ -62,6 +62,7 @@ final class SeveralMachines implements Machines {
         this.folder = folder;
         this.progress = progress;
         this.needsToken = needsToken;
+        progress.name(member.roster().name());
     }
 
     @Override

@@ -25,7 +25,7 @@ public record SupervisedAdvice(Path adminSettings, BooleanSupplier hasMembers) {
     private static final String MACHINE_AWAY =
             "'morphogen admin machines' shows whether its machine is away. Start that, or remove it if it is lost for good. On a machine that is up, the party restarts its servers itself.";
     private static final String QUORUM_LOST =
-            "Start the machines that 'morphogen admin machines' shows as away. If they are lost for good, run 'morphogen admin remove --refound' with their names.";
+            "That passes by itself while most of the voting machines are up. If it lasts for minutes, start those that 'morphogen admin machines' shows as away. Only if they are lost for good, run 'morphogen admin remove --refound' with their names.";
     private static final Map<Kind, String> FOR_MEMBERS = Map.of(
             Kind.NODE_MISSING, MACHINE_AWAY,
             Kind.NODE_UNREACHABLE, MACHINE_AWAY,
@@ -84,7 +84,7 @@ public record SupervisedAdvice(Path adminSettings, BooleanSupplier hasMembers) {
                         Kind.NODE_UNREACHABLE,
                         RESTARTS,
                         Kind.REPLICAS_MISSING,
-                        "The party restores its replicas by itself, once enough machines are up and have room.",
+                        "The party restores its replicas by itself, once enough machines are up and have room. It waits 'healAfter', by default 15 minutes, for a machine that is away.",
                         Kind.NO_LEADER,
                         "The coordinator leads again within a minute of reaching ZooKeeper.",
                         Kind.SHARD_DOWN,

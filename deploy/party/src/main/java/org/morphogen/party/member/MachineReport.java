@@ -76,7 +76,9 @@ record MachineReport(Observation party) {
         String when = isSettled()
                 ? "It survives"
                 : "Once all machines are up, and have copied their rows and the snapshot, it will survive";
-        return "The party keeps " + roster.replicas() + " replicas. " + when
+        String risk =
+                active.stream().anyMatch(party::isAway) ? "With a machine away, a further loss may stop it. " : "";
+        return "The party keeps " + roster.replicas() + " replicas. " + risk + when
                 + (active.size() > 2
                         ? " the loss of any one machine."
                         : " the loss of %s. Without %s it serves its last block, which wallets accept for two minutes."

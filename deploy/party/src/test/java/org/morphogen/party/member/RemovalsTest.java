@@ -111,7 +111,7 @@ class RemovalsTest {
 
         greetings.remove(3);
         MachineList list = new MachineReport(observation()).list();
-        assertThat(list.getSurvives()).contains("Once all machines");
+        assertThat(list.getSurvives()).contains("a further loss may stop it", "Once all machines");
         assertThat(list.getReplicas()).isEqualTo(2);
         assertThat(list.getMachines(2).getState()).isEqualTo(MachineInfo.State.AWAY);
     }

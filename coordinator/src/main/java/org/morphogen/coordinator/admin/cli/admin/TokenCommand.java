@@ -61,7 +61,7 @@ final class TokenCommand implements Callable<Integer> {
         admin.output()
                 .print(
                         written,
-                        _ -> "Copy %s to the new machine, and run this there before %s:%n  %s"
+                        _ -> "Copy %s to the new machine as member-token, and run this there before %s:%n  %s"
                                 .formatted(out, written.expires(), made.getCommand()));
         return ExitCode.OK;
     }
