@@ -39,13 +39,6 @@ final class Absences {
         this.awayNanos = OptionalLong.of(clock.nanos());
     }
 
-    /** Whether a machine that this health names as away accounts for such a problem. */
-    static boolean explains(PartyHealth health, Problem.Kind kind) {
-        return CONSEQUENCES.contains(kind.name())
-                && health.reasons().stream()
-                        .anyMatch(reason -> reason.startsWith(PartyHealth.Code.MACHINE_AWAY.name()));
-    }
-
     /** Returns the party's health while the machines of these nodes are away. */
     PartyHealth apply(PartyHealth health, List<String> away) {
         SortedSet<String> reasons = new TreeSet<>(health.reasons());

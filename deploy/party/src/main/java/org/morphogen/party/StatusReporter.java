@@ -55,8 +55,6 @@ final class StatusReporter {
         condition.getProblemsList().stream()
                 .filter(problem -> !loading || problem.getKind() == Problem.Kind.NODE_DEGRADED)
                 .filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
-                .filter(problem -> condition.getState() != PartyCondition.State.DEGRADED
-                        || !Absences.explains(out.health(), problem.getKind()))
                 .forEach(problem -> lines.put(
                         problem.getKind() + problem.getSubject(),
                         "  " + problem.getKind() + ": " + problem.getDescription() + " "

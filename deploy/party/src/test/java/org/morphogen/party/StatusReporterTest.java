@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
-import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.morphogen.protocol.v1.CatchUp;
@@ -91,19 +89,6 @@ class StatusReporterTest {
         assertThat(out.toString())
                 .contains("caught up", "until it has joined")
                 .doesNotContain("DOWN", "Tell the operator");
-    }
-
-    @Test
-    void whatFollowsFromAMachinesAbsenceIsToldOnlyIfLookupsFail() {
-        progress.health(new Absences(nanos::get).apply(new PartyHealth(false, new TreeSet<>()), List.of("node-a")));
-        PartyCondition.Builder condition = PartyCondition.newBuilder()
-                .addProblems(Problem.newBuilder().setKind(Problem.Kind.NODE_MISSING))
-                .addProblems(Problem.newBuilder().setKind(Problem.Kind.HEAD_BEHIND));
-
-        report(1, condition.setState(PartyCondition.State.DEGRADED));
-        assertThat(out.toString()).contains("HEAD_BEHIND").doesNotContain("NODE_MISSING");
-        report(2, condition.setState(PartyCondition.State.DOWN));
-        assertThat(out.toString()).contains("NODE_MISSING");
     }
 
     private void report(int block, PartyCondition.Builder condition) {
