@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartyWatch;
+import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TrustSettings;
 import org.slf4j.LoggerFactory;
 
@@ -50,19 +51,21 @@ class SilentOtherPartyTest {
     }
 
     @Test
-    void aPartyThatHasGrownOutlastsItsOnlyNamedCoordinator() {
+    void aPartyThatHasGrownOutlastsItsNamedCoordinators() {
         FakeOtherParty named = new FakeOtherParty();
         FakeOtherParty added = new FakeOtherParty();
+        FakeOtherParty gone = new FakeOtherParty();
+        List<Endpoint> hosts = List.of(named.endpoint(), gone.endpoint());
+        gone.close();
         try {
             named.listCoordinators(
                     named.endpoint().toString(),
                     "no\naddress:1",
                     added.endpoint().toString());
             added.listCoordinators(added.endpoint().toString());
-            OtherPartySettings one =
-                    new OtherPartySettings(List.of(named.endpoint()), List.of(), TrustSettings.NONE, Optional.empty());
-            OtherPartyWatch watch = new OtherPartyWatch(0, Optional.of(one), Duration.ofSeconds(1), () -> 0);
-            IntStream.range(0, 3).forEach(_ -> watch.poll());
+            OtherPartySettings old = new OtherPartySettings(hosts, List.of(), TrustSettings.NONE, Optional.empty());
+            OtherPartyWatch watch = new OtherPartyWatch(0, Optional.of(old), Duration.ofSeconds(1), () -> 0);
+            IntStream.range(0, 4).forEach(_ -> watch.poll());
             assertThat(added.asked()).isZero();
 
             named.close();
@@ -73,7 +76,7 @@ class SilentOtherPartyTest {
             assertThat(watch.reach().views()).hasSize(1);
 
             added.close();
-            IntStream.range(0, 2).forEach(_ -> watch.poll());
+            IntStream.range(0, 3).forEach(_ -> watch.poll());
             assertThat(watch.reach().silence()).isNotEmpty().doesNotContain("\n");
         } finally {
             named.close();

@@ -6,9 +6,11 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.membership.QueryCall;
@@ -61,17 +63,16 @@ public final class OtherPartyWatch {
     /** The view of each coordinator that answered when it was last asked. */
     private final Map<Endpoint, ClusterView> answering = new HashMap<>();
 
-    /** The coordinators that are called now. */
-    private volatile List<Endpoint> called;
+    /** Those that have failed since the last answer. The party is silent once all that are polled have. */
+    private final Set<Endpoint> failed = new HashSet<>();
 
-    /** The index in {@link #called} of the coordinator whose turn it is. */
+    private List<Endpoint> polled;
     private int next;
-    /** Calls in a row that failed. The party is silent once each of its coordinators has failed. */
-    private int failures;
+    private boolean isMisnamed;
 
     /**
-     * The other party's last cluster view and the time when it was received. {@code problem} is the failure of the
-     * newest call; empty if that succeeded.
+     * The other party's last cluster view and the time when it was received. {@code problem} is the newest failure since
+     * then, of a named coordinator if there is one.
      */
     private record Answer(Optional<ClusterView> view, long nanos, String problem) {}
 
@@ -91,13 +92,15 @@ public final class OtherPartyWatch {
         this.clock = clock;
         this.last = new Answer(Optional.empty(), clock.nanos(), NOT_ASKED);
         this.reach = settings.isPresent() ? new OtherPartyReach(true, List.of(), "") : OtherPartyReach.NOT_NAMED;
-        this.called = settings.map(OtherPartySettings::coordinators).orElse(List.of());
-        called.forEach(this::requireUsable);
+        this.polled = named();
+        polled.forEach(this::requireUsable);
     }
 
     /** Asks the next of the other party's coordinators. One thread calls this. */
     public void poll() {
-        settings.ifPresent(this::ask);
+        if (settings.isPresent()) {
+            ask(polled.get(next));
+        }
     }
 
     /** Returns what clients find there now; {@link #view} bridges a short silence instead. */
@@ -144,7 +147,7 @@ public final class OtherPartyWatch {
     public OtherPartyReadiness readiness(Bytes32 snapshot) {
         boolean manual = settings.isEmpty();
         OtherPartyReadiness otherwise = OtherPartyReadiness.AWAY;
-        for (Endpoint coordinator : called) {
+        for (Endpoint coordinator : namedAndListed()) {
             ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
             try {
                 if (RenewalServiceGrpc.newBlockingStub(channel)
@@ -177,36 +180,22 @@ public final class OtherPartyWatch {
         }
     }
 
-    private void ask(OtherPartySettings named) {
-        Endpoint coordinator = called.get(next);
-        boolean wasSilent = failures >= called.size();
-        boolean isMisnamed = false;
+    private void ask(Endpoint coordinator) {
+        boolean wasSilent = failed.containsAll(polled);
         try {
             ClusterView view = read(coordinator);
             if (last.view().isEmpty() || wasSilent) {
                 LOG.info("Party {} answers at {}", 1 - party, coordinator);
             }
-            failures = 0;
-            answering.put(coordinator, view);
-            ClusterView best = Stream.concat(Stream.of(view), answering.values().stream())
-                    .filter(one -> !one.getZookeeperAway())
-                    .findFirst()
-                    .orElse(view);
-            last = new Answer(Optional.of(best), clock.nanos(), "");
+            noteAnswer(coordinator, view);
         } catch (RuntimeException e) {
-            String problem =
-                    FailureCodec.fromStatus("Coordinator " + coordinator, e).getMessage();
-            failures++;
-            last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
-            answering.remove(coordinator);
-            isMisnamed = named.coordinators().contains(coordinator)
-                    && e instanceof MorphogenException own
-                    && own.reason() == FailureReason.SETTINGS_INVALID;
+            noteFailure(coordinator, e);
         }
-        called = toCall(named.coordinators());
-        next = (called.indexOf(coordinator) + 1) % called.size();
-        answering.keySet().retainAll(called);
-        boolean isSilent = failures >= called.size();
+        // The view's addresses may be out of this machine's reach, so they are left alone while a named one answers.
+        polled = named().stream().anyMatch(answering::containsKey) ? named() : namedAndListed();
+        next = (polled.indexOf(coordinator) + 1) % polled.size();
+        answering.keySet().retainAll(polled);
+        boolean isSilent = failed.containsAll(polled);
         if (isSilent && !wasSilent) {
             LOG.warn("Party {} does not answer. {}", 1 - party, last.problem());
         }
@@ -216,16 +205,44 @@ public final class OtherPartyWatch {
         reach = new OtherPartyReach(true, views, isSilent ? last.problem() : "", isMisnamed);
     }
 
-    /** The view's addresses may be out of this machine's reach, so they are left alone while a named one answers. */
-    private List<Endpoint> toCall(List<Endpoint> named) {
-        if (named.stream().anyMatch(answering::containsKey)) {
-            return named;
+    private void noteAnswer(Endpoint coordinator, ClusterView view) {
+        failed.clear();
+        isMisnamed = false;
+        answering.put(coordinator, view);
+        ClusterView best = Stream.concat(Stream.of(view), answering.values().stream())
+                .filter(one -> !one.getZookeeperAway())
+                .findFirst()
+                .orElse(view);
+        last = new Answer(Optional.of(best), clock.nanos(), "");
+    }
+
+    private void noteFailure(Endpoint coordinator, RuntimeException cause) {
+        failed.add(coordinator);
+        answering.remove(coordinator);
+        boolean isNamed = named().contains(coordinator);
+        if (isNamed || last.problem().isEmpty()) {
+            String problem =
+                    FailureCodec.fromStatus("Coordinator " + coordinator, cause).getMessage();
+            last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
+            isMisnamed = isNamed
+                    && cause instanceof MorphogenException own
+                    && own.reason() == FailureReason.SETTINGS_INVALID;
         }
+    }
+
+    private List<Endpoint> named() {
+        return settings.stream()
+                .flatMap(other -> other.coordinators().stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<Endpoint> namedAndListed() {
         Stream<Endpoint> listed = last.view().stream()
                 .flatMap(view -> view.getCoordinatorsList().stream())
                 .limit(PartyName.MAX_HOSTS)
                 .flatMap(address -> usable(address).stream());
-        return Stream.concat(named.stream(), listed).distinct().toList();
+        return Stream.concat(named().stream(), listed).distinct().toList();
     }
 
     private Optional<Endpoint> usable(String address) {
