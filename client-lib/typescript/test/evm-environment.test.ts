@@ -5,6 +5,7 @@ import { HeaderJson } from '../src/wallet/blocks/header-json.js';
 import { type CallBlock, HISTORY } from '../src/wallet/evm/environment.js';
 import { Evm, type EvmMethod } from '../src/wallet/evm/evm.js';
 import { type Fields, quantity, word } from '../src/wallet/rpc/parameters.js';
+import { slowTest } from './slow.js';
 import { addressOf, blockOf, RETURN_WORD, TokenChain, Wallet } from './token-chain.js';
 
 const to = addressOf('contract');
@@ -104,13 +105,13 @@ test('state gas may take an estimate and an access list beyond 50 million', asyn
   assert.ok(55e6 < Number(gasUsed) && Number(gasUsed) <= gas && gas < 57e6, `${gas}`);
 });
 
-test('so may many small frames, of which the last runs out', async () => {
+slowTest('so may many small frames, of which the last runs out', async () => {
   const gas = Number(await ask(BATCH, 'eth_estimateGas', [{ to }]));
 
   assert.ok(55e6 < gas && gas < 60e6, `${gas}`);
 });
 
-test('a batch that needs that much gas to reach its revert gives the reason', async () => {
+slowTest('a batch that needs that much gas to reach its revert gives the reason', async () => {
   await assert.rejects(ask(`${BATCH}60015ffd`, 'eth_estimateGas', [{ to }]), { data: '0x00' });
 });
 

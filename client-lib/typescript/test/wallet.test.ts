@@ -20,7 +20,7 @@ function wallet(asked: string[]) {
   };
 }
 
-test("the fallback gets what is the wallet's, and what the application lists", async () => {
+slowTest("the fallback gets what is the wallet's, and what the application lists", async () => {
   const asked: string[] = [];
   const ethereum = await both.provider({ fallback: wallet(asked), forward: ['txpool_status'] });
   const passed = ['eth_accounts', 'personal_sign', 'wallet_switchEthereumChain', 'txpool_status'];
@@ -88,7 +88,7 @@ test('a flipped bit costs a back-off that outlives the page, not a day', async (
   assert.equal(await reloaded.request(balance), '0x0');
 });
 
-test('a page that is opened again knows its calls, unless it is told not to remember', async () => {
+slowTest('a page that is opened again knows its calls, unless it is told not to remember', async () => {
   for (const remember of [true, false]) {
     const kept = new Map<string, string>();
     const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };
@@ -105,7 +105,7 @@ test('a page that is opened again knows its calls, unless it is told not to reme
   }
 });
 
-test('a page that is opened again reads a known code', async () => {
+slowTest('a page that is opened again reads a known code', async () => {
   const kept = new Map<string, string>();
   const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };
   const request = { method: 'eth_getCode', params: [contract] };

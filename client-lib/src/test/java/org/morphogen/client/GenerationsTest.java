@@ -139,6 +139,7 @@ final class GenerationsTest {
     }
 
     @Test
+    @Tag("slow")
     void wherePartiesHaveNoGenerationInCommonTheyDisagree() {
         move(0);
         parties.party0().change(ClusterView.Builder::clearEarlier);

@@ -197,6 +197,7 @@ class CoordinatorTest {
     }
 
     @Test
+    @Tag("slow")
     void tooFewNodesFailWithFiguresAndTheNumberIsNotUsedAgain() {
         party.writeSnapshot("first", 1);
         party.startNodes("n1");

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
@@ -76,6 +77,7 @@ class AdminRemediesTest {
     }
 
     @Test
+    @Tag("slow")
     void theRecordsAreRebuiltDespiteAFailedRepair() {
         remedies.adopt();
 

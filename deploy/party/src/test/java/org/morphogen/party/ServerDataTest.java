@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class ServerDataTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aManifestIsRestoredFromTheNodeOrFromItsSpare(Damage damage) throws IOException {
         damage.to(manifest);
         repair.repair("first", Sha256.of(sound));

@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 
+@Tag("slow")
 class SupervisorTest {
     private final List<String> lines = new ArrayList<>();
 

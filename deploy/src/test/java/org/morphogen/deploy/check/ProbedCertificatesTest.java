@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.morphogen.transport.PartyDialer;
 
 /** What a coordinator's probes make of the certificates at real ports, by gRPC and by WebSocket. */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 class ProbedCertificatesTest {
     private static final String HOST = "127.0.0.1";
     /** Without {@code probe.tls} and {@code clients}, this CA takes the place of the public ones. */

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestScript;
@@ -24,6 +25,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.transport.Endpoint;
 
 /** Which chain the demo uses when no live node can be started. */
+@Tag("slow")
 class ChainChoiceTest {
     private static final Endpoint NOWHERE = new Endpoint("127.0.0.1", 1);
 

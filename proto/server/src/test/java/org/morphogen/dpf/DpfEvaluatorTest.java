@@ -43,6 +43,7 @@ class DpfEvaluatorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 5, 12, 14})
+    @Tag("slow")
     void nodesOfEveryLevelGiveTheLeavesBelowThem(int depth) {
         DpfKey key = key(depth);
         byte[] whole = whole(key);

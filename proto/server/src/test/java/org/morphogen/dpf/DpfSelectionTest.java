@@ -43,6 +43,7 @@ class DpfSelectionTest {
     }
 
     @Test
+    @Tag("slow")
     void randomTargetsOfRandomSizes() {
         for (int i = 0; i < 60; i++) {
             DpfDomain domain = new DpfDomain(1 + random.nextLong(1L << (8 + random.nextInt(33))));

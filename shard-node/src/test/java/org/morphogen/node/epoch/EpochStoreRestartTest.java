@@ -81,6 +81,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void acknowledgedEpochsAreKnownAgain() {
         for (int round = 0; round < 4; round++) {
             apply(5);

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +159,7 @@ class HeldGenerationsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void noDamageToASmallFileCostsRows(Damage damage) throws IOException {
         ClusterId cluster = new ClusterId("23".repeat(16));
         node.generations().cluster().join(cluster);

@@ -32,6 +32,7 @@ final class ScrubberTest {
 
     /** One bit changes by itself, as in a failing memory. */
     @Test
+    @Tag("slow")
     void aChangedBitIsFoundAndTheChunkLoadedAgain() throws Exception {
         long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);

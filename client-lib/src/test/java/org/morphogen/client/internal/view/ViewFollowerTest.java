@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.internal.view.ViewFollower.Timeouts;
 import org.morphogen.client.party.FakeCoordinator;
@@ -104,6 +105,7 @@ final class ViewFollowerTest {
 
     /** Nodes still answer for what the party served before. */
     @Test
+    @Tag("slow")
     void aPartyThatLostItsRecordsAndServesNothingYetTakesNoViewAway() throws Exception {
         try (ViewFollower follower = follow(new Timeouts(Duration.ZERO, SOON, NEVER))) {
             for (FakeCoordinator coordinator : party.coordinators()) {

@@ -38,6 +38,7 @@ class TreeEditorTest {
 
     /** The tree grows and shrinks in turn, so pieces split, move and merge at every depth. */
     @Test
+    @Tag("slow")
     void aTreeThatIsEditedHasThePiecesOfOneThatIsBuiltAtOnce() {
         for (int block = 0; block < Tier.size(120, 3000); block++) {
             boolean grows = block % 60 < 30;

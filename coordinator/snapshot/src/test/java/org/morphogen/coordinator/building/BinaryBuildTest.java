@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.input.TableInput;
@@ -37,6 +38,7 @@ class BinaryBuildTest {
     private int builds;
 
     @Test
+    @Tag("slow")
     void anyOrderOfTheFileAndARebuildFromTheTablesGiveOneSnapshot() throws IOException {
         SnapshotDirectory first = build("{" + CONFIG + ", " + alloc(1) + "}");
 
@@ -56,6 +58,7 @@ class BinaryBuildTest {
 
     /** Their groups have row keys of all kinds: short ones, ones beyond the address's hash, and hashed ones. */
     @Test
+    @Tag("slow")
     void contractsWithFullStemsAreBuiltAndRebuilt() throws IOException {
         String slots = IntStream.range(0, 2100)
                 .mapToObj(slot -> "\"0x%064x\": \"0x%s\"".formatted(slot, "ab".repeat(32)))

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.BlockSources;
@@ -18,6 +19,7 @@ import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.ForgetfulNode;
 import org.morphogen.snapshot.BlockInfo;
 
+@Tag("slow")
 class BlockArchiverTest {
     private static final BlockInfo BASE = Chains.info('a', 500);
 

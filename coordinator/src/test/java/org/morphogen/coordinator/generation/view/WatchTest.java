@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.Coordinator;
@@ -46,6 +47,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("slow")
     void manyWatchersSeeTheEmptyViewAndThenGrowingVersions() {
         Coordinator coordinator = party.startCoordinator("c1");
         List<FakeNode> nodes = party.startNodes("n1", "n2");

@@ -205,6 +205,7 @@ class RenewalTest {
     }
 
     @Test
+    @Tag("slow")
     void aMissedOrDamagedSnapshotComesFromTheOtherPartyIfItIsTrue() throws IOException {
         Path next = snapshots().resolve("renewed-" + DUE);
         WorkFolder.remove(snapshots().resolve(".copied-" + DUE));

@@ -18,6 +18,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.transport.Endpoint;
@@ -80,6 +81,7 @@ final class ZooKeeperConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void connectsAgainWhenTheServerComesBack() throws Exception {
         ServerCnxnFactory server = startServer(0);
         int port = server.getLocalPort();
