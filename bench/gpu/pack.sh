@@ -25,7 +25,7 @@ mkdir -p "$pack/lib" "$pack/shard-node/tests" "$pack/proto/src/test/resources/ve
 
 for jar in bench deploy party gateway coordinator coordinator-chain coordinator-snapshot morphogen-client shard-node \
     morphogen-server morphogen-runtime morphogen-protocol jcuda picocli slf4j-api jul-to-slf4j logback-classic \
-    logback-core jackson-annotations jackson-core jackson-databind jackson-datatype-jdk8 jspecify HdrHistogram protobuf-java grpc-api guava failureaccess; do
+    logback-core jackson-annotations jackson-core jackson-databind jackson-datatype-jdk8 jspecify HdrHistogram protobuf-java grpc-api grpc-stub guava failureaccess; do
     cp bench/target/lib/"$jar"-[0-9]*.jar "$pack/lib"
 done
 # Of JCuda's binaries, the driver's binding alone.
