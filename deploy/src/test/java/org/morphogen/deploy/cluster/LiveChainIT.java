@@ -34,7 +34,6 @@ class LiveChainIT {
         NpmPrograms.require();
         long seed = Seeds.seed();
         int blocks = Integer.getInteger("live.blocks", 200);
-        System.out.println("LiveChainIT seed " + seed);
         try (RunningCluster cluster = RunningCluster.start(folder, 2, 1);
                 Anvil anvil = Anvil.start(NpmPrograms.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
             cluster.follow("ethereumNode", anvil.url().toString());
