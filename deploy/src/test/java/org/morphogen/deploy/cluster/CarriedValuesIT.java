@@ -33,12 +33,13 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
  * On a real geth with Osaka's rules, a gateway and a provider prove some hundred values once, and carry them by change lists
- * through random programs, reorgs, a change of leader, a restart of all coordinators, a party that takes its blocks from the
- * other's archive, and the fork to Amsterdam.
+ * through random programs, reorgs, a change of leader, a restart of all coordinators, a renewal, a party that takes its blocks
+ * from the other's archive, and the fork to Amsterdam.
  */
 class CarriedValuesIT {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -87,8 +88,8 @@ class CarriedValuesIT {
 
                 second.stop();
                 List.of(0, 1).forEach(cluster::restartCoordinator);
+                watch.mineThroughARenewal();
                 second.start();
-                watch.mine(BLOCKS_OF_A_PHASE);
 
                 ofParty1.refuse(Optional.of("debug_trace"));
                 watch.mine(BLOCKS_OF_A_PHASE);
@@ -200,10 +201,27 @@ class CarriedValuesIT {
             }
         }
 
+        /** Both parties renew at the phase's second block, and have switched generations before its last. */
+        void mineThroughARenewal() throws IOException, InterruptedException {
+            // Only a leader takes the request, and a new head shows that there is one.
+            mine(1);
+            long block = parties.geth().head() + 1;
+            for (int party = 0; party < 2; party++) {
+                try (PartyAdminClient admin =
+                        new PartyAdminClient(parties.cluster().party(party))) {
+                    admin.renew(block);
+                }
+            }
+            mine(BLOCKS_OF_A_PHASE - 2);
+            await("the renewal")
+                    .until(() -> parties.awaitHead().getFirst().getBaseEpoch().getBlockNumber() == block);
+            mine(1);
+        }
+
         void compare() throws IOException, InterruptedException {
-            parties.awaitHead();
-            assertThat(parties.status(0).getView().getServing().getChangeListsList())
-                    .isEqualTo(parties.status(1).getView().getServing().getChangeListsList());
+            List<ServedGeneration> served = parties.awaitHead();
+            assertThat(served.get(0).getChangeListsList())
+                    .isEqualTo(served.get(1).getChangeListsList());
             BlockInfo head = parties.block(parties.geth().head());
             JsonNode right = results(parties.geth().url(), requests, "latest");
             assertThat(statesSeen.add(right)).as("watched values have changed").isTrue();

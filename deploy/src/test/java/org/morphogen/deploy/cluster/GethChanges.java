@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,9 +49,9 @@ final class GethChanges {
     static void requireListsAndBlocks(GethParties parties) throws IOException {
         ClusterView view = parties.status(0).getView();
         assertThat(view.getServesBlocks() && view.hasBlobSchedule()).isTrue();
-        ServedGeneration serving = view.getServing();
-        assertThat(parties.status(1).getView().getServing().getChangeListsList())
-                .isEqualTo(serving.getChangeListsList());
+        List<ServedGeneration> served = parties.awaitHead();
+        ServedGeneration serving = served.get(0);
+        assertThat(served.get(1).getChangeListsList()).isEqualTo(serving.getChangeListsList());
         Map<Bytes32, Leaf> before = state(parties.geth(), serving.getWindow(0).getBlockNumber());
         for (int i = 1; i < serving.getWindowCount(); i++) {
             EpochBinding epoch = serving.getWindow(i);

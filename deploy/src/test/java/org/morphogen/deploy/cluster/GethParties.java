@@ -37,6 +37,7 @@ import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
@@ -187,15 +188,23 @@ final class GethParties implements AutoCloseable {
         cluster.restartCoordinator(party);
     }
 
-    /** Waits until both parties have geth's newest block, so that each state root was reached, and compares their digests. */
-    void awaitHead() {
+    /**
+     * Waits until both parties have geth's newest block, so that each state root was reached, and compares their digests.
+     *
+     * @return what each party served when their windows were equal
+     */
+    List<ServedGeneration> awaitHead() {
         long block = geth.head();
         cluster.awaitHead(0, block);
         cluster.awaitHead(1, block);
         // After a renewal, the parties switch generations at different moments.
-        await().pollDelay(Duration.ZERO)
-                .untilAsserted(() -> assertThat(status(0).getView().getServing().getWindowList())
-                        .isEqualTo(status(1).getView().getServing().getWindowList()));
+        return await("equal windows")
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> List.of(
+                                status(0).getView().getServing(),
+                                status(1).getView().getServing()),
+                        both -> both.get(0).getWindowList().equals(both.get(1).getWindowList()));
     }
 
     BlockInfo block(long number) {
