@@ -15,7 +15,6 @@ public final class Hex {
     public static final int ADDRESS_DIGITS = 40;
 
     private static final Pattern NUMBER = Pattern.compile("0x[0-9a-fA-F]{1,64}");
-    private static final Pattern BYTES = Pattern.compile("0x[0-9a-fA-F]*");
     private static final int RADIX = 16;
 
     private Hex() {}
@@ -56,10 +55,14 @@ public final class Hex {
 
     public static byte[] bytes(JsonNode text) {
         String digits = text.asText();
-        if (digits.length() % 2 != 0 || !BYTES.matcher(digits).matches()) {
-            throw new IllegalArgumentException("bytes are missing or malformed");
+        if (digits.startsWith("0x")) {
+            try {
+                return HexFormat.of().parseHex(digits, 2, digits.length());
+            } catch (IllegalArgumentException e) {
+                // Its message quotes the input, so it must not become the cause.
+            }
         }
-        return HexFormat.of().parseHex(digits, 2, digits.length());
+        throw new IllegalArgumentException("bytes are missing or malformed");
     }
 
     public static Bytes32 hash(JsonNode text) {
