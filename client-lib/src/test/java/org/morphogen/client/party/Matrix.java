@@ -29,6 +29,8 @@ import org.morphogen.transport.KeyInWays;
 public record Matrix(int party, FakeSnapshot snapshot) {
     /** These tests run without the compiler that would vectorise a loop over bytes. */
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    /** Setting up an evaluator's ciphers takes longer than expanding a key over these small chunks. */
+    private static final ThreadLocal<DpfEvaluator> EVALUATOR = ThreadLocal.withInitial(DpfEvaluator::new);
 
     AnswerRows answer(QueryRequest query) {
         FakeTable table = snapshot.table(query.getTable());
@@ -103,8 +105,7 @@ public record Matrix(int party, FakeSnapshot snapshot) {
         long firstRow = table.geometry().firstRow(index);
         int rows = table.geometry().rows(index);
         byte[] selection = new byte[rows / 8];
-        new DpfEvaluator()
-                .leaves(key, firstRow / DpfDomain.ROWS_PER_LEAF, rows / DpfDomain.ROWS_PER_LEAF, selection, 0);
+        EVALUATOR.get().leaves(key, firstRow / DpfDomain.ROWS_PER_LEAF, rows / DpfDomain.ROWS_PER_LEAF, selection, 0);
         for (int row = 0; row < rows; row++) {
             if ((selection[row >> 3] >> (row & 7) & 1) == 1) {
                 add(table.rows().get(way), (int) (firstRow + row) * sum.length, sum);
