@@ -4,7 +4,7 @@
 
   <groupId>org.morphogen</groupId>
   <artifactId>morphogen</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Morphogen</name>
   <description>Private reads of Ethereum state for wallets, by two-server private information retrieval.</description>
@@ -45,6 +45,7 @@
     <commons-codec.version>1.19.0</commons-codec.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.20.0</commons-io.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <errorprone.version>2.50.0</errorprone.version>
     <errorprone.annotations.version>2.52.0</errorprone.annotations.version>
     <grpc.version>1.85.1</grpc.version>
@@ -230,6 +231,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-csv</artifactId>
         <version>${commons-csv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>${commons-text.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-codec</groupId>

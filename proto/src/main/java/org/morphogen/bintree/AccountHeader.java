@@ -68,10 +68,6 @@ public record AccountHeader(Bytes32 basicData, Bytes32 codeHashLeaf, Bytes32 del
         return new BigInteger(1, basicData.bytes(), BALANCE_AT, Bytes32.LENGTH - BALANCE_AT);
     }
 
-    public int codeSize() {
-        return ByteBuffer.wrap(basicData.bytes()).getInt(CODE_SIZE_AT);
-    }
-
     /** Returns the code of a delegated account (EIP-7702). */
     public Optional<byte[]> delegation() {
         return delegationLeaf.equals(Bytes32.ZERO)

@@ -76,7 +76,7 @@ public enum FailureReason {
             AskNext.NONE,
             "Try again in a minute: after a reorg, one party may briefly be ahead. If this persists, trust"
                     + " neither party and inform both operators, who must publish the same snapshot."),
-    /** One party is so far behind that the other party's window no longer includes any block that it has. */
+    /** A party is so far behind that the two have no block in common, or that their newest common one is stale. */
     PARTY_LAGS(
             Status.Code.UNAVAILABLE,
             AskNext.NONE,

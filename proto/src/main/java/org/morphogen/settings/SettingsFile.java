@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 
 /**
@@ -28,6 +30,9 @@ public final class SettingsFile {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
+
+    /** Settings that are copied from a web page may have such spaces, which YAML takes for letters. */
+    private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?m)^ *+(?:\\w++:|-)?\\u00a0");
 
     private SettingsFile() {}
 
@@ -69,6 +74,15 @@ public final class SettingsFile {
         return keys;
     }
 
+    private static void requireOrdinarySpaces(Path file, String text) {
+        Matcher space = NO_BREAK_SPACE.matcher(text);
+        if (space.find()) {
+            long line = text.substring(0, space.end()).lines().count();
+            throw FailureReason.SETTINGS_INVALID.because(
+                    file + ": line " + line + " has a no-break space (U+00A0); replace it with an ordinary space.");
+        }
+    }
+
     /** Rejects YAML aliases (such as {@code *name}), since Jackson would read an alias as a text with its name. */
     private static void requireNoAliases(Path file, String text) throws IOException {
         try (YAMLParser parser = YAML.getFactory().createParser(text)) {
@@ -85,6 +99,7 @@ public final class SettingsFile {
     private static JsonNode parse(Path file) {
         try {
             String text = TextFile.read(file, 1);
+            requireOrdinarySpaces(file, text);
             requireNoAliases(file, text);
             JsonNode root = YAML.readTree(text);
             if (root == null || root.isMissingNode() || root.isNull()) {

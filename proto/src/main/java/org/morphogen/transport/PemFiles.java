@@ -3,7 +3,7 @@ package org.morphogen.transport;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -23,16 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.settings.TextDecoder;
 
 /** Reads certificates and keys in PEM form. All methods fail with SETTINGS_INVALID, and name the setting and the file. */
 public final class PemFiles {
-    private static final String BASE64 = "([A-Za-z0-9+/=\\s\\h]+)";
-    private static final Pattern KEY = Pattern.compile(
-            "-----BEGIN (ENCRYPTED |RSA |EC |)PRIVATE KEY-----" + BASE64 + "-----END \\1PRIVATE KEY-----");
+    static final String BASE64 = "([A-Za-z0-9+/=\\s\\h]+)";
+    static final String DAMAGED = "is truncated or corrupt after a BEGIN line. Copy it again";
+
     /** Also matches the first line of a broken certificate, which must not be skipped. */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----(?:" + BASE64 + "-----END CERTIFICATE-----)?");
@@ -46,7 +46,8 @@ public final class PemFiles {
     /** Returns the certificates of a file, at least one. */
     public static List<X509Certificate> certificates(String setting, Path file) {
         byte[] bytes = read(setting, file);
-        String text = COMMENT.matcher(text(bytes)).replaceAll("");
+        String text =
+                isDer(bytes) ? "" : COMMENT.matcher(text(setting, file, bytes)).replaceAll("");
         if (text.contains("PRIVATE KEY") && !text.contains("BEGIN CERTIFICATE")) {
             throw unusable(setting, file, "contains a private key instead of a certificate");
         }
@@ -66,36 +67,46 @@ public final class PemFiles {
         throw unusable(setting, file, "has no certificate in PEM form");
     }
 
+    /** DER begins with the tag of a sequence and a length in its long form, with which no text begins. */
+    private static boolean isDer(byte[] bytes) {
+        return bytes.length > 1 && bytes[0] == 0x30 && (bytes[1] & 0xC0) == 0x80;
+    }
+
     /** Returns the DER of a text's certificates, without what stands between them, such as a key. */
     private static byte[] certificatesIn(String setting, Path file, String text) {
         ByteArrayOutputStream der = new ByteArrayOutputStream();
         for (MatchResult block : CERTIFICATE.matcher(text).results().toList()) {
             if (block.group(1) == null) {
-                throw damaged(setting, file);
+                throw unusable(setting, file, DAMAGED);
             }
             der.writeBytes(decode(setting, file, block.group(1)));
         }
         return der.toByteArray();
     }
 
-    private static byte[] decode(String setting, Path file, String base64) {
+    static byte[] decode(String setting, Path file, String base64) {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw damaged(setting, file);
+            throw unusable(setting, file, DAMAGED);
         }
     }
 
-    private static MorphogenException damaged(String setting, Path file) {
-        return unusable(setting, file, "is truncated or corrupt after a BEGIN line. Copy it again");
+    static String text(String setting, Path file) {
+        return text(setting, file, read(setting, file));
     }
 
-    /** Decodes UTF-8, or the UTF-16 that PowerShell writes. Comments may be in any encoding, so nothing is refused. */
-    static String text(byte[] bytes) {
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        boolean isUtf16 = mark == 0xFEFF || mark == 0xFFFE;
-        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                .replaceFirst("^\\x{FEFF}", "");
+    /** Comments may be in any encoding, so bytes that cannot be decoded are let through. */
+    private static String text(String setting, Path file, byte[] bytes) {
+        try {
+            return TextDecoder.decode(bytes, CodingErrorAction.REPLACE);
+        } catch (IOException e) {
+            throw unusable(
+                    setting,
+                    file,
+                    "is not text: it has zero bytes, like UTF-16 without a byte order mark, DER or PKCS#12. Save it"
+                            + " as UTF-8, or convert it to PEM with openssl");
+        }
     }
 
     /**
@@ -109,26 +120,8 @@ public final class PemFiles {
             Optional<Path> passphraseFile,
             Path certificateFile,
             X509Certificate certificate) {
-        String text = text(read(setting, file));
-        Matcher pem = KEY.matcher(text);
-        if (!pem.find()) {
-            throw unusable(
-                    setting,
-                    file,
-                    text.contains("DEK-Info:")
-                            ? "uses OpenSSL's legacy encryption. To re-encrypt it:"
-                                    + " openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out " + file.getFileName()
-                            : "has no complete private key in PEM form (PKCS#8, PKCS#1 or SEC 1). To convert"
-                                    + " another key:"
-                                    + " openssl pkcs8 -topk8 -nocrypt -in OLD -out " + file.getFileName());
-        }
-        byte[] encoded = decode(setting, file, pem.group(2));
         PublicKey publicKey = certificate.getPublicKey();
-        PKCS8EncodedKeySpec plain = switch (pem.group(1)) {
-            case "" -> new PKCS8EncodedKeySpec(encoded);
-            case "ENCRYPTED " -> EncryptedKey.open(setting, file, encoded, passphraseFile);
-            default -> TraditionalKey.wrap(encoded, publicKey);
-        };
+        PKCS8EncodedKeySpec plain = new PemKey(setting, file, passphraseFile).read(publicKey);
         try {
             PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(plain);
             if (signs(key, publicKey)) {
@@ -177,7 +170,7 @@ public final class PemFiles {
         }
     }
 
-    static byte[] read(String setting, Path file) {
+    private static byte[] read(String setting, Path file) {
         try {
             return Files.readAllBytes(file);
         } catch (IOException e) {
@@ -190,7 +183,7 @@ public final class PemFiles {
         }
     }
 
-    private static MorphogenException unusable(String setting, Path file, String why) {
+    static MorphogenException unusable(String setting, Path file, String why) {
         return FailureReason.SETTINGS_INVALID.because(setting + ": " + file + " " + why + ".");
     }
 }

@@ -68,14 +68,9 @@ public record SocksProxy(Endpoint endpoint) {
         return new InetSocketAddress(IpLiteral.parse(host).orElseThrow(), endpoint.port());
     }
 
-    /** Fails with UNAVAILABLE unless a SOCKS5 proxy answers there, so that its absence is not taken for a slow party. */
-    public void requireAnswers() {
-        chosenMethod();
-    }
-
     /**
-     * Greets the proxy, and returns a warning if it declines the credentials by which Tor separates circuits. Fails like
-     * {@link #requireAnswers}.
+     * Greets the proxy, and returns a warning if it declines the credentials by which Tor separates circuits. Fails with
+     * UNAVAILABLE unless a SOCKS5 proxy answers there, so that its absence is not taken for a slow party.
      */
     public Optional<String> checkIsolation() {
         return chosenMethod() == BY_PASSWORD

@@ -186,7 +186,7 @@ final class SettingsFileTest {
                 "name: 'n\n",
                 "\tname: n\n",
                 "name: n\n  data: d\n",
-                "name: \u0000\u0001\n",
+                "name: \u0001\n",
                 "{{{{",
                 "[1, 2"
             })
@@ -198,6 +198,12 @@ final class SettingsFileTest {
     @ValueSource(strings = {"just text", "- a\n- b\n", "7"})
     void aFileWithoutKeysIsRefused(String yaml) {
         assertThat(failure(yaml)).contains("must hold keys and values");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name: n\ndata:\u00a0d\n", "data:\r\n\u00a0\u00a0name: n\r\n"})
+    void aNoBreakSpaceIsNamedWithItsLine(String yaml) {
+        assertThat(failure(yaml)).contains("line 2 has a no-break space");
     }
 
     @Test

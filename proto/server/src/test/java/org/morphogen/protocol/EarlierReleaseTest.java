@@ -39,12 +39,12 @@ import org.morphogen.protocol.v1.RosterRecord;
 import org.morphogen.protocol.v1.SharedRequest;
 
 /**
- * Processes of earlier releases and of this version work together. So whatever a release could say is still there, with
+ * Processes of the supported releases and of this version work together. So whatever they can say is still there, with
  * the same numbers and forms. New fields and calls may be added.
  */
 class EarlierReleaseTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+    @ValueSource(strings = "0.8.0")
     void everythingThatAReleaseSaysHasTheSameForm(String release) throws IOException {
         Map<String, String> then;
         try (InputStream in = Objects.requireNonNull(

@@ -3,14 +3,13 @@ package org.morphogen.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyFactory;
+import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
@@ -107,15 +106,15 @@ final class EncryptedKeyTest {
                 .hasMessageContaining("openssl pkcs8 -topk8 -v2 aes-256-cbc");
     }
 
-    private PKCS8EncodedKeySpec open(String resource, String passphrase) throws IOException {
+    private PKCS8EncodedKeySpec open(String resource, String passphrase) throws Exception {
         Files.writeString(passphraseFile, passphrase);
+        Path file = folder.resolve(resource);
         try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream(resource))) {
-            return EncryptedKey.open(
-                    "tls.privateKey",
-                    Path.of(resource),
-                    der(new String(in.readAllBytes(), StandardCharsets.US_ASCII)),
-                    Optional.of(passphraseFile));
+            Files.copy(in, file);
         }
+        // A key in PKCS#8 names its own algorithm, so any public key will do.
+        return new PemKey("tls.privateKey", file, Optional.of(passphraseFile))
+                .read(KeyPairGenerator.getInstance("EC").generateKeyPair().getPublic());
     }
 
     private static Path file(Optional<Path> setting) {

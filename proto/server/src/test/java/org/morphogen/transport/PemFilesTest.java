@@ -42,7 +42,13 @@ final class PemFilesTest {
         String pem = certificate(keys) + pem(keys.getPrivate());
         assertThat(pem).contains("BEGIN " + algorithm + " PRIVATE KEY");
 
-        for (String text : List.of(pem, "\uFEFF" + pem, pem.replace("\n", " \r\n"), pem.indent(4), pem + "# end")) {
+        for (String text : List.of(
+                pem,
+                "\uFEFF" + pem,
+                pem.replace("\n", " \r\n"),
+                pem.indent(4),
+                pem + "# end",
+                pem.replace("\n", " "))) {
             assertThat(read(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(keys.getPrivate());
             assertThat(read(text.getBytes(StandardCharsets.UTF_16))).isEqualTo(keys.getPrivate());
         }
@@ -64,12 +70,30 @@ final class PemFilesTest {
                         "Copy it again",
                         key.replaceFirst("\n", "\nDEK-Info: AES-128-CBC,00\n"),
                         "OpenSSL's legacy encryption",
+                        key.replaceFirst("\n....", "\n"),
+                        "Copy it again",
                         key + certificate.substring(0, 60),
                         "truncated")
                 .forEach((rest, why) -> assertThatThrownBy(
                                 () -> read((certificate + rest).getBytes(StandardCharsets.UTF_8)))
                         .isInstanceOf(MorphogenException.class)
                         .hasMessageContaining(why));
+    }
+
+    @Test
+    void utf16NeedsItsByteOrderMark() throws Exception {
+        byte[] bytes = certificate(keys("EC", 256)).getBytes(StandardCharsets.UTF_16LE);
+
+        assertThatThrownBy(() -> read(bytes)).hasMessageContaining("UTF-16 without a byte order mark");
+    }
+
+    @Test
+    void aCertificateMayBeInDer() throws Exception {
+        Path file = Files.writeString(folder.resolve("trusted"), certificate(keys("EC", 256)));
+        var certificates = PemFiles.certificates("trusted", file);
+        Files.write(file, certificates.getFirst().getEncoded());
+
+        assertThat(PemFiles.certificates("trusted", file)).isEqualTo(certificates);
     }
 
     @ParameterizedTest

@@ -2,12 +2,14 @@ package org.morphogen.transport.http;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import org.morphogen.transport.Endpoint;
 
 /** HTTP without a SOCKS proxy, by Java's own client. */
 public final class DirectHttp implements HttpTransport {
@@ -18,6 +20,11 @@ public final class DirectHttp implements HttpTransport {
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(connectTimeout)
                 .build();
+    }
+
+    /** Returns whether a direct connection to this URL stays on this machine. Resolves no name. */
+    public static boolean isLoopback(URI url) {
+        return Endpoint.parse(url.getHost() + ":1").isLoopback();
     }
 
     @Override

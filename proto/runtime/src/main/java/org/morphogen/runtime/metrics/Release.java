@@ -12,11 +12,6 @@ public final class Release {
 
     private Release() {}
 
-    /** Returns for people what another process has stated; earlier releases state nothing. */
-    public static String shown(String stated) {
-        return stated.isEmpty() ? "older" : stated;
-    }
-
     public static void measure(MeterRegistry registry) {
         Gauge.builder("morphogen.build.version", () -> 1)
                 .description("1 for the release that this process runs.")

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
@@ -15,25 +16,41 @@ import org.morphogen.transport.http.PrintableText;
 /**
  * The line that names a table's columns.
  *
- * @param names as {@link FieldNames#normal} gives them, without empty ones at the end
+ * @param names as {@link FieldNames#normal} gives them, without empty ones at the end; or as a {@link Splitter} does
  */
 public record CsvHeader(long line, String text, char delimiter, List<String> names) {
     private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
     private static final int MAX_LINES = 32;
 
+    /** Splits a line that may be a header into the names of its columns. */
+    @FunctionalInterface
+    public interface Splitter {
+        List<String> names(String line, char delimiter) throws IOException;
+    }
+
     /** Reads up to the first line that names all required columns, if one of the first lines does. */
     public static Optional<CsvHeader> find(BufferedReader in, CsvColumns columns) throws IOException {
         List<String> above = new ArrayList<>();
+        Optional<CsvHeader> found = find(in, CsvHeader::normalNames, header -> header.hasAll(columns), above);
+        if (found.isPresent()) {
+            found.get().check(columns, above);
+        }
+        return found;
+    }
+
+    /** Does the same for another dialect of CSV, whose reader tells a header from other lines. */
+    public static Optional<CsvHeader> find(BufferedReader in, Splitter splitter, Predicate<CsvHeader> isHeader)
+            throws IOException {
+        return find(in, splitter, isHeader, new ArrayList<>());
+    }
+
+    private static Optional<CsvHeader> find(
+            BufferedReader in, Splitter splitter, Predicate<CsvHeader> isHeader, List<String> above)
+            throws IOException {
         for (String text; above.size() < MAX_LINES && (text = in.readLine()) != null; above.add(text)) {
             for (char delimiter : DELIMITERS) {
-                List<String> names = new ArrayList<>(cells(text, delimiter));
-                names.replaceAll(FieldNames::normal);
-                while (!names.isEmpty() && names.getLast().isEmpty()) {
-                    names.removeLast();
-                }
-                CsvHeader header = new CsvHeader(above.size() + 1L, text, delimiter, List.copyOf(names));
-                if (columns.required().stream().allMatch(name -> header.place(name) >= 0)) {
-                    header.check(columns, above);
+                CsvHeader header = new CsvHeader(above.size() + 1L, text, delimiter, splitter.names(text, delimiter));
+                if (isHeader.test(header)) {
                     return Optional.of(header);
                 }
             }
@@ -41,7 +58,25 @@ public record CsvHeader(long line, String text, char delimiter, List<String> nam
         return Optional.empty();
     }
 
-    /** As {@link #find}, but fails without a header. */
+    private static List<String> normalNames(String line, char delimiter) throws IOException {
+        List<String> names = new ArrayList<>(cells(line, delimiter));
+        names.replaceAll(FieldNames::normal);
+        while (!names.isEmpty() && names.getLast().isEmpty()) {
+            names.removeLast();
+        }
+        return List.copyOf(names);
+    }
+
+    private boolean hasAll(CsvColumns columns) {
+        return columns.required().stream().allMatch(name -> place(name) >= 0);
+    }
+
+    /** Whether the line stayed in one piece only because it was split at the wrong delimiter. */
+    public boolean isUnsplit() {
+        return names.size() == 1 && DELIMITERS.stream().anyMatch(other -> text.indexOf(other) >= 0);
+    }
+
+    /** As {@link #find(BufferedReader, CsvColumns)}, but fails without a header. */
     public static CsvHeader require(BufferedReader in, CsvColumns columns) throws IOException {
         return find(in, columns)
                 .orElseThrow(() ->

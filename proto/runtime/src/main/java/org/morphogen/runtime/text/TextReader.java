@@ -1,23 +1,16 @@
 package org.morphogen.runtime.text;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.charset.Charset;
-import java.util.HexFormat;
-import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.input.BOMInputStream;
+import java.nio.charset.CodingErrorAction;
+import org.morphogen.settings.TextDecoder;
 
-/** Decodes UTF-8, UTF-16 or UTF-32, and fails with {@link BadText} as soon as a line is too long. Not thread-safe. */
+/**
+ * Reads a text of any size as {@link TextDecoder} decodes it. Fails with {@link BadText} as soon as a line is too long, or
+ * is no text. Not thread-safe.
+ */
 public final class TextReader extends Reader {
     public static final int MAX_LINE_CHARS = 1 << 20;
 
@@ -39,36 +32,7 @@ public final class TextReader extends Reader {
 
     /** As {@link #open(InputStream)}, with another limit on a line's length, as minified JSON needs. */
     public static BufferedReader open(InputStream bytes, int maxLineChars) throws IOException {
-        BOMInputStream marked = BOMInputStream.builder()
-                .setInputStream(new BufferedInputStream(bytes))
-                .setByteOrderMarks(
-                        ByteOrderMark.UTF_8,
-                        ByteOrderMark.UTF_16LE,
-                        ByteOrderMark.UTF_16BE,
-                        ByteOrderMark.UTF_32LE,
-                        ByteOrderMark.UTF_32BE)
-                .get();
-        Charset charset = marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : guess(marked);
-        return new BufferedReader(new TextReader(new InputStreamReader(marked, charset), maxLineChars));
-    }
-
-    private static Charset guess(InputStream in) throws IOException {
-        in.mark(8);
-        byte[] first = in.readNBytes(8);
-        in.reset();
-        String hex = HexFormat.of().formatHex(first);
-        if (hex.matches("(504b0304|d0cf11e0|1f8b).*")) {
-            throw new BadText(1, "looks like a workbook or an archive, not text; save it as CSV");
-        }
-        // Two characters must fit, since damaged UTF-8 may also begin with zeros.
-        if (hex.matches("(?!0{8})((0000....){1,2}|..000000(....0000)?)")) {
-            return first[0] == 0 ? UTF_32BE : UTF_32LE;
-        }
-        // Every other byte of ASCII in UTF-16 is zero.
-        if (first.length < 2 || (first[0] == 0) == (first[1] == 0)) {
-            return UTF_8;
-        }
-        return first[0] == 0 ? UTF_16BE : UTF_16LE;
+        return new BufferedReader(new TextReader(TextDecoder.open(bytes, CodingErrorAction.REPLACE), maxLineChars));
     }
 
     /** Whether a text was in another encoding than it was read in. */
@@ -84,6 +48,8 @@ public final class TextReader extends Reader {
             if (next == '\n' || next == '\r') {
                 line += next == '\n' && previous == '\r' ? 0 : 1;
                 length = 0;
+            } else if (next == 0) {
+                throw new BadText(line, TextDecoder.NOT_TEXT);
             } else if (++length > maxLineChars) {
                 throw new BadText(line, "is longer than " + maxLineChars + " characters");
             }

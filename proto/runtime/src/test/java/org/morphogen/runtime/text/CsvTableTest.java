@@ -52,10 +52,17 @@ class CsvTableTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void everyEncodingDoesWithAndWithoutItsMark(String name) throws IOException {
-        assertThat(rows(CLEAN, Charset.forName(name))).containsExactly("0xaa=1", "0xbb=2");
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void everyEncodingDoesWithItsMark(String name) throws IOException {
         assertThat(rows("\ufeff" + CLEAN, Charset.forName(name))).containsExactly("0xaa=1", "0xbb=2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void withoutItsMarkOnlyUtf8IsText(String name) {
+        assertThatThrownBy(() -> rows(CLEAN, Charset.forName(name)))
+                .hasMessageStartingWith("line 1: is not text")
+                .hasMessageContainingAll("UTF-16 without a byte order mark", "Save it as UTF-8");
     }
 
     @Test
@@ -81,13 +88,14 @@ class CsvTableTest {
         assertThatThrownBy(() -> rows("address,balance\n0xaa,\"12\"34", UTF_8))
                 .hasMessageStartingWith("line 2: has a quote");
         assertThatThrownBy(() -> rows("address,balance,nocne\n", UTF_8)).hasMessageContaining("rename it to nonce");
-        assertThatThrownBy(() -> rows("PK\u0003\u0004", UTF_8)).hasMessageContaining("save it as CSV");
+        assertThatThrownBy(() -> rows("PK\3\4\24\0", UTF_8)).hasMessageContainingAll("workbook", "as CSV");
     }
 
     @Test
     void anEndlessLineOrCellIsRefused() {
         assertThatThrownBy(() -> rows(endless("", 'x'))).hasMessageStartingWith("line 1: is longer than");
-        assertThatThrownBy(() -> rows(endless(CLEAN, '\0'))).hasMessageStartingWith("line 4: is longer than");
+        assertThatThrownBy(() -> rows(endless(CLEAN, ' '))).hasMessageStartingWith("line 4: is longer than");
+        assertThatThrownBy(() -> rows(endless(CLEAN, '\0'))).hasMessageStartingWith("line 4: is not text");
         assertThatThrownBy(() -> rows(endless(CLEAN + "\"", '\n'))).hasMessageStartingWith("line 4: has a quote");
     }
 

@@ -12,7 +12,7 @@ import org.morphogen.failure.FailureReason;
 
 /**
  * Lets a probe name the node that it means. If a node's public address leads to another replica, lookups succeed until
- * that replica drops the chunks. Wallets never send this header, and nodes up to 0.6.0 ignore it.
+ * that replica drops the chunks. Wallets never send this header.
  */
 public final class NodeIdHeader {
     private static final Metadata.Key<String> HEADER =

@@ -1,6 +1,7 @@
 package org.morphogen.server.zookeeper;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,12 +79,16 @@ public final class ZooKeeperConnection {
         return (USER + ":" + password(passwordFile)).getBytes(StandardCharsets.UTF_8);
     }
 
+    /** A byte order mark stays part of the password, since the permissions that ZooKeeper has stored were made from it. */
     private static String password(Path file) {
         try {
             String password = Files.readString(file).strip();
             if (!password.isEmpty()) {
                 return password;
             }
+        } catch (CharacterCodingException e) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "zookeeper.passwordFile: " + file + " is not UTF-8 text; save it as UTF-8.");
         } catch (IOException e) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "zookeeper.passwordFile: " + file + " cannot be read: " + e.getMessage() + ".");
