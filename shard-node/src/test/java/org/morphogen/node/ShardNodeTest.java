@@ -84,6 +84,8 @@ class ShardNodeTest {
             NodeStatus status = coordinator.status();
             assertThat(status.getNodeId()).isEqualTo("n1");
             assertThat(status.getEngine()).isEqualTo(EngineChoice.AUTO.open(0).name());
+            assertThat(status.getLanes()).as("read by leaders of 0.8.0").isTrue();
+            assertThat(status.getForwards()).as("read by leaders of 0.8.0").isTrue();
             assertThat(status.getMemoryLimitBytes()).isEqualTo(MEMORY.bytes());
             assertThat(status.getMemoryUsedBytes()).isEqualTo(snapshot.bytes());
             GenerationStatus held = status.getGenerations(0);
@@ -123,7 +125,7 @@ class ShardNodeTest {
     @Test
     @Tag("slow")
     void isDegradedWhileItCannotLoad() {
-        source.misbehave(request -> request.getFile().endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
+        source.misbehave(file -> file.endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
         try (ShardNode node = ShardNode.start(settings("n1"));
                 NodeClient coordinator = new NodeClient(node.endpoint())) {
             coordinator.control().hold(holdRequest(1).build());
@@ -131,7 +133,7 @@ class ShardNodeTest {
             assertThat(coordinator.status().getGenerations(0).getProblem())
                     .contains("chunk t/")
                     .contains(source.endpoint().toString());
-            source.misbehave(request -> Fault.NONE);
+            source.misbehave(_ -> Fault.NONE);
             awaitState(node, NodeState.READY);
         }
     }

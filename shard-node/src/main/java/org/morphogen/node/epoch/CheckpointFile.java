@@ -21,7 +21,7 @@ import org.morphogen.snapshot.ChunkDigest;
 
 /**
  * A file with a chunk's rows at a later epoch than the snapshot's: a header of {@value #HEADER_BYTES} bytes, then the
- * rows as in a snapshot's chunk file, then their parity, which files of 0.6.0 lack. The header, integers big endian:
+ * rows as in a snapshot's chunk file, then their parity, which a stored file may lack. The header, integers big endian:
  *
  * <pre>
  * 0 "morphck2" | 8 epoch | 16 digest | 48 block number | 56 block hash | 88 state root | 120 digest of the rows

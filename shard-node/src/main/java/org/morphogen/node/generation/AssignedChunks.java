@@ -19,7 +19,7 @@ import org.morphogen.transport.Endpoint;
  * @param assignmentVersion version of the party's assignment of chunks to nodes; not negative
  * @param chunks the chunks, ordered, without duplicates; may be empty
  * @param sources coordinators that serve the snapshot, in order of preference; at most {@value #MAX_SOURCES}
- * @param shards the shards that the chunks belong to; empty if the leader is of version 0.2
+ * @param shards the shards that the chunks belong to; empty in an assignment that was stored without them
  */
 public record AssignedChunks(
         int party,

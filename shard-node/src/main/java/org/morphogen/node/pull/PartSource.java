@@ -1,12 +1,10 @@
 package org.morphogen.node.pull;
 
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -32,22 +30,19 @@ import org.morphogen.snapshot.ChunkId;
  */
 record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> channel, Duration timeout) {
     /**
-     * Returns which parts of a chunk the process has; empty if it is of version 0.2, which does not know parts.
+     * Returns which parts of a chunk the process has.
      *
      * @param longest time limit for the answer; coordinators have to read the chunk for it
      */
-    Optional<PartList> list(ChunkId chunk, Duration longest) throws InterruptedException {
+    PartList list(ChunkId chunk, Duration longest) throws InterruptedException {
         try {
-            return Optional.of(PartServiceGrpc.newBlockingV2Stub(channel.get())
+            return PartServiceGrpc.newBlockingV2Stub(channel.get())
                     .withDeadlineAfter(longest.toMillis(), TimeUnit.MILLISECONDS)
                     .list(PartListRequest.newBuilder()
                             .setSnapshotDigest(DeltaCodec.bytes(snapshot))
                             .setChunk(DeltaCodec.write(chunk))
-                            .build()));
+                            .build());
         } catch (StatusException e) {
-            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return Optional.empty();
-            }
             throw failure(chunk, e);
         }
     }

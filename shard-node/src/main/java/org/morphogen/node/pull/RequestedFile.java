@@ -13,11 +13,6 @@ import org.morphogen.transport.Limits;
  * @param maxBytes longest length that a coordinator may state
  */
 record RequestedFile(String name, long minBytes, long maxBytes) {
-    /** Returns a file to download whose length is known. */
-    static RequestedFile exactly(String name, long bytes) {
-        return new RequestedFile(name, bytes, bytes);
-    }
-
     /**
      * Checks a downloaded piece: fails with PARTY_MISBEHAVES unless it continues the file at {@code offset} without gap
      * or overlap, stays within the file's length that it states, and that length is possible.
@@ -26,9 +21,10 @@ record RequestedFile(String name, long minBytes, long maxBytes) {
         long total = piece.getTotalBytes();
         int bytes = piece.getData().size();
         if (total < minBytes || total > maxBytes) {
-            String expected = minBytes == maxBytes ? Long.toString(minBytes) : minBytes + " to " + maxBytes;
             throw misbehaves(
-                    source, "reported a length of " + Long.toUnsignedString(total) + " bytes, not " + expected);
+                    source,
+                    "reported a length of " + Long.toUnsignedString(total) + " bytes, not " + minBytes + " to "
+                            + maxBytes);
         }
         if (piece.getOffset() != offset) {
             throw misbehaves(

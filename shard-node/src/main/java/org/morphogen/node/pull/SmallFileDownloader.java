@@ -1,9 +1,5 @@
 package org.morphogen.node.pull;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.hash.Bytes32;
@@ -38,13 +34,7 @@ public final class SmallFileDownloader {
 
     private static byte[] fetch(
             SnapshotSources sources, SnapshotPeer source, RequestedFile file, Bytes32 sha256, Duration longest) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            source.fetch(sources.snapshot(), file, 0, longest, data -> append(data, out));
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory cannot fail", e);
-        }
-        byte[] bytes = out.toByteArray();
+        byte[] bytes = source.fetch(sources.snapshot(), file, longest);
         if (!Sha256.of(bytes).equals(sha256)) {
             throw file.misbehaves(
                     source.name(),
@@ -52,11 +42,5 @@ public final class SmallFileDownloader {
                             + sources.snapshot().brief());
         }
         return bytes;
-    }
-
-    private static void append(ByteBuffer data, ByteArrayOutputStream bytes) {
-        byte[] piece = new byte[data.remaining()];
-        data.get(piece);
-        bytes.writeBytes(piece);
     }
 }

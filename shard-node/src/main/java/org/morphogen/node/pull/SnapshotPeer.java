@@ -1,10 +1,9 @@
 package org.morphogen.node.pull;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
@@ -41,28 +40,22 @@ final class SnapshotPeer implements AutoCloseable {
     }
 
     /**
-     * Downloads {@code file} from position {@code offset} to its end into {@code sink}, and checks every piece. What
-     * the sink received before a failure is valid. After {@code longest} the call fails, so that a silent coordinator
-     * does not block the caller forever; the download can then be continued with another call.
-     *
-     * @throws IOException if the sink throws it
+     * Downloads a small file into memory, and checks every piece. After {@code longest} the call fails, so that a silent
+     * coordinator does not block the caller forever.
      */
-    void fetch(Bytes32 snapshot, RequestedFile file, long offset, Duration longest, Sink sink) throws IOException {
+    byte[] fetch(Bytes32 snapshot, RequestedFile file, Duration longest) {
         FetchRequest request = FetchRequest.newBuilder()
                 .setSnapshotDigest(DeltaCodec.bytes(snapshot))
                 .setFile(file.name())
-                .setOffset(offset)
                 .build();
         Context.CancellableContext call = Context.current().withCancellation();
         Context outer = call.attach();
         try {
-            consume(
+            return collect(
                     SnapshotServiceGrpc.newBlockingStub(channel())
                             .withDeadlineAfter(longest.toMillis(), TimeUnit.MILLISECONDS)
                             .fetch(request),
-                    file,
-                    offset,
-                    sink);
+                    file);
         } catch (StatusRuntimeException e) {
             throw FailureCodec.fromStatus("Snapshot source " + endpoint + ", " + file.name(), e);
         } finally {
@@ -76,22 +69,22 @@ final class SnapshotPeer implements AutoCloseable {
         return new PartSource("Snapshot source " + endpoint, snapshot, this::channel, timeout);
     }
 
-    private void consume(Iterator<FilePiece> pieces, RequestedFile file, long from, Sink sink) throws IOException {
-        long offset = from;
+    private byte[] collect(Iterator<FilePiece> pieces, RequestedFile file) {
+        ByteString bytes = ByteString.EMPTY;
         long total = -1;
         while (pieces.hasNext()) {
             FilePiece piece = pieces.next();
-            file.check(name(), offset, piece);
+            file.check(name(), bytes.size(), piece);
             if (total >= 0 && piece.getTotalBytes() != total) {
                 throw file.misbehaves(name(), "changed the reported length");
             }
             total = piece.getTotalBytes();
-            sink.take(piece.getData().asReadOnlyByteBuffer());
-            offset += piece.getData().size();
+            bytes = bytes.concat(piece.getData());
         }
-        if (offset != total) {
-            throw file.misbehaves(name(), "ended the file after " + offset + " bytes");
+        if (bytes.size() != total) {
+            throw file.misbehaves(name(), "ended the file after " + bytes.size() + " bytes");
         }
+        return bytes.toByteArray();
     }
 
     private synchronized ManagedChannel channel() {
@@ -110,11 +103,5 @@ final class SnapshotPeer implements AutoCloseable {
         if (channel != null) {
             channel.shutdownNow();
         }
-    }
-
-    /** Receives the bytes of a downloaded file in order. */
-    @FunctionalInterface
-    interface Sink {
-        void take(ByteBuffer data) throws IOException;
     }
 }

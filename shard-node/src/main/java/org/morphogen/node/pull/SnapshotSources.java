@@ -18,7 +18,7 @@ import org.morphogen.transport.TlsSettings;
  * have parts of it. Thread-safe. Closing it ends running downloads.
  */
 public final class SnapshotSources implements AutoCloseable {
-    /** Time limit for one download call to a coordinator. After that, the download continues with another call. */
+    /** Time limit for one download call to a coordinator. */
     static final Duration LONGEST_CALL = Duration.ofSeconds(60);
 
     /** Time without an answer after which a request for a part of a chunk counts as lost. */
@@ -69,24 +69,26 @@ public final class SnapshotSources implements AutoCloseable {
 
     /**
      * Runs {@code attempt} with one coordinator after the other until one succeeds; otherwise throws the failure of the
-     * last one. If this machine's own disk fails or the thread is interrupted, gives up at once, because no other
-     * coordinator can help.
+     * last one. Gives up at once if the thread is interrupted.
      */
     <T> T tryEach(Attempt<T> attempt) {
-        MorphogenException last =
-                FailureReason.UNAVAILABLE.because("No coordinator is known to serve " + snapshot.brief() + ".");
+        MorphogenException last = noneKnown();
         for (SnapshotPeer source : sources) {
             try {
                 return attempt.with(source);
             } catch (MorphogenException e) {
-                if (e.reason() == FailureReason.STORAGE_FAILED
-                        || Thread.currentThread().isInterrupted()) {
+                if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 last = e;
             }
         }
         throw last;
+    }
+
+    /** Returns the failure of a download that has no coordinator to ask. */
+    MorphogenException noneKnown() {
+        return FailureReason.UNAVAILABLE.because("No coordinator is known to serve " + snapshot.brief() + ".");
     }
 
     @Override

@@ -110,10 +110,10 @@ class GpuSwapTest {
         try (TestGpus gpus = TestGpus.withRoom(1, old.bytes() + old.bytes() / 2);
                 QueryNode node = node(gpus.engine())) {
             holdOld(node);
-            nextSource.misbehave(request -> Fault.REFUSE);
+            nextSource.misbehave(_ -> Fault.REFUSE);
             holdNext(node);
             node.holder().awaitProblem(2, "manifest");
-            nextSource.misbehave(request -> Fault.NONE);
+            nextSource.misbehave(_ -> Fault.NONE);
             node.holder().awaitProblem(2, "memory: ");
             assertAnswers(node, old, 1);
 

@@ -30,7 +30,7 @@ class ReleasedDataTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0", "0.8.0"})
     void aCheckpointThatIsHalfDoneLosesNothing(String release) throws IOException {
         unpack(release);
         GenerationFolder generation = new GenerationFolder(folder.resolve("generations/0000000001"));
@@ -55,7 +55,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.7.0")
+    @ValueSource(strings = {"0.7.0", "0.8.0"})
     void itsParityRepairsACheckpoint(String release) throws IOException {
         unpack(release);
         Path file =
@@ -74,7 +74,7 @@ class ReleasedDataTest {
 
     /** A node rebuilds an index that it cannot read, so its answers would not show that. */
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
     void theIndexesOfTheLogAreReadAsTheyAre(String release) throws IOException {
         unpack(release);
         LogFolder log = new LogFolder(folder.resolve("generations/0000000001"));

@@ -114,10 +114,10 @@ class HeldGenerationsTest {
 
     @Test
     void finishesAfterARestartWhatWasCutBefore() {
-        server.misbehave(request -> request.getFile().endsWith(".rows") ? Fault.CUT : Fault.NONE);
+        server.misbehave(file -> file.endsWith(".rows") ? Fault.CUT : Fault.NONE);
         node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
         node.awaitProblem(1, "cut");
-        server.misbehave(request -> Fault.NONE);
+        server.misbehave(_ -> Fault.NONE);
 
         restart();
         node.awaitComplete(1);
@@ -131,14 +131,14 @@ class HeldGenerationsTest {
         node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
         node.awaitComplete(1);
         flipBit(node.directory().generation(1).chunkFile(corrupted));
-        server.misbehave(request -> Fault.REFUSE);
+        server.misbehave(_ -> Fault.REFUSE);
 
         restart();
         node.awaitProblem(1, "chunk " + corrupted);
         await().until(() ->
                 node.progress(1).chunksReady() == snapshot.chunkIds().size() - 1);
         assertThat(node.generations().find(1).orElseThrow().chunk(corrupted)).isEmpty();
-        server.misbehave(request -> Fault.NONE);
+        server.misbehave(_ -> Fault.NONE);
         node.awaitComplete(1);
 
         assertHoldsAllRows();
@@ -286,10 +286,10 @@ class HeldGenerationsTest {
     void reportsLaterWhatItCouldNotCheckAtOnce() {
         node.close();
         node = new Holder(0, folder.resolve("node"), snapshot.bytes() - 1);
-        server.misbehave(request -> Fault.REFUSE);
+        server.misbehave(_ -> Fault.REFUSE);
         node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
         node.awaitProblem(1, "manifest");
-        server.misbehave(request -> Fault.NONE);
+        server.misbehave(_ -> Fault.NONE);
 
         node.awaitProblem(1, "memory");
     }
@@ -377,7 +377,7 @@ class HeldGenerationsTest {
 
     @Test
     void dropWhileLoadingLeavesNothingBehind() {
-        server.misbehave(request -> request.getFile().endsWith(".rows") ? Fault.CUT : Fault.NONE);
+        server.misbehave(file -> file.endsWith(".rows") ? Fault.CUT : Fault.NONE);
         node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
         node.awaitProblem(1, "cut");
 

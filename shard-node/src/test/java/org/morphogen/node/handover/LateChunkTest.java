@@ -93,13 +93,13 @@ class LateChunkTest {
         for (Path file : pair.receiverFiles(".rows")) {
             Files.delete(file);
         }
-        pair.server().misbehave(request -> request.getFile().endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
+        pair.server().misbehave(file -> file.endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
         pair.startReceiver();
         pair.hold(2, pair.snapshot().chunkIds());
         pair.recover(pair.leader().donors(pair.donor().endpoint()));
         int late = pair.snapshot().chunkIds().size() - first.size();
         await().until(() -> pair.status().getChunksReady() == late);
-        pair.server().misbehave(request -> Fault.NONE);
+        pair.server().misbehave(_ -> Fault.NONE);
         pair.awaitComplete();
         Epoch head = pair.leader().chain().head();
         pair.snapshot().chunkIds().forEach(id -> pair.assertHolds(pair.receiver(), id, head));

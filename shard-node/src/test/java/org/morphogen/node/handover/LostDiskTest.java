@@ -77,7 +77,7 @@ class LostDiskTest {
     @Tag("slow")
     void nothingOfTheSnapshotIsNeededButItsManifest() {
         pair.outgrowTheLog();
-        pair.server().misbehave(request -> request.getFile().endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
+        pair.server().misbehave(file -> file.endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
         pair.hold(1, pair.snapshot().chunkIds());
         pair.receiverStore();
         restartReceiver(pair.snapshot().base());

@@ -20,7 +20,6 @@ final class TwoNodes implements AutoCloseable {
     /** Whoever reads late holds less than a client's share of the last of these, so that nobody is ended for it. */
     static final QueryLimits LIMITS = new QueryLimits(40, 1024, 8, 8 << 20, Optional.empty());
 
-    private static final int PIECE_BYTES = 256 << 10;
     private static final long GENERATION = 1;
     private static final long OTHER_GENERATION = 2;
 
@@ -35,7 +34,7 @@ final class TwoNodes implements AutoCloseable {
                 new TableSpec("accounts", 256, 3, 20_096, 4096),
                 new TableSpec("storage", 32, 3, 150_016, 32_768),
                 new TableSpec("wide", 4096, 1, 1152, 512));
-        server = new SnapshotServer(snapshot.folder(), PIECE_BYTES);
+        server = new SnapshotServer(snapshot.folder());
         for (int party = 0; party < 2; party++) {
             nodes.add(new QueryNode(party, folder.resolve("node-" + party), engine, LIMITS));
             hold(party, GENERATION);

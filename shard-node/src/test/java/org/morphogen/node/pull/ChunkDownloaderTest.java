@@ -7,29 +7,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.disk.UnfinishedDiskFile;
-import org.morphogen.node.disk.UnfinishedFile;
 import org.morphogen.node.fixture.Fault;
-import org.morphogen.node.fixture.FullDisk;
 import org.morphogen.node.fixture.SnapshotServer;
 import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
-import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Backoff;
@@ -75,32 +67,6 @@ class ChunkDownloaderTest {
     }
 
     @Test
-    void goesOnWhereACutConnectionStopped() {
-        server.misbehave(request -> request.getOffset() == 0 ? Fault.CUT : Fault.NONE);
-
-        assertThatThrownBy(() -> pull(server.endpoint())).isInstanceOf(MorphogenException.class);
-        assertThat(target.part()).hasSize(snapshot.bytes() / 2);
-        pull(server.endpoint());
-
-        assertComplete();
-        assertThat(server.requestsFor(".rows"))
-                .extracting(FetchRequest::getOffset)
-                .containsExactly(0L, snapshot.bytes() / 2);
-    }
-
-    @Test
-    void goesOnFromThePartFileOfAnEarlierRun() throws IOException {
-        writePart(Arrays.copyOf(snapshot.chunk(CHUNK), 5000));
-
-        pull(server.endpoint());
-
-        assertComplete();
-        assertThat(server.requestsFor(".rows"))
-                .extracting(FetchRequest::getOffset)
-                .containsExactly(5000L);
-    }
-
-    @Test
     void asksForNothingWhenThePartFileIsWhole() throws IOException {
         writePart(snapshot.chunk(CHUNK));
 
@@ -117,9 +83,6 @@ class ChunkDownloaderTest {
         pull(server.endpoint());
 
         assertComplete();
-        assertThat(server.requestsFor(".rows"))
-                .extracting(FetchRequest::getOffset)
-                .containsExactly(5000L, 0L);
     }
 
     @Test
@@ -132,114 +95,34 @@ class ChunkDownloaderTest {
     }
 
     @Test
-    void startsOverOnceWhenTheSourceCorruptedAByte() {
-        AtomicInteger calls = new AtomicInteger();
-        server.misbehave(request -> calls.incrementAndGet() == 1 ? Fault.CORRUPT : Fault.NONE);
+    void turnsToTheNextSource() {
+        try (SnapshotServer refusing = new SnapshotServer(snapshot.folder())) {
+            refusing.misbehave(_ -> Fault.REFUSE);
 
-        pull(server.endpoint());
-
-        assertComplete();
-        assertThat(calls).hasValue(2);
-    }
-
-    @Test
-    void givesUpOnASourceThatCorruptsTwice() {
-        server.misbehave(request -> Fault.CORRUPT);
-
-        assertThatThrownBy(() -> pull(server.endpoint()))
-                .isInstanceOfSatisfying(
-                        MorphogenException.class,
-                        failure -> assertThat(failure.reason()).isEqualTo(FailureReason.PARTY_MISBEHAVES))
-                .hasMessageContaining(server.endpoint().toString())
-                .hasMessageContaining(CHUNK.fileName())
-                .hasMessageContaining("checksum");
-        assertThat(server.requestsFor(".rows")).hasSize(2);
-        assertThat(target.complete()).doesNotExist();
-    }
-
-    @ParameterizedTest
-    @EnumSource(
-            value = Fault.class,
-            names = {"TOO_LONG", "TOO_SHORT", "WRONG_TOTAL", "GAP", "OVERLAP", "EMPTY_PIECES"})
-    void refusesPiecesThatDoNotMakeTheFile(Fault fault) {
-        server.misbehave(request -> fault);
-
-        assertThatThrownBy(() -> pull(server.endpoint()))
-                .isInstanceOfSatisfying(
-                        MorphogenException.class,
-                        failure -> assertThat(failure.reason()).isEqualTo(FailureReason.PARTY_MISBEHAVES))
-                .hasMessageContaining(server.endpoint().toString())
-                .hasMessageContaining(CHUNK.fileName());
-        assertThat(target.complete()).doesNotExist();
-        server.misbehave(request -> Fault.NONE);
-        pull(server.endpoint());
-        assertComplete();
-    }
-
-    @ParameterizedTest
-    @EnumSource(
-            value = Fault.class,
-            names = {"CUT", "CORRUPT", "TOO_LONG", "TOO_SHORT", "GAP", "REFUSE"})
-    void turnsToTheNextSource(Fault fault) {
-        try (SnapshotServer bad = new SnapshotServer(snapshot.folder())) {
-            bad.misbehave(request -> fault);
-
-            pull(new Endpoint("127.0.0.1", 1), bad.endpoint(), server.endpoint());
+            pull(new Endpoint("127.0.0.1", 1), refusing.endpoint(), server.endpoint());
         }
+
         assertComplete();
     }
 
     @Test
-    void tellsWhatAFullDiskLacksAndKeepsWhatIsThere() {
-        FullDisk full = new FullDisk(10_000);
-
-        assertThatThrownBy(() -> pull(full, server.endpoint()))
-                .isInstanceOfSatisfying(
-                        MorphogenException.class,
-                        failure -> assertThat(failure.reason()).isEqualTo(FailureReason.STORAGE_FAILED))
-                .hasMessageContaining("missing " + snapshot.bytes() + " bytes")
-                .hasMessageContaining(target.part().toString())
-                .hasMessageContaining("No space left on device");
-        assertThat(target.part()).hasSize(8192);
-        pull(server.endpoint());
-        assertComplete();
-        assertThat(server.requestsFor(".rows"))
-                .last()
-                .extracting(FetchRequest::getOffset)
-                .isEqualTo(8192L);
-    }
-
-    @Test
-    void stopsACallThatFellSilent() {
-        try (SnapshotSources sources = sources(server.endpoint())) {
-            server.misbehave(request -> {
-                sleepLong();
-                return Fault.NONE;
-            });
-
-            assertThatThrownBy(() -> SmallFileDownloader.manifest(sources, Duration.ofMillis(50)))
-                    .isInstanceOfSatisfying(
-                            MorphogenException.class,
-                            failure -> assertThat(failure.reason()).isEqualTo(FailureReason.DEADLINE_PASSED));
-        }
-    }
-
-    @Test
-    void refusesTheManifestOfAnotherSnapshot() {
+    void namesASourceWhoseChecksumsAreOfOtherRows() {
         SyntheticSnapshot other =
                 SyntheticSnapshot.make(folder.resolve("other"), 3, new TableSpec("t", 64, 1, 1024, 1024));
-        try (SnapshotServer wrong = new SnapshotServer(other.folder());
-                SnapshotSources wrongAlone = sources(wrong.endpoint());
-                SnapshotSources both = sources(wrong.endpoint(), server.endpoint())) {
-            assertThatThrownBy(() -> SmallFileDownloader.manifest(wrongAlone, Duration.ofSeconds(10)))
-                    .hasMessageContaining(
-                            "does not belong to snapshot " + snapshot.digest().brief())
-                    .hasMessageContaining(wrong.endpoint().toString());
-            assertThat(SmallFileDownloader.manifest(both, Duration.ofSeconds(10)))
-                    .isEqualTo(Files.readAllBytes(snapshot.folder().resolve("manifest.json")));
-        } catch (IOException e) {
-            throw new AssertionError(e);
+        try (SnapshotServer wrong = new SnapshotServer(other.folder())) {
+            assertThatThrownBy(() -> pull(wrong.endpoint()))
+                    .isInstanceOfSatisfying(
+                            MorphogenException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(FailureReason.PARTY_MISBEHAVES))
+                    .hasMessageContaining(wrong.endpoint().toString())
+                    .hasMessageContaining(CHUNK.fileName());
         }
+        assertThat(target.complete()).doesNotExist();
+    }
+
+    @Test
+    void saysWhenNoSourceIsKnown() {
+        assertThatThrownBy(() -> pull()).hasMessageContaining("No coordinator is known");
     }
 
     @Test
@@ -251,26 +134,14 @@ class ChunkDownloaderTest {
                 .containsExactly(10L, 20L, 35L, 35L);
     }
 
-    private static void sleepLong() {
-        try {
-            TimeUnit.SECONDS.sleep(20);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private void writePart(byte[] bytes) throws IOException {
         Files.createDirectories(target.part().getParent());
         Files.write(target.part(), bytes);
     }
 
     private void pull(Endpoint... from) {
-        pull(UnfinishedDiskFile::open, from);
-    }
-
-    private void pull(UnfinishedFile.Opener opener, Endpoint... from) {
         try (SnapshotSources sources = sources(from)) {
-            new ChunkDownloader(sources, opener, new ConcurrentHashMap<>()).pull(target);
+            new ChunkDownloader(sources, UnfinishedDiskFile::open, new ConcurrentHashMap<>()).pull(target);
         }
     }
 

@@ -41,7 +41,7 @@ import org.morphogen.transport.TlsSettings;
 
 /** Chunks that come in parts, from coordinators that fail in many ways. */
 @Tag("slow")
-class PartDownloaderTest {
+class ChunkDownloaderFaultsTest {
     private static final ChunkId CHUNK = new ChunkId("t", 0, 0);
     /** With rows of this size a part has 2 MiB. */
     private static final int ROW_BYTES = 2064;
@@ -98,7 +98,6 @@ class PartDownloaderTest {
 
         assertComplete();
         assertThat(first.given().size() + second.given().size()).isEqualTo(PARTS);
-        assertThat(firstServer.requestsFor(".rows")).isEmpty();
     }
 
     @Test
@@ -194,16 +193,6 @@ class PartDownloaderTest {
 
         assertComplete();
         assertThat(first.given()).containsExactly(5);
-    }
-
-    @Test
-    void earlierCoordinatorsAreNotAskedWhenAnotherKnowsParts() {
-        try (SnapshotServer earlier = new SnapshotServer(folder.resolve("served"))) {
-            pull(earlier, firstServer);
-
-            assertComplete();
-            assertThat(earlier.requestsFor(".rows")).isEmpty();
-        }
     }
 
     @Test
