@@ -139,8 +139,7 @@ public record CoordinatorSettings(
         List<String> spareEthereumNodes,
 
         @Setting(
-                value =
-                        "Whether blocks that have an access list (EIP-7928) are read from it. If not, all are traced, and release 0.3.0 can read this coordinator's archive.",
+                value = "Whether blocks that have an access list (EIP-7928) are read from it. If not, all are traced.",
                 byDefault = "true")
         boolean accessLists,
 

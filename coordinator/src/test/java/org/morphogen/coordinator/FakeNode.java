@@ -167,7 +167,7 @@ public final class FakeNode implements AutoCloseable {
         memoryBytes = now;
     }
 
-    /** Makes the node claim to keep this many epochs. At first it states none, like a node of 0.4.0. */
+    /** Makes the node claim to keep this many epochs. At first it states none. */
     public void stateWindow(int epochs) {
         statedWindow = epochs;
     }
@@ -187,7 +187,7 @@ public final class FakeNode implements AutoCloseable {
                 .setNodeId(nodeId)
                 .setState(NodeStatus.State.valueOf(state))
                 .setEngine("fake")
-                .setForwards(true)
+                .setVersion("1.2.3")
                 .setWindowEpochs(statedWindow)
                 .setNewestTerm(newestTerm)
                 .setClusterId(cluster.map(ClusterId::hex).orElse(""))

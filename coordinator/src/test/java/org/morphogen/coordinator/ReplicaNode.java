@@ -34,6 +34,7 @@ import org.morphogen.protocol.v1.RecoverRequest;
 import org.morphogen.protocol.v1.RecoverResponse;
 import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
+import org.morphogen.server.cluster.EntryShards;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.NodeRegistration;
@@ -218,6 +219,7 @@ final class ReplicaNode implements AutoCloseable {
                     .setGeneration(wanted.getGeneration())
                     .setSnapshotDigest(wanted.getSnapshotDigest())
                     .setAssignmentVersion(wanted.getAssignmentVersion())
+                    .setRoutingDigest(EntryShards.digest(wanted.getRoutingTable()))
                     .setChunksWanted(wanted.getChunksCount())
                     .setChunksReady(rowsLacking ? 0 : wanted.getChunksCount())
                     .setWantsReplica(rowsLacking);

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.admin;
 
+import com.google.common.html.HtmlEscapers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,6 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
-import org.morphogen.runtime.metrics.Release;
 import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.settings.ByteSize;
@@ -191,7 +191,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                                         node.getChunksReady(),
                                         node.getChunksWanted(),
                                         text(node.getEngine()),
-                                        node.getEngine().isEmpty() ? "" : text(Release.shown(node.getVersion())),
+                                        text(node.getVersion()),
                                         text(node.getEndpoint())))
                         .toList());
     }
@@ -203,9 +203,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
                 coordinators.stream()
                         .map(one -> "<tr><th scope=\"row\">%s<td>%s<td>%s"
                                 .formatted(
-                                        text(one.getCoordinatorId()),
-                                        text(Release.shown(one.getVersion())),
-                                        text(one.getEndpoint())))
+                                        text(one.getCoordinatorId()), text(one.getVersion()), text(one.getEndpoint())))
                         .toList());
     }
 
@@ -298,9 +296,6 @@ public record StatusPage(PartyReport report, RecentBlocks blocks, Supplier<Optio
     }
 
     private static String text(String any) {
-        return any.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("\"", "&quot;");
+        return HtmlEscapers.htmlEscaper().escape(any);
     }
 }

@@ -77,7 +77,7 @@ final class SnapshotBuild {
                     tables,
                     Optional.empty(),
                     Optional.empty(),
-                    // Clients before 0.4.0 refuse this field, and earlier servers would apply their own limits.
+                    // The limits in the sources state their own period, and take the place of this field.
                     limits.isEmpty() ? plan.loadCheckBlocks() : Optional.empty());
             DurableFile.write(folder.snapshot().resolve(Manifest.FILE), ManifestCodec.encode(manifest));
             return summary;

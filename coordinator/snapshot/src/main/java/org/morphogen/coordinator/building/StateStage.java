@@ -80,7 +80,7 @@ record StateStage(
     StateForecast.Rooms rooms(StateSummary summary) throws IOException {
         StateForecast.Rooms none = new StateForecast.Rooms(Map.of());
         if (StateTables.ALL.stream().anyMatch(table -> TableBuilder.isSorted(journal, table))) {
-            // Journals of releases up to 0.5.0 lack this step.
+            // The journal of a build that an earlier release began may lack this step.
             StateForecast.Rooms before =
                     journal.find("rooms", StateForecast.Rooms.class).orElse(none);
             requireSizing(before.equals(none) ? TableSizing.FIXED : TableSizing.FORECAST);

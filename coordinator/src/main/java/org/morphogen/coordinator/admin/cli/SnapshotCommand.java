@@ -105,8 +105,9 @@ public final class SnapshotCommand {
                             names = "--sizing",
                             defaultValue = "forecast",
                             paramLabel = "RULE",
-                            description = "How a state's tables are sized: forecast, for the grown tries, or fixed, as"
-                                    + " releases up to 0.5.0 do. Default: ${DEFAULT-VALUE}.")
+                            description =
+                                    "How a state's tables are sized: forecast, for the grown tries, or fixed, by a"
+                                            + " load factor alone. Default: ${DEFAULT-VALUE}.")
                     TableSizing sizing,
             @Option(
                             names = "--output",

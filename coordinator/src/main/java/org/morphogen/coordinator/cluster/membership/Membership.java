@@ -64,7 +64,7 @@ public final class Membership {
                 .toList();
     }
 
-    /** Returns what each coordinator reaches, by its id. Releases up to 0.7.0 do not tell. */
+    /** Returns what each coordinator reaches, by its id. */
     public SortedMap<String, CoordinatorLinks> links() {
         return mirror.children(paths.links(), CoordinatorLinks.CODEC);
     }

@@ -7,6 +7,6 @@ public enum OtherPartyReadiness {
     NOT_READY,
     /** None of its coordinators answers. */
     AWAY,
-    /** It is not named, or its release switches only on its operator's command. */
-    MANUAL
+    /** The settings do not name it, so nobody can be asked. */
+    NOT_NAMED
 }

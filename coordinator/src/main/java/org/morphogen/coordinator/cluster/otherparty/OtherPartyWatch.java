@@ -1,7 +1,6 @@
 package org.morphogen.coordinator.cluster.otherparty;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -145,7 +144,9 @@ public final class OtherPartyWatch {
 
     /** Asks every coordinator now, since only the leader knows. */
     public OtherPartyReadiness readiness(Bytes32 snapshot) {
-        boolean manual = settings.isEmpty();
+        if (settings.isEmpty()) {
+            return OtherPartyReadiness.NOT_NAMED;
+        }
         OtherPartyReadiness otherwise = OtherPartyReadiness.AWAY;
         for (Endpoint coordinator : namedAndListed()) {
             ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
@@ -161,12 +162,15 @@ public final class OtherPartyWatch {
                 }
                 otherwise = OtherPartyReadiness.NOT_READY;
             } catch (StatusRuntimeException e) {
-                manual |= e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+                LOG.debug(
+                        "Coordinator {} does not say whether it is ready: {}",
+                        coordinator,
+                        e.getStatus().getCode());
             } finally {
                 channel.shutdownNow();
             }
         }
-        return manual ? OtherPartyReadiness.MANUAL : otherwise;
+        return otherwise;
     }
 
     private void requireUsable(Endpoint coordinator) {

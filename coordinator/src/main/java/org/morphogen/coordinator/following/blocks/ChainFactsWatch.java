@@ -13,14 +13,15 @@ import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.BlobSchedule;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.ExecutionFork;
 import org.morphogen.protocol.v1.PartyWarning;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Asks the party's execution clients what views pass on to wallets: the chain id, the safe and the finalized block, the
- * blob schedule, and whether they supply blocks and receipts. Every coordinator does, so a new leader knows at once.
- * What was known last holds during an outage. Thread-safe.
+ * fork and its blob schedule, and whether they supply blocks and receipts. Every coordinator does, so a new leader knows
+ * at once. What was known last holds during an outage. Thread-safe.
  */
 public final class ChainFactsWatch implements AutoCloseable {
     /** These facts alone cause at most one new view in this time. */
@@ -59,6 +60,7 @@ public final class ChainFactsWatch implements AutoCloseable {
         known.safeBlock().ifPresent(view::setSafeBlock);
         known.finalizedBlock().ifPresent(view::setFinalizedBlock);
         known.blobSchedule().ifPresent(view::setBlobSchedule);
+        known.fork().ifPresent(view::setFork);
         view.setPastAmsterdam(known.isPastAmsterdam());
         List<BlockSupply> supplies =
                 clients.stream().flatMap(client -> client.supply.stream()).toList();
@@ -85,6 +87,7 @@ public final class ChainFactsWatch implements AutoCloseable {
                 view.hasSafeBlock() ? OptionalLong.of(view.getSafeBlock()) : OptionalLong.empty(),
                 view.hasFinalizedBlock() ? OptionalLong.of(view.getFinalizedBlock()) : OptionalLong.empty(),
                 view.hasBlobSchedule() ? Optional.of(view.getBlobSchedule()) : Optional.empty(),
+                view.hasFork() ? Optional.of(view.getFork()) : Optional.empty(),
                 view.getPastAmsterdam());
     }
 
@@ -141,6 +144,9 @@ public final class ChainFactsWatch implements AutoCloseable {
                 told.stream()
                         .flatMap(one -> one.blobSchedule().stream())
                         .max(Comparator.comparingLong(BlobSchedule::getSince)),
+                told.stream()
+                        .flatMap(one -> one.fork().stream())
+                        .max(Comparator.comparingLong(ExecutionFork::getSince)),
                 told.stream().anyMatch(ChainFacts::isPastAmsterdam));
     }
 

@@ -24,7 +24,7 @@ import org.morphogen.transport.Endpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The party's other coordinators, as far as change lists go. Those of releases up to 0.4.0 fail each call. Thread-safe. */
+/** The party's other coordinators, as far as change lists go. Thread-safe. */
 public final class ListPeers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListPeers.class);
 

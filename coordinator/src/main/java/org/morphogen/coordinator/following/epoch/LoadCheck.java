@@ -20,7 +20,8 @@ import org.morphogen.snapshot.TableManifest;
  * epoch, so both parties find the same. These rules are part of the protocol (docs/protocol.md).
  */
 record LoadCheck(Manifest manifest) {
-    // The limits under fixed sizing must stay as they are: the other party may run a release up to 0.5.0.
+    // Manifests of fixed sizing state no limits, so these must never change: both parties have to renew at the same
+    // block.
     private static final int FIXED_ROWS_LIMIT = 900;
     private static final int FIXED_BINS_LIMIT = 940;
 

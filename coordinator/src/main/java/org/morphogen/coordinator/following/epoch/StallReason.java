@@ -1,13 +1,11 @@
 package org.morphogen.coordinator.following.epoch;
 
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.morphogen.protocol.v1.ServedGeneration;
 
 /**
  * Reason why a generation is stuck at its head and gets no new blocks. Every client can read its sentence in the
- * cluster view, so the sentence names no hosts, nodes or paths and quotes no other process. Its name is its code. Releases up to 0.7.0
- * have only the sentences and compare them, so those must not change.
+ * cluster view, so the sentence names no hosts, nodes or paths and quotes no other process. Its name is its code.
  */
 public enum StallReason {
     /** There is no problem: new blocks are applied to the generation. */
@@ -54,17 +52,14 @@ public enum StallReason {
 
     /** Returns the reason with this code; {@link #NONE} for one that this release does not know. */
     public static StallReason withCode(String code) {
-        return first(reason -> reason.code().equals(code));
+        return Stream.of(values())
+                .filter(reason -> reason.code().equals(code))
+                .findFirst()
+                .orElse(NONE);
     }
 
-    /** Returns the reason that a view states. Only this method reads the sentence, for views without a code. */
+    /** Returns the reason that a view states. */
     public static StallReason of(ServedGeneration served) {
-        return served.getStallCode().isEmpty()
-                ? first(reason -> reason.sentence.equals(served.getStalled()))
-                : withCode(served.getStallCode());
-    }
-
-    private static StallReason first(Predicate<StallReason> wanted) {
-        return Stream.of(values()).filter(wanted).findFirst().orElse(NONE);
+        return withCode(served.getStallCode());
     }
 }

@@ -209,12 +209,7 @@ final class ViewPublisher {
                 .flatMap(shard -> shard.getReplicasList().stream())
                 .forEach(replica -> addresses.put(
                         replica.getNodeId(),
-                        new NodeAddress(
-                                replica.getEndpoint(),
-                                replica.getWebEndpoint(),
-                                replica.getLanes(),
-                                replica.getFolds(),
-                                replica.getForwards())));
+                        new NodeAddress(replica.getEndpoint(), replica.getWebEndpoint(), replica.getFolds())));
         now.nodes()
                 .values()
                 .forEach(node -> node.status()
@@ -225,9 +220,7 @@ final class ViewPublisher {
                                                 ? node.registration().endpoint()
                                                 : status.getClientEndpoint(),
                                         status.getWebEndpoint(),
-                                        status.getLanes(),
-                                        status.getFolds(),
-                                        status.getForwards()))));
+                                        status.getFolds()))));
         return addresses;
     }
 

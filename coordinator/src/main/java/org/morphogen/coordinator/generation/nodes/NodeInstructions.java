@@ -24,7 +24,6 @@ import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.DropRequest;
-import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.RoutingTable;
 import org.morphogen.server.cluster.EntryShards;
 import org.slf4j.Logger;
@@ -128,11 +127,10 @@ public final class NodeInstructions {
     }
 
     private static boolean lacks(RoutingTable routes, NodeAssignment assignment, NodeObservation observation) {
-        return observation.status().filter(NodeStatus::getForwards).isPresent()
-                && observation
-                        .held(assignment.record().generation())
-                        .filter(held -> !held.getRoutingDigest().equals(EntryShards.digest(routes)))
-                        .isPresent();
+        return observation
+                .held(assignment.record().generation())
+                .filter(held -> !held.getRoutingDigest().equals(EntryShards.digest(routes)))
+                .isPresent();
     }
 
     /**

@@ -9,7 +9,6 @@ import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.GenerationStatus;
-import org.morphogen.protocol.v1.NodeStatus;
 
 /**
  * The party as its leader sees it at one moment.
@@ -36,11 +35,6 @@ public record PartyObservation(
     /** Whether every registered node has been asked for its status. */
     public boolean complete() {
         return nodes.values().stream().allMatch(NodeObservation::polled);
-    }
-
-    /** Whether all nodes that answer can forward queries. Until then, clients pay for every way that is divided. */
-    boolean allForward() {
-        return nodes.values().stream().flatMap(node -> node.status().stream()).allMatch(NodeStatus::getForwards);
     }
 
     /** Returns the ids of the nodes to which a node can forward the queries of a generation. */

@@ -131,11 +131,8 @@ public final class PlacementKeeper {
         if (present.hasFormer() || roomComes) {
             return;
         }
-        boolean mayShare = store.staging().isEmpty()
-                && !goal.isRolling()
-                && !nodeHealth.isAnyAway()
-                && now.allForward()
-                && quiet.getAsBoolean();
+        boolean mayShare =
+                store.staging().isEmpty() && !goal.isRolling() && !nodeHealth.isAnyAway() && quiet.getAsBoolean();
         chunks(present.generation())
                 .flatMap(chunks -> new RebalancePlanner(
                                 chunks,

@@ -14,7 +14,7 @@ import org.morphogen.protocol.v1.EpochBinding;
  * @param window epochs that clients can query, oldest first; the last is the head: the newest that every shard can
  *     answer
  * @param stalled full explanation why the generation is stuck at its head; empty while new blocks are applied to it
- * @param stallCode the code of its reason; also empty in records of releases up to 0.7.0
+ * @param stallCode the code of its reason; a stored record may lack it
  */
 public record ServingRecord(
         long generation,

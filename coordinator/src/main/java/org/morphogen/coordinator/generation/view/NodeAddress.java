@@ -5,13 +5,11 @@ package org.morphogen.coordinator.generation.view;
  *
  * @param endpoint host:port for gRPC
  * @param webEndpoint host:port for web pages; empty if they do not reach it
- * @param lanes whether it takes queries with lanes
  * @param folds whether it takes queries with folds
- * @param forwards whether it forwards queries
  */
-public record NodeAddress(String endpoint, String webEndpoint, boolean lanes, boolean folds, boolean forwards) {
+public record NodeAddress(String endpoint, String webEndpoint, boolean folds) {
     /** Creates the address of a node that has not said what it can do. */
     public NodeAddress(String endpoint) {
-        this(endpoint, "", false, false, false);
+        this(endpoint, "", false);
     }
 }

@@ -139,9 +139,9 @@ public final class ViewBuilder {
                 .setNodeId(record.nodeId())
                 .setEndpoint(address.endpoint())
                 .setWebEndpoint(address.webEndpoint())
-                .setLanes(address.lanes())
+                .setLanes(true)
                 .setFolds(address.folds())
-                .setForwards(address.forwards())
+                .setForwards(true)
                 .setReady(ready.test(record.nodeId(), shard))
                 .build();
     }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class ViewFile {
     private static final Logger LOG = LoggerFactory.getLogger(ViewFile.class);
 
-    /** The checksum is a Protobuf field that no view has, so releases up to 0.6.0, which wrote none, can read the file too. */
+    /** The checksum is a Protobuf field that no view has, so a file with it and one without it are told apart. */
     private static final int CHECKSUM_FIELD = 2047;
 
     private final Path file;

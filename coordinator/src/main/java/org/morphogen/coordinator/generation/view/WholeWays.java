@@ -29,11 +29,13 @@ public final class WholeWays {
         return view.build();
     }
 
-    /** Clients get the real shards while a node cannot forward, or a shard has no ready replica that is not cut off. They may
-     * reach what the party does not, and then sum by themselves. */
+    /**
+     * Clients get the real shards while a shard has no ready replica that is not cut off. They may reach what the party
+     * does not, and then sum by themselves.
+     */
     public static ServedGeneration forClients(ServedGeneration stored) {
         List<Shard> real = stored.getShardsList();
-        List<Shard> shards = real.stream().allMatch(WholeWays::canForward)
+        List<Shard> shards = real.stream().allMatch(WholeWays::hasUsableReplica)
                 ? real.stream()
                         .filter(shard -> !EntryShards.waysOf(shard).isEmpty())
                         .map(entry -> whole(entry, EntryShards.behind(entry, real)))
@@ -45,9 +47,8 @@ public final class WholeWays {
                 .build();
     }
 
-    private static boolean canForward(Shard shard) {
-        return shard.getReplicasList().stream().allMatch(Replica::getForwards)
-                && shard.getReplicasList().stream().anyMatch(replica -> replica.getReady() && !replica.getCutOff());
+    private static boolean hasUsableReplica(Shard shard) {
+        return shard.getReplicasList().stream().anyMatch(replica -> replica.getReady() && !replica.getCutOff());
     }
 
     private static Shard whole(Shard entry, List<Shard> behind) {
@@ -68,7 +69,6 @@ public final class WholeWays {
                 .toList();
         for (Replica.Builder replica : whole.getReplicasBuilderList()) {
             replica.setReady(replica.getReady() && !replica.getCutOff())
-                    .setLanes(replica.getLanes() && holders.stream().allMatch(Replica::getLanes))
                     .setFolds(replica.getFolds() && holders.stream().allMatch(Replica::getFolds));
         }
         return whole.build();
@@ -92,7 +92,6 @@ public final class WholeWays {
             for (Replica.Builder replica : stored.getShardsBuilder(i).getReplicasBuilderList()) {
                 String node = replica.getNodeId();
                 replica.setCutOff(replica.getReady()
-                        && replica.getForwards()
                         && behind.stream().anyMatch(shard -> isOutOfReach(shard, node, reached.apply(node))));
             }
         }

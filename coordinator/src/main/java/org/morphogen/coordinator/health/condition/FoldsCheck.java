@@ -18,7 +18,7 @@ final class FoldsCheck {
         return Optional.of(PartyWarning.newBuilder()
                 .setKind(PartyWarning.Kind.FOLDS_OFF)
                 .setDescription("Folds are off, because a node of " + (ownLack ? "this" : "the other")
-                        + " party scans on a GPU or is older than 0.6.0. Nodes on CPUs, at either party,"
+                        + " party scans on a GPU. Nodes on CPUs, at either party,"
                         + " therefore support fewer than half as many small reads of a large state.")
                 .setAdvice(
                         "Lookups work. Agree with the other operator on one kind of engine, or plan for more cores; see docs/operating/gpus.md.")

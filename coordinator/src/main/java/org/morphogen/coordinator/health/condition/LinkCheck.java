@@ -24,7 +24,7 @@ final class LinkCheck {
         String cut = party.nodes().values().stream()
                 .sorted(NodeObservation.BY_ID)
                 .filter(other -> unreached.contains(other.registration().nodeId()) && other.missed() == 0)
-                .filter(other -> other.status().filter(NodeStatus::getForwards).isPresent() && other.holdsAnything())
+                .filter(other -> other.status().isPresent() && other.holdsAnything())
                 .map(LinkCheck::name)
                 .collect(Collectors.joining(", "));
         return cut.isEmpty()

@@ -195,7 +195,7 @@ public final class JoinClient implements AutoCloseable {
         if (reason == FailureReason.RELEASE_TOO_OLD) {
             return FailureReason.SETTINGS_INVALID
                     .because(party + " does not allow joins, or is not a party.")
-                    .advising("Check the name. Its operator needs a release after 0.5.0, and the setting joinToken.")
+                    .advising("Check the name. Its operator needs the setting joinToken.")
                     .causedBy(failure);
         }
         return reason.isRetryableAtAnotherReplica()

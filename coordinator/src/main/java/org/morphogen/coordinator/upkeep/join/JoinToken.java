@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.settings.TextFile;
 import org.morphogen.transport.ReloadingFiles;
@@ -39,6 +40,16 @@ public final class JoinToken {
     /** Fails with SETTINGS_INVALID unless a coordinator can use this file. */
     public static void check(Path file) {
         var _ = read(SETTING, file);
+    }
+
+    /** Whether a coordinator can use this file. */
+    public static boolean isUsable(Path file) {
+        try {
+            check(file);
+            return true;
+        } catch (MorphogenException _) {
+            return false;
+        }
     }
 
     /** Returns the lines of a token's file, without padding and comments. Fails with SETTINGS_INVALID. */

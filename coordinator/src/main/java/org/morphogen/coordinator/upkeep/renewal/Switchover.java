@@ -123,10 +123,10 @@ public final class Switchover {
         // Without the other party lookups fail anyway, and a longer wait would let the snapshot's next blocks expire.
         if (other == OtherPartyReadiness.READY
                 || !isWithin(aloneAfter, answeredNanos)
-                || (other != OtherPartyReadiness.MANUAL && isWithin(MAX_JOIN_SILENCE, joinedNanos))) {
+                || (other != OtherPartyReadiness.NOT_NAMED && isWithin(MAX_JOIN_SILENCE, joinedNanos))) {
             return true;
         }
-        if (other == OtherPartyReadiness.MANUAL) {
+        if (other == OtherPartyReadiness.NOT_NAMED) {
             throw needsOperator(next);
         }
         if (!isWithin(MAX_QUIET_WAIT, verifiedNanos)) {
@@ -166,8 +166,8 @@ public final class Switchover {
 
     private static MorphogenException needsOperator(SnapshotDirectory next) {
         return FailureReason.CAPACITY_LACKING
-                .because("The nodes have room for one generation, and the other party cannot say when it switches: it"
-                        + " runs 0.6.0 or earlier, or is not configured.")
+                .because("The nodes have room for one generation, and the other party cannot be asked when it"
+                        + " switches, because 'otherParty' is not set.")
                 .advising("Agree on a time with its operator, and then run 'morphogen admin publish "
                         + next.folder().getFileName() + " --pause'.");
     }

@@ -3,7 +3,6 @@ package org.morphogen.coordinator.cluster.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.SelfRegistration;
 import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.server.zookeeper.ClusterPaths;
-import org.morphogen.server.zookeeper.RecordCodec;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.server.zookeeper.ZooKeeperSettings;
 
@@ -100,13 +98,5 @@ class LostAnswersTest {
 
             await().until(() -> proxy.hasLost() && client.checkExists().forPath(PATHS.coordinator("c1")) != null);
         }
-    }
-
-    @Test
-    void theRegistrationOfAReleaseWithoutVersionIsRead() {
-        byte[] stored = "{\"coordinatorId\":\"c1\",\"endpoint\":\"127.0.0.1:1\"}".getBytes(StandardCharsets.UTF_8);
-
-        assertThat(new RecordCodec<>(CoordinatorRegistration.class).decode("path", stored))
-                .isEqualTo(new CoordinatorRegistration("c1", "127.0.0.1:1", "", "", ""));
     }
 }

@@ -31,7 +31,7 @@ class EarlierReleaseTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
     void everyBlockIsReadWholeAndTheArchiveGoesOn(String release) throws IOException {
         copy(RELEASES.resolve(release));
         BlockArchive archive = new BlockArchive(folder);

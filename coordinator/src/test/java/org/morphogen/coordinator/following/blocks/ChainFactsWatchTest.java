@@ -17,6 +17,7 @@ import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
 import org.morphogen.protocol.v1.BlobSchedule;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.ExecutionFork;
 import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.rlp.Rlp;
 
@@ -26,6 +27,7 @@ class ChainFactsWatchTest {
             .setSafeBlock(3)
             .setChainId(5)
             .setPastAmsterdam(true)
+            .setFork(ExecutionFork.newBuilder().setName("prague"))
             .build();
 
     private final RawChain chain = new RawChain(20, 10);
@@ -68,12 +70,29 @@ class ChainFactsWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, false", "7, false", "8, true"})
-    void aForkWithMoreSystemContractsThanAmsterdamIsStated(int contracts, boolean isPast) throws InterruptedException {
-        chain.tellsSystemContracts(contracts);
+    @CsvSource({"1, 10, cancun", "5, 17, prague", "5, 18, osaka", "7, 18, amsterdam"})
+    void aKnownForkIsStatedWithItsTimes(int contracts, int precompiles, String name) throws InterruptedException {
+        chain.tellsContracts(contracts, precompiles);
 
         watch.poll();
 
+        assertThat(stated(watch, EARLIER).getPastAmsterdam()).isFalse();
+        assertThat(stated(watch, EARLIER).getFork())
+                .isEqualTo(ExecutionFork.newBuilder()
+                        .setName(name)
+                        .setSince(77)
+                        .setUntil(99)
+                        .build());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, false", "6, 18, false", "8, 18, true", "7, 19, true"})
+    void anUnknownForkGetsNoName(int contracts, int precompiles, boolean isPast) throws InterruptedException {
+        chain.tellsContracts(contracts, precompiles);
+
+        watch.poll();
+
+        assertThat(stated(watch, EARLIER).hasFork()).isFalse();
         assertThat(stated(watch, EARLIER).getPastAmsterdam()).isEqualTo(isPast);
     }
 

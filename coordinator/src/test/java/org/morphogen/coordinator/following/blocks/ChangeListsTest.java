@@ -87,7 +87,7 @@ class ChangeListsTest {
     }
 
     @Test
-    void aDamagedListIsFetchedAgainPastACoordinatorOfAnEarlierReleaseAndOneThatIsWrong() throws Exception {
+    void aDamagedListIsFetchedAgainPastACoordinatorThatFailsAndOneThatIsWrong() throws Exception {
         ChangeLists sound = open("sound");
         sound.add(hash(1), list(1));
         open("own").add(hash(1), list(1));
@@ -132,7 +132,7 @@ class ChangeListsTest {
     }
 
     @Test
-    void aDiskThatFailsAndACoordinatorOfAnEarlierReleaseStopNoBlock() throws Exception {
+    void aDiskAndACoordinatorThatFailStopNoBlock() throws Exception {
         Files.createFile(folder.resolve("own"));
         listen(List.of());
         ChangeLists lists = open("own");

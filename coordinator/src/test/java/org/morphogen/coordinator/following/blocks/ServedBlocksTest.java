@@ -27,10 +27,10 @@ import org.morphogen.coordinator.feed.JsonRpcServer;
 import org.morphogen.coordinator.feed.RawChain;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.feed.block.RawBlock;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.live.JsonRpcFeed;
 import org.morphogen.coordinator.feed.probe.BlockSupply;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.protocol.v1.ClusterView;
 
 @Tag("slow")
@@ -54,7 +54,7 @@ class ServedBlocksTest {
     @BeforeEach
     void start() throws IOException {
         node = new JsonRpcServer((method, params) -> {
-            if (params.path(0).asText().equals(JsonHex.ofNumber(heldBlock))) {
+            if (params.path(0).asText().equals(Hex.of(heldBlock))) {
                 held.countDown();
                 release.await();
             }

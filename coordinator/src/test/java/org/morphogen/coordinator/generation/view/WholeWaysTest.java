@@ -62,19 +62,10 @@ class WholeWaysTest {
                 .extracting(Shard::getId, Shard::getChunksList)
                 .containsExactly(tuple(0, List.of(way(0, 0, 6), way(1, 0, 6))), tuple(2, List.of(way(2, 0, 6))));
         assertThat(sentReplicas())
-                .allMatch(replica -> replica.getReady() && replica.getFolds() && !replica.getForwards())
+                .allMatch(replica -> replica.getReady() && replica.getLanes() && replica.getFolds())
+                .noneMatch(Replica::getForwards)
                 .extracting(Replica::getNodeId)
                 .containsExactly("a", "b", "f", "e");
-    }
-
-    @Test
-    void oneNodeOfAnEarlierReleaseMeansTheRealShards() {
-        stored.getShardsBuilder(1).getReplicasBuilder(1).setForwards(false);
-        assertThat(sent())
-                .map(Shard::getChunksList)
-                .isEqualTo(stored.getShardsList().stream()
-                        .map(Shard::getChunksList)
-                        .toList());
     }
 
     @Test

@@ -572,6 +572,7 @@ class ConditionWatchTest {
                 .addAllWindow(window(97, 100))
                 .setHeadSince(1_790_000_000L)
                 .setStalled(StallReason.WRONG_STATE.sentence())
+                .setStallCode(StallReason.WRONG_STATE.code())
                 .addShards(shard)
                 .addAllShards(furtherShards)
                 .build();

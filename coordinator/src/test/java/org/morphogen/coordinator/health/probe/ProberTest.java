@@ -166,10 +166,10 @@ class ProberTest {
     }
 
     private void divideTheWay() {
-        ClusterView.Builder divided = view(0, List.of(replica("entry").setForwards(true))).toBuilder();
+        ClusterView.Builder divided = view(0, List.of(replica("entry"))).toBuilder();
         Shard.Builder behind = divided.getServing().getShards(0).toBuilder()
                 .setId(1)
-                .setReplicas(0, replica("holder").setForwards(true).setWebEndpoint("holder:8443"));
+                .setReplicas(0, replica("holder").setWebEndpoint("holder:8443"));
         behind.getChunksBuilder(0).getRangesBuilder(0).setFirst(1).setCount(2);
         divided.getServingBuilder()
                 .addShards(behind)

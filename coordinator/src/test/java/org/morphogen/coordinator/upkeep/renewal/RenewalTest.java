@@ -91,7 +91,7 @@ class RenewalTest {
                         library,
                         new SnapshotSaver(0, () -> 1, _ -> Optional.empty(), library, folder.resolve("work")),
                         new Switchover(
-                                _ -> OtherPartyReadiness.MANUAL,
+                                _ -> OtherPartyReadiness.NOT_NAMED,
                                 _ -> Optional.empty(),
                                 Duration.ofDays(2),
                                 () -> nanos),

@@ -119,9 +119,9 @@ class SwitchoverTest {
     }
 
     @Test
-    void besideAnEarlierReleaseOrAfterTwoDaysTheOperatorGetsTheWholeCommand() {
-        other = OtherPartyReadiness.MANUAL;
-        assertThat(refusal(Room.NEEDS_PAUSE)).contains("0.6.0", "'morphogen admin publish renewed-7 --pause'");
+    void withoutTheOtherPartyOrAfterTwoDaysTheOperatorGetsTheWholeCommand() {
+        other = OtherPartyReadiness.NOT_NAMED;
+        assertThat(refusal(Room.NEEDS_PAUSE)).contains("'otherParty'", "'morphogen admin publish renewed-7 --pause'");
         other = OtherPartyReadiness.NOT_READY;
         nanos += Duration.ofDays(2).toNanos();
         assertThat(refusal(Room.NEEDS_PAUSE))

@@ -16,6 +16,7 @@ import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.rpc.EthereumNodeConnection;
 import org.morphogen.coordinator.feed.rpc.RpcCall;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -54,7 +55,7 @@ public final class AccessListReader {
 
         RpcCall of(BlockInfo block) {
             return switch (this) {
-                case RAW -> RpcCall.of("debug_getRawBlockAccessList", JsonHex.ofNumber(block.number()));
+                case RAW -> RpcCall.of("debug_getRawBlockAccessList", Hex.of(block.number()));
                 case JSON -> RpcCall.of("eth_getBlockAccessList", block.hash().toString());
                 case GETH_RECENT ->
                     RpcCall.of(

@@ -16,6 +16,7 @@ import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -77,7 +78,7 @@ public final class BlockHeaderReader {
     private static String checked(String name, String text) throws InvalidJsonException {
         return switch (name) {
             case HeaderRlp.ACCESS_LIST_HASH -> JsonHex.hash(name, text).toString();
-            case "gasUsed" -> JsonHex.ofNumber(JsonHex.number(name, text));
+            case "gasUsed" -> Hex.of(JsonHex.number(name, text));
             default -> text;
         };
     }

@@ -5,26 +5,23 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Function;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.transport.http.PrintableText;
 
-/** Parses and formats the hex values in Ethereum's JSON. Every error message begins with the path of the value. */
+/** Reads values of a feed's JSON with {@link Hex}. They are public, so an error begins with the value's path, and may quote it. */
 public final class JsonHex {
-    private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
+    private static final String NO_NUMBER = "is not 0x and 1 to 64 hex digits";
     private static final int LONG_BITS = 64;
 
     private JsonHex() {}
 
     /** Parses a number: 0x and 1 to 64 digits. */
     public static BigInteger quantity(String path, String text) throws InvalidJsonException {
-        String digits = digits(path, text);
-        if (digits.isEmpty() || digits.length() > WORD_DIGITS) {
-            throw new InvalidJsonException(path + ": is not 0x and 1 to 64 hex digits");
-        }
-        return new BigInteger(digits, 16);
+        return parse(path, text, Hex::number, NO_NUMBER);
     }
 
     /** Parses a number below 2^63, such as the number of a block. */
@@ -38,20 +35,12 @@ public final class JsonHex {
 
     /** Parses the word in a storage slot, 32 bytes whose leading zeros may be missing. */
     public static Bytes32 word(String path, String text) throws InvalidJsonException {
-        String digits = digits(path, text);
-        if (digits.isEmpty() || digits.length() > WORD_DIGITS) {
-            throw new InvalidJsonException(path + ": is not 0x and 1 to 64 hex digits");
-        }
-        return Bytes32.parse("0".repeat(WORD_DIGITS - digits.length()) + digits);
+        return parse(path, text, Hex::word, NO_NUMBER);
     }
 
     /** Parses a hash: 0x and 64 digits. */
     public static Bytes32 hash(String path, String text) throws InvalidJsonException {
-        String digits = digits(path, text);
-        if (digits.length() != WORD_DIGITS) {
-            throw new InvalidJsonException(path + ": is not 0x and 64 hex digits");
-        }
-        return Bytes32.parse(digits);
+        return parse(path, text, digits -> Bytes32.of(Hex.bytes(digits)), "is not 0x and 64 hex digits");
     }
 
     public static AccountAddress address(String path, String text) throws InvalidJsonException {
@@ -65,11 +54,7 @@ public final class JsonHex {
 
     /** Parses plain bytes, such as code; 0x alone means no bytes. */
     public static byte[] bytes(String path, String text) throws InvalidJsonException {
-        String digits = digits(path, text);
-        if (digits.length() % 2 != 0) {
-            throw new InvalidJsonException(path + ": has an odd number of hex digits");
-        }
-        return HexFormat.of().parseHex(digits);
+        return parse(path, text, Hex::bytes, "has an odd number of hex digits");
     }
 
     /** Parses the parser's current value as bytes; empty for null, and for no bytes. */
@@ -80,27 +65,14 @@ public final class JsonHex {
                         .filter(some -> !some.isEmpty());
     }
 
-    public static String ofBytes(byte[] bytes) {
-        return "0x" + HexFormat.of().formatHex(bytes);
-    }
-
-    /** Formats a 32-byte word as a hex number without leading zeros. */
-    public static String ofWord(Bytes32 word) {
-        return "0x" + new BigInteger(1, word.bytes()).toString(16);
-    }
-
-    public static String ofNumber(long number) {
-        return "0x" + Long.toHexString(number);
-    }
-
-    private static String digits(String path, String text) throws InvalidJsonException {
-        boolean hex = text.startsWith("0x");
-        for (int i = 2; hex && i < text.length(); i++) {
-            hex = HexFormat.isHexDigit(text.charAt(i));
+    /** @param wrongLength what to say if the text is hex, but the parser refuses it */
+    private static <T> T parse(String path, String text, Function<String, T> parser, String wrongLength)
+            throws InvalidJsonException {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidJsonException(path + ": "
+                    + (Hex.isHex(text) ? wrongLength : "'" + PrintableText.of(text) + "' is not 0x and hex digits"));
         }
-        if (!hex) {
-            throw new InvalidJsonException(path + ": '" + PrintableText.of(text) + "' is not 0x and hex digits");
-        }
-        return text.substring(2);
     }
 }

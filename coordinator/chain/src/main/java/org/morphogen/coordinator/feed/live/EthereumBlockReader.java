@@ -25,6 +25,7 @@ import org.morphogen.coordinator.feed.rpc.RpcCall;
 import org.morphogen.coordinator.feed.trace.TraceReader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -217,9 +218,7 @@ public final class EthereumBlockReader implements AutoCloseable {
             return encoded;
         }
         return node.ask(
-                        RpcCall.of(
-                                "debug_getRawHeader",
-                                JsonHex.ofNumber(header.block().number())),
+                        RpcCall.of("debug_getRawHeader", Hex.of(header.block().number())),
                         parser -> JsonHex.optionalBytes("header", parser))
                 .result()
                 .flatMap(Function.identity())

@@ -15,6 +15,7 @@ import org.morphogen.coordinator.feed.rpc.EthereumNodeConnection;
 import org.morphogen.coordinator.feed.rpc.RpcAnswer;
 import org.morphogen.coordinator.feed.rpc.RpcCall;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpException;
@@ -49,7 +50,7 @@ public final class RawBlockReader {
     public Outcome fetch(long number, Bytes32 hash) throws InterruptedException {
         // Not every client takes a hash. If a reorg has replaced the block, its hash or its receipts' root shows that.
         List<RpcAnswer<List<byte[]>>> answers = node.ask(
-                List.of(RpcCall.of(BLOCK, JsonHex.ofNumber(number)), RpcCall.of(RECEIPTS, JsonHex.ofNumber(number))),
+                List.of(RpcCall.of(BLOCK, Hex.of(number)), RpcCall.of(RECEIPTS, Hex.of(number))),
                 RawBlockReader::strings);
         if (answers.getFirst() instanceof RpcAnswer.Refusal<List<byte[]>> refusal) {
             return refused(BLOCK, refusal);

@@ -19,8 +19,8 @@ import org.morphogen.coordinator.feed.account.ContractCode;
 import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.feed.block.Withdrawal;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.trie.AccountLeaf;
 
 /**
@@ -47,13 +47,13 @@ final class BlockChangesWriter {
 
     private void block() throws IOException {
         to.writeStartObject();
-        to.writeStringField("number", JsonHex.ofNumber(changes.block().number()));
+        to.writeStringField("number", Hex.of(changes.block().number()));
         to.writeStringField("hash", changes.block().hash().toString());
         to.writeStringField("parentHash", changes.parentHash().toString());
         to.writeStringField("stateRoot", changes.block().stateRoot().toString());
         raw("header", changes.raw().header());
         raw("accessList", changes.raw().accessList());
-        // No empty diffs beside a list: earlier releases would take them for a block that changes nothing.
+        // A list takes the place of the diffs. Empty ones beside it would read as a block that changes nothing.
         if (changes.raw().accessList().isEmpty()) {
             traced();
         }
@@ -62,7 +62,7 @@ final class BlockChangesWriter {
 
     private void raw(String name, Optional<ByteString> rlp) throws IOException {
         if (rlp.isPresent()) {
-            to.writeStringField(name, JsonHex.ofBytes(rlp.get().toByteArray()));
+            to.writeStringField(name, Hex.of(rlp.get().toByteArray()));
         }
     }
 
@@ -131,7 +131,7 @@ final class BlockChangesWriter {
 
     private void value(AccountValue value) throws IOException {
         to.writeStringField("balance", quantity(value.balance()));
-        to.writeStringField("nonce", JsonHex.ofNumber(value.nonce()));
+        to.writeStringField("nonce", Hex.of(value.nonce()));
         if (!value.codeHash().equals(AccountLeaf.NO_CODE)) {
             to.writeStringField("codeHash", value.codeHash().toString());
         }
@@ -157,7 +157,7 @@ final class BlockChangesWriter {
         }
         to.writeArrayFieldStart("codes");
         for (ContractCode code : changes.codes()) {
-            to.writeString(JsonHex.ofBytes(code.bytes()));
+            to.writeString(Hex.of(code.bytes()));
         }
         to.writeEndArray();
     }

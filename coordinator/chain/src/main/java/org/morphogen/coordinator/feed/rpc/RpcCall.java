@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.SlotKey;
 import org.morphogen.coordinator.feed.block.BlockHeader;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 
 /**
  * A JSON-RPC call to an execution client.
@@ -43,7 +43,7 @@ public record RpcCall(String method, String params) {
     }
 
     public static RpcCall header(long number) {
-        return header(JsonHex.ofNumber(number));
+        return header(Hex.of(number));
     }
 
     /** Creates the call for the block that a tag such as {@code finalized} names. */
@@ -61,8 +61,7 @@ public record RpcCall(String method, String params) {
 
     public static RpcCall traceByNumber(BlockHeader header, String tracer) {
         return new RpcCall(
-                "debug_traceBlockByNumber",
-                "[\"" + JsonHex.ofNumber(header.block().number()) + "\"," + tracer + "]");
+                "debug_traceBlockByNumber", "[\"" + Hex.of(header.block().number()) + "\"," + tracer + "]");
     }
 
     /**
@@ -72,7 +71,7 @@ public record RpcCall(String method, String params) {
     public static RpcCall storage(BlockHeader header, SlotKey slot) {
         return new RpcCall(
                 "eth_getStorageAt",
-                "[\"" + slot.address() + "\",\"" + JsonHex.ofWord(slot.slot()) + "\"," + atHash(header) + "]");
+                "[\"" + slot.address() + "\",\"" + Hex.trimmed(slot.slot()) + "\"," + atHash(header) + "]");
     }
 
     /** Creates the calls that request an account's balance, nonce and code after a block, in this order. */

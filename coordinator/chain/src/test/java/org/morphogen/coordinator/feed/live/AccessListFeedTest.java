@@ -47,6 +47,7 @@ import org.morphogen.coordinator.feed.recording.BlockRecorder;
 import org.morphogen.coordinator.feed.recording.CompressedBlock;
 import org.morphogen.coordinator.feed.recording.RecordedFile;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.runtime.ethereum.HeaderFields;
@@ -130,7 +131,7 @@ class AccessListFeedTest {
     }
 
     private static JsonNode hex(byte[] bytes) {
-        return JSON.getNodeFactory().textNode(JsonHex.ofBytes(bytes));
+        return JSON.getNodeFactory().textNode(Hex.of(bytes));
     }
 
     @BeforeEach
@@ -333,7 +334,7 @@ class AccessListFeedTest {
         assertThat(CompressedBlock.parse(CompressedBlock.of(changes).bytes()).changes())
                 .isEqualTo(changes);
         assertThat(JSON.readTree(file.toFile()).has("diffs"))
-                .as("what earlier releases would apply")
+                .as("diffs beside the list")
                 .isFalse();
     }
 

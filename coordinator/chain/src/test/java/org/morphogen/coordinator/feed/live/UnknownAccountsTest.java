@@ -28,12 +28,12 @@ import org.morphogen.coordinator.feed.account.AccountChange;
 import org.morphogen.coordinator.feed.account.AccountValue;
 import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.coordinator.feed.block.BlockChanges;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.recording.BlockRecorder;
 import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
@@ -317,12 +317,7 @@ class UnknownAccountsTest {
 
     /** Sets the account that the node reports after block 11. */
     private void has(long balance, long nonce, String code) {
-        node.hasAccount(
-                NEXT,
-                X,
-                "\"" + JsonHex.ofNumber(balance) + "\"",
-                "\"" + JsonHex.ofNumber(nonce) + "\"",
-                "\"" + code + "\"");
+        node.hasAccount(NEXT, X, "\"" + Hex.of(balance) + "\"", "\"" + Hex.of(nonce) + "\"", "\"" + code + "\"");
     }
 
     private BlockChanges next() throws InterruptedException {

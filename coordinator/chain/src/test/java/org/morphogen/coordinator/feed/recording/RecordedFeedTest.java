@@ -18,10 +18,10 @@ import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.coordinator.feed.block.BlockChanges;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.trace.SystemCallSlotsTest;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 class RecordedFeedTest {
@@ -227,7 +227,7 @@ class RecordedFeedTest {
             assertThat(step).isInstanceOf(FeedStep.Append.class);
             return ((FeedStep.Append) step)
                     .changes().slots().stream()
-                            .map(slot -> slot.address() + " " + JsonHex.ofWord(slot.slot()) + " "
+                            .map(slot -> slot.address() + " " + Hex.trimmed(slot.slot()) + " "
                                     + slot.after().map(Object::toString).orElse("none"))
                             .toList();
         }

@@ -26,7 +26,6 @@ import org.morphogen.coordinator.feed.FakeEthereumNode;
 import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.feed.block.BlockHeader;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.live.JsonRpcFaultsTest;
 import org.morphogen.coordinator.feed.live.JsonRpcFeed;
 import org.morphogen.coordinator.feed.live.JsonRpcFeedTest;
@@ -36,6 +35,7 @@ import org.morphogen.coordinator.feed.rpc.RpcCall;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.fixture.Seeds;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Checks the slots that system calls wrote, which are in no trace. */
@@ -327,7 +327,7 @@ class SlotsFeedTest {
 
     private static List<String> slotTexts(BlockChanges changes) {
         return changes.slots().stream()
-                .map(slot -> slot.address() + " " + JsonHex.ofWord(slot.slot()) + " = "
+                .map(slot -> slot.address() + " " + Hex.trimmed(slot.slot()) + " = "
                         + slot.after().map(Object::toString).orElse("none"))
                 .toList();
     }
@@ -342,7 +342,7 @@ class SlotsFeedTest {
     }
 
     private static String hex(long number) {
-        return JsonHex.ofNumber(number);
+        return Hex.of(number);
     }
 
     private static String word(long value) {

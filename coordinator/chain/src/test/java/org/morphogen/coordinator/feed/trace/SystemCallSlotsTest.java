@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.feed.account.SlotKey;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.fixture.Seeds;
+import org.morphogen.hash.Hex;
 
 public class SystemCallSlotsTest {
     public static final String BEACON_ROOTS = "0x000f3df6d732807ef1319fb7b8bb8522d0beac02";
@@ -65,13 +65,13 @@ public class SystemCallSlotsTest {
     private static List<String> ringSlots(long number, long timestamp) {
         return SystemCallSlots.of(number, timestamp).stream()
                 .limit(3)
-                .map(slot -> JsonHex.ofWord(slot.slot()))
+                .map(slot -> Hex.trimmed(slot.slot()))
                 .toList();
     }
 
     private static List<String> named(List<SlotKey> slots) {
         return slots.stream()
-                .map(slot -> slot.address() + " " + JsonHex.ofWord(slot.slot()))
+                .map(slot -> slot.address() + " " + Hex.trimmed(slot.slot()))
                 .toList();
     }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -13,7 +12,9 @@ import java.util.Locale;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.runtime.text.BadText;
 import org.morphogen.runtime.text.FieldNames;
+import org.morphogen.runtime.text.TextReader;
 import org.morphogen.transport.http.PrintableText;
 
 /**
@@ -56,15 +57,15 @@ public final class GenesisAccounts {
      */
     public static GenesisTree read(InputStream in, String input, InputErrors errors, Handler handler)
             throws IOException {
-        try (JsonParser parser = JsonFieldReader.JSON.createParser(in)) {
+        try (JsonParser parser = JsonFieldReader.JSON.createParser(TextReader.open(in, Integer.MAX_VALUE))) {
             parser.enable(JsonReadFeature.ALLOW_JAVA_COMMENTS.mappedFeature());
             GenesisAccounts accounts = new GenesisAccounts(parser, input, errors, handler);
             try {
                 accounts.document();
             } catch (JacksonException e) {
                 accounts.error("is not JSON: " + PrintableText.of(e.getOriginalMessage()));
-            } catch (CharConversionException e) {
-                accounts.error("is not JSON: " + PrintableText.of(e.getMessage()));
+            } catch (BadText e) {
+                errors.add(input, e.line(), e.reason());
             }
             return accounts.tree;
         }

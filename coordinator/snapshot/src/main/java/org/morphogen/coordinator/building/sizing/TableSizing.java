@@ -5,7 +5,7 @@ import org.morphogen.snapshot.Manifest;
 
 /** The rules by which the tables of a state get their sizes. A renewal keeps the rule of the generation before it. */
 public enum TableSizing {
-    /** A fixed load factor for each table, as releases up to 0.5.0 build them. */
+    /** A fixed load factor for each table, with no room for growth beyond that. */
     FIXED,
     /** Room for the pieces of the grown tries, and a load limit for each table. */
     FORECAST;

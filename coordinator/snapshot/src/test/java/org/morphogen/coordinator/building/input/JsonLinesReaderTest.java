@@ -50,13 +50,11 @@ class JsonLinesReaderTest {
         assertThat(found.get(1)).startsWith("2! ").contains(reason);
     }
 
-    /** The first line begins like UTF-32 and contains an invalid character. */
     @Test
-    void aLineThatIsNoTextIsReportedAndTheNextRead() throws IOException {
+    void aLineThatIsNoTextEndsTheReading() throws IOException {
         assertThat(read("account-32", "\0\0\0{zzzz\n{\"balance\":2}\n"))
-                .satisfiesExactly(
-                        first -> assertThat(first).startsWith("1! is not JSON: "),
-                        second -> assertThat(second).isEqualTo("2: balance=2"));
+                .singleElement()
+                .satisfies(found -> assertThat(found).startsWith("1! is not text: "));
     }
 
     @Test

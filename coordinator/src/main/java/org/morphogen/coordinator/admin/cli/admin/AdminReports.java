@@ -248,7 +248,7 @@ final class AdminReports {
         }
     }
 
-    /** A running coordinator, in {@link Status}; {@code version} is empty if its release is too old to say. */
+    /** A running coordinator, in {@link Status}. */
     record CoordinatorLine(String coordinator, String endpoint, String version) {
         static CoordinatorLine of(CoordinatorInfo info) {
             return new CoordinatorLine(info.getCoordinatorId(), info.getEndpoint(), info.getVersion());

@@ -9,7 +9,6 @@ import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodeList;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.runtime.cli.TextTable;
-import org.morphogen.runtime.metrics.Release;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,7 +88,7 @@ final class NodesCommand implements Callable<Integer> {
                     node.node(),
                     node.endpoint(),
                     node.state(),
-                    node.engine().isEmpty() ? "-" : Release.shown(node.version()),
+                    node.version().isEmpty() ? "-" : node.version(),
                     node.engine().isEmpty() ? "-" : node.engine(),
                     display(node.memoryUsedBytes()) + " of " + display(node.memoryLimitBytes()),
                     node.chunksReady() + "/" + node.chunksWanted(),
@@ -104,7 +103,7 @@ final class NodesCommand implements Callable<Integer> {
         }
         TextTable table = new TextTable("COORDINATOR", "ENDPOINT", "VERSION");
         list.getCoordinatorsList()
-                .forEach(one -> table.row(one.getCoordinatorId(), one.getEndpoint(), Release.shown(one.getVersion())));
+                .forEach(one -> table.row(one.getCoordinatorId(), one.getEndpoint(), one.getVersion()));
         return "\n\n" + table;
     }
 

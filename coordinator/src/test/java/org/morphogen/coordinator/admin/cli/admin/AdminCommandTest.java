@@ -90,7 +90,7 @@ class AdminCommandTest {
         assertThat(out).contains("state        SERVING\nleader").contains("2/2").contains("n1, n2");
         assertThat(admin("nodes")).isZero();
         assertThat(out)
-                .containsPattern("(?m)^n1 .* READY +older ")
+                .containsPattern("(?m)^n1 .* READY +1\\.2\\.3 ")
                 .containsPattern("(?m)^c1 .* " + Pattern.quote(Release.VERSION) + "$");
         party.awaitGeneration(1, "SERVING");
         assertThat(admin("generations")).isZero();
