@@ -15,7 +15,7 @@
     <dependency>
       <groupId>org.morphogen</groupId>
       <artifactId>morphogen-client</artifactId>
-      <version>0.8.0-SNAPSHOT</version>
+      <version>0.9.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

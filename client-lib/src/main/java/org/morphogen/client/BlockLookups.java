@@ -31,7 +31,8 @@ import org.morphogen.hash.Bytes32;
 /**
  * Looks keys up in the state after one block; created by {@link MorphogenClient#atBlock}. The choice of the block is
  * not secret: both parties see it. Each lookup looks for the block in the window that both parties can answer at that
- * moment, so a lookup that worked before fails with EPOCH_OUTSIDE_WINDOW once the parties have moved on. Thread-safe.
+ * moment, so a lookup that worked before fails with EPOCH_OUTSIDE_WINDOW once the parties have moved on. A lookup
+ * of the newest block fails with PARTY_LAGS if that is stale; a chosen block may have any age. Thread-safe.
  */
 public final class BlockLookups {
     private final Lookups lookups;

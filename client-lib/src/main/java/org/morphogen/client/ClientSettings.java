@@ -25,6 +25,8 @@ import org.morphogen.transport.SocksProxy;
  *     slots of a question
  * @param maxCodeBytes length of the longest code that the chain allows. The client always fetches that much, so that
  *     nobody can tell one code from another by its length
+ * @param maxAge the age beyond which the newest block is refused as stale; zero for no limit. A state without headers
+ *     has no age
  * @param proxy takes every connection, and resolves every name. Time limits are then three times as long
  */
 public record ClientSettings(
@@ -56,10 +58,21 @@ public record ClientSettings(
         int maxCodeBytes,
 
         @Setting(
+                value = "Age beyond which the newest block is refused as stale; 0s sets no limit, for test chains. The"
+                        + " gateway has --max-age instead.",
+                byDefault = "2min")
+        Duration maxAge,
+
+        @Setting(
                 "SOCKS5 proxy for every connection, such as socks5h://127.0.0.1:9050 for Tor. Time limits are then three times as"
                         + " long.")
         Optional<SocksProxy> proxy) {
+    private static final Duration DEFAULT_MAX_AGE = Duration.ofMinutes(2);
+
     public ClientSettings {
+        if (maxAge.isNegative()) {
+            throw new IllegalArgumentException("maxAge: must not be negative");
+        }
         if (connectTimeout.isNegative()
                 || connectTimeout.isZero()
                 || connectTimeout.compareTo(LookupLimits.LONGEST) > 0) {
@@ -76,7 +89,7 @@ public record ClientSettings(
                 });
     }
 
-    /** Creates settings without a proxy. */
+    /** Creates settings with the default {@code maxAge}, and without a proxy. */
     public ClientSettings(
             PartySettings party0,
             PartySettings party1,
@@ -95,6 +108,7 @@ public record ClientSettings(
                 maxKeysPerMessage,
                 roundPause,
                 maxCodeBytes,
+                DEFAULT_MAX_AGE,
                 Optional.empty());
     }
 
@@ -122,6 +136,15 @@ public record ClientSettings(
 
     /** Returns the same settings with this proxy. */
     public ClientSettings withProxy(SocksProxy socks) {
+        return with(maxAge, Optional.of(socks));
+    }
+
+    /** Returns the same settings with this limit on the newest block's age; zero for none. */
+    public ClientSettings withMaxAge(Duration age) {
+        return with(age, proxy);
+    }
+
+    private ClientSettings with(Duration age, Optional<SocksProxy> socks) {
         return new ClientSettings(
                 party0,
                 party1,
@@ -131,7 +154,8 @@ public record ClientSettings(
                 maxKeysPerMessage,
                 roundPause,
                 maxCodeBytes,
-                Optional.of(socks));
+                age,
+                socks);
     }
 
     Duration effectiveConnectTimeout() {

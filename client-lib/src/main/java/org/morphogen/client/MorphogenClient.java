@@ -3,6 +3,7 @@ package org.morphogen.client;
 import io.grpc.Deadline;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,6 +25,7 @@ import org.morphogen.client.internal.round.OpenRound;
 import org.morphogen.client.internal.round.PartyRounds;
 import org.morphogen.client.internal.state.LinkedHeaders;
 import org.morphogen.client.internal.state.StateReader;
+import org.morphogen.client.internal.view.BlockAges;
 import org.morphogen.client.internal.view.BlockPartFetcher;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.CommonViewFollower;
@@ -70,9 +72,8 @@ import org.slf4j.LoggerFactory;
  * without proofs.
  *
  * <p>Thread-safe; lookups run in parallel. A lookup reads the newest state that both parties serve when it begins, or
- * the state after a chosen block: {@code client.atBlock(20_000_000).lookup(...)}. Each outcome names its block. A party
- * that is stuck or lies can hold lookups at an old block. To warn the user, compare the parties' heads:
- * {@link #heads}.
+ * the state after a chosen block: {@code client.atBlock(20_000_000).lookup(...)}. Each outcome names its block, with
+ * its time. If the newest block is older than {@link ClientSettings#maxAge}, lookups of it fail with PARTY_LAGS.
  *
  * <p>The next requests of a program must not depend on what it found, or a lying party can learn that from them: see
  * {@link org.morphogen.client.lookup.Unreadable}. This class follows that rule.
@@ -89,6 +90,7 @@ public final class MorphogenClient implements AutoCloseable {
     private final CommonViewFollower views;
     private final BlockPartFetcher blockParts;
     private final List<NodeStreams> streams;
+    private final BlockAges ages;
     private final Lookups lookups;
     private final StateReader state;
     private final PlainReaders plain;
@@ -133,8 +135,10 @@ public final class MorphogenClient implements AutoCloseable {
                         new Hedging(choices.hedgeDeadline())))
                 .toList();
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        this.ages = new BlockAges(
+                blockParts::headers, headers, settings.maxAge(), InstantSource.system(), System::nanoTime);
         this.lookups = new Lookups(
-                views, streams, generator, choices.order(), choices.codes(), settings.lookupLimits(), executor);
+                views, ages, streams, generator, choices.order(), choices.codes(), settings.lookupLimits(), executor);
         this.linked = headers.filter(HeadSource.class::isInstance)
                 .map(source -> new LinkedHeaders((HeadSource) source, this::blocks, blockParts::headers));
         Optional<HeaderSource> roots =
@@ -142,6 +146,7 @@ public final class MorphogenClient implements AutoCloseable {
         this.state = new StateReader(lookups, roots, settings.stateReaderSettings(), executor);
         this.plain = new PlainReaders(
                 views,
+                ages,
                 streams,
                 choices.order(),
                 settings.lookupLimits(),
@@ -157,7 +162,8 @@ public final class MorphogenClient implements AutoCloseable {
      *
      * @throws MorphogenException PARTIES_DISAGREE if the parties serve different chains or snapshots; PARTY_LAGS if one
      *     is so far behind that they have no block in common; NOT_SERVING if one serves nothing yet; PARTY_MISBEHAVES
-     *     if one contradicts itself, or both state one number; UNAVAILABLE or DEADLINE_PASSED if one cannot be reached
+     *     if one contradicts itself, or both state one number; UNAVAILABLE or DEADLINE_PASSED if one cannot be reached;
+     *     SETTINGS_INVALID if a connection would bypass a proxy
      */
     public static MorphogenClient connect(ClientSettings settings) {
         return connect(settings, Optional.empty(), Choices.usual(settings), QueryObserver.NONE);
@@ -223,9 +229,7 @@ public final class MorphogenClient implements AutoCloseable {
             Optional<HeaderSource> headers,
             Choices choices,
             QueryObserver observer) {
-        if (settings.proxy().isEmpty() && System.getProperty("socksProxyHost") != null) {
-            LOG.warn("Java's socksProxyHost does not hide this client's address. Use --proxy, or the setting 'proxy'.");
-        }
+        ProxyBypass.refuse(settings, headers, System.getProperty("socksProxyHost", ""));
         Optional<String> proxyWarning = settings.proxy().flatMap(SocksProxy::checkIsolation);
         // This executor is never shut down: gRPC runs its last callbacks on it after the connections have closed. It
         // has no threads while it has no tasks.
@@ -249,14 +253,23 @@ public final class MorphogenClient implements AutoCloseable {
     /**
      * Returns the state that lookups use unless a block is chosen: the newest that both parties can answer, and that a
      * {@link HeadSource}, if there is one, has verified.
+     *
+     * @throws MorphogenException PARTY_LAGS if it is stale
      */
     public StateVersion newest() {
         BlockChoice block = resolve(BlockChoice.LATEST);
-        return view().asOf(block);
+        return ages.asOf(view(), block);
     }
 
     private BlockChoice resolve(BlockChoice block) {
-        return linked.map(source -> source.resolve(block)).orElse(block);
+        if (linked.isEmpty() || !block.equals(BlockChoice.LATEST)) {
+            return block;
+        }
+        // The parties' newest block comes first, since only that check can tell which party lags.
+        StateVersion ignored = ages.asOf(view(), block);
+        BlockChoice head = linked.get().resolve(block);
+        ages.requireFreshHead(view(), head);
+        return head;
     }
 
     /** Returns the newest state that each party claims to answer; a party may be ahead of {@link #newest()}. */
@@ -308,7 +321,7 @@ public final class MorphogenClient implements AutoCloseable {
 
     /**
      * Fetches the headers of some of the {@link #blocks}, and checks each against its block's hash. Both parties may see which
-     * ones. Returns them in the same order, without those that no party has: those of earlier releases have none.
+     * ones. Returns them in the same order, without those that no party has.
      *
      * @throws MorphogenException PARTY_MISBEHAVES if a header contradicts the state root or number that the parties state
      */
@@ -332,7 +345,7 @@ public final class MorphogenClient implements AutoCloseable {
         return blockParts.ancestors(child, count);
     }
 
-    /** Returns the chain id if both parties state it. Parties up to release 0.5.0 state none. Asks nobody. */
+    /** Returns the chain id if both parties state it. Asks nobody. */
     public OptionalLong chainId() {
         return view().chainId();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,7 +70,7 @@ final class EpochsTest {
         parties.party0().serve(zero);
         parties.party1().serve(one);
 
-        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings().withMaxAge(Duration.ZERO))) {
             assertThat(client.view().asOf().epoch()).isEqualTo(expected);
             assertRight(client, expected);
             List<PartyHead> heads = client.view().heads();

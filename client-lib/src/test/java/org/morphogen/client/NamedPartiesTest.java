@@ -39,7 +39,7 @@ final class NamedPartiesTest {
         }
     }
 
-    /** A further component would break this pattern, which programs written against 0.5.0 may have. */
+    /** A further component would break this pattern, which users' programs may have. */
     @Test
     void namesThePartiesInTheOrderOfTheirNumbers() {
         for (int first : new int[] {0, 1}) {
@@ -55,7 +55,10 @@ final class NamedPartiesTest {
     void theSettingsKeepTheirComponents() {
         Object settings = ClientSettings.named("a.onion", "b.onion");
 
-        assertThat(settings instanceof ClientSettings(var _, var _, var _, var _, var _, var _, var _, var _, var _))
+        assertThat(
+                        settings
+                                instanceof
+                                ClientSettings(var _, var _, var _, var _, var _, var _, var _, var _, var _, var _))
                 .isTrue();
     }
 

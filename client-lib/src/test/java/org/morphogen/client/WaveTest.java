@@ -25,7 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.LaneChoice;
@@ -240,13 +239,7 @@ final class WaveTest {
                         assertThat(slot.value()).isEqualTo(state.words(contract).get(slot.slot())));
     }
 
-    private MorphogenClient withLanes(int lanes, int nodesWithout) {
-        for (FakeParty party : parties.both()) {
-            party.changeServing(serving -> serving.getShardsBuilderList()
-                    .forEach(shard -> shard.getReplicasBuilderList()
-                            .forEach(replica -> replica.setLanes(party == parties.party0()
-                                    || !replica.getNodeId().equals("node-" + (nodesWithout - 1))))));
-        }
+    private MorphogenClient withLanes(int lanes) {
         return MorphogenClient.connectWithCodes(
                 parties.settings(),
                 new BatchCodes(
@@ -318,20 +311,19 @@ final class WaveTest {
                 .map(one -> one.query().getWays(0).getLanes());
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 32", "1, 0"})
-    void lanesAreUsedOnlyIfAllNodesHaveThem(int nodesWithout, int asked) {
-        try (MorphogenClient client = withLanes(32, nodesWithout)) {
+    @Test
+    void lanesAreUsedWhateverTheViewsSay() {
+        try (MorphogenClient client = withLanes(32)) {
             assertWhole(send(client, full()));
         }
-        assertThat(lanesAsked()).containsOnly(asked);
+        assertThat(lanesAsked()).containsOnly(32);
     }
 
     /** The fake tables are one stripe, in which each lane has room for one row: some rows are misfits here. */
     @Tag("slow")
     @Test
     void theBranchesOf256SlotsGoAsEightMessagesInLanes() {
-        try (MorphogenClient client = withLanes(32, 0)) {
+        try (MorphogenClient client = withLanes(32)) {
             ProvenWave found = send(client, new Wave(new WaveShape(16, 256, 0), full().leaves(), List.of()));
             assertThat(found.intact()).isTrue();
             assertThat(found.failures()).isEmpty();
@@ -350,7 +342,7 @@ final class WaveTest {
             Reaction.ANSWER.to(old.build(), matrix, answers);
         });
 
-        try (MorphogenClient client = withLanes(32, 0)) {
+        try (MorphogenClient client = withLanes(32)) {
             assertWhole(send(
                     client,
                     new Wave(SHAPE, full().leaves(), full().codes(), Map.of(), _ -> false, 0, System.nanoTime())));
@@ -360,7 +352,7 @@ final class WaveTest {
 
     @Test
     void aMisfitIsNoFailureAndAKeyWithoutARowMustGetZeros() {
-        try (MorphogenClient client = withLanes(1, 0)) {
+        try (MorphogenClient client = withLanes(1)) {
             ProvenWave found = send(client, full());
             assertThat(found.intact()).isTrue();
             assertThat(found.failures()).isEmpty();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Sets;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,9 @@ record BeaconApi(Supplier<EthereumNodeHttp> http) {
 
     private record Reply(int status, JsonNode json) {}
 
+    /** The roots of the checkpoints that a server calls finalized and justified. */
+    record Finality(Bytes32 finalized, List<Bytes32> justified) {}
+
     /** Returns the bootstrap; empty if the server lacks this checkpoint, or the whole API. */
     Optional<Message> bootstrap(Bytes32 checkpoint) throws SyncException, InterruptedException {
         return dataAt(LIGHT_CLIENT + "bootstrap/" + checkpoint, LACKING);
@@ -69,13 +73,17 @@ record BeaconApi(Supplier<EthereumNodeHttp> http) {
         return dataAt(LIGHT_CLIENT + "optimistic_update", NOT_SERVED).orElseThrow(BeaconApi::noApi);
     }
 
-    Bytes32 finalizedCheckpoint() throws SyncException, InterruptedException {
-        return get(FINALITY_CHECKPOINTS, NOT_SERVED, MAX_BYTES)
+    Finality finality() throws SyncException, InterruptedException {
+        Message data = get(FINALITY_CHECKPOINTS, NOT_SERVED, MAX_BYTES)
                 .orElseThrow(BeaconApi::noApi)
-                .field("data")
-                .field("finalized")
-                .field("root")
-                .root();
+                .field("data");
+        List<Bytes32> justified = new ArrayList<>();
+        for (String name : List.of("previous_justified", "current_justified")) {
+            if (data.field(name).isPresent()) {
+                justified.add(data.field(name).field("root").root());
+            }
+        }
+        return new Finality(data.field("finalized").field("root").root(), justified);
     }
 
     Optional<BeaconConfig> config() throws SyncException, InterruptedException {

@@ -32,10 +32,10 @@ final class Checkpoints {
     }
 
     /** Asks the consensus client only if the chosen checkpoint was not stored with its committee. */
-    LightClientStore bootstrap(BeaconApi api) throws SyncException, InterruptedException {
+    LightClientStore bootstrap(BeaconApi api, FirstCheckpoint first) throws SyncException, InterruptedException {
         Optional<StoredCheckpoint> stored = keeper.load();
         if (named.isEmpty()) {
-            return fromStoredOrServer(api, stored);
+            return fromStoredOrServers(api, stored, first);
         }
         try {
             return fromNamed(api, named.get(), stored.filter(one -> one.origin().equals(named)));
@@ -70,7 +70,8 @@ final class Checkpoints {
         throw descendant.isPresent() && usable.isEmpty() ? stale("--checkpoint: it") : notServed(root);
     }
 
-    private LightClientStore fromStoredOrServer(BeaconApi api, Optional<StoredCheckpoint> stored)
+    private LightClientStore fromStoredOrServers(
+            BeaconApi api, Optional<StoredCheckpoint> stored, FirstCheckpoint first)
             throws SyncException, InterruptedException {
         if (stored.isPresent() && !isStale(stored.get())) {
             Optional<LightClientStore> found = openUnlessStale(api, stored.get());
@@ -82,7 +83,7 @@ final class Checkpoints {
                 .isPresent()) {
             throw stale("The stored checkpoint");
         }
-        return openUnlessStale(api, StoredCheckpoint.first(api.finalizedCheckpoint(), /* isTrusted= */ true))
+        return openUnlessStale(api, StoredCheckpoint.first(first.root(api), /* isTrusted= */ true))
                 .orElseThrow(() -> new SyncException(
                         Kind.STALE_CHECKPOINT,
                         SyncException.SERVER + " has no finalized checkpoint under " + age.limit()
@@ -146,8 +147,8 @@ final class Checkpoints {
     private SyncException stale(String subject) {
         return new SyncException(
                 Kind.STALE_CHECKPOINT,
-                subject + " is more than " + age.limit() + " old, too old to be safe."
-                        + SyncException.CHECKPOINT_ADVICE);
+                subject + " is more than " + age.limit() + " old, too old to be safe." + SyncException.CHECKPOINT_ADVICE
+                        + " --max-checkpoint-days sets the limit.");
     }
 
     private static SyncException notServed(Bytes32 root) {
@@ -180,7 +181,7 @@ final class Checkpoints {
     private Optional<String> originWarning() {
         if (named.isPresent() && keeper.current().isPresent() && origin().isEmpty()) {
             return Optional.of("--checkpoint is too old, so the light client began with the"
-                    + " checkpoint that release 0.6.0 had stored." + SyncException.CHECKPOINT_ADVICE);
+                    + " stored checkpoint, whose origin is unknown." + SyncException.CHECKPOINT_ADVICE);
         }
         return keeper.current()
                 .filter(StoredCheckpoint::isOriginTrusted)

@@ -1,5 +1,6 @@
 package org.morphogen.client.consensus;
 
+import com.google.common.base.Splitter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.consensus.SyncException.Kind;
@@ -24,6 +24,8 @@ import org.morphogen.client.consensus.SyncException.Kind;
 final class Failover {
     /** A turn of this length is slow. It is below a request's timeout, so one request that hangs is enough. */
     private static final Duration SLOW_TURN = Duration.ofSeconds(8);
+
+    private static final Splitter SENTENCES = Splitter.onPattern("(?<=\\.) ");
 
     private final List<ConsensusServer> servers;
     /** The order of the next poll: the server that kept up last is first, and the one that failed last is last. */
@@ -137,11 +139,24 @@ final class Failover {
                 return first;
             }
             boolean isStale = failed.values().stream().anyMatch(one -> one.kind() == Kind.STALE_CHECKPOINT);
-            return new SyncException(
-                    isStale ? Kind.STALE_CHECKPOINT : first.kind(),
-                    servers.stream()
-                            .map(server -> server.labelled(failureOf(server).text()))
-                            .collect(Collectors.joining(" ")));
+            return new SyncException(isStale ? Kind.STALE_CHECKPOINT : first.kind(), lineForEach());
+        }
+
+        /** Each line has a server's first sentence, which is the cause, and such advice as no line before has. */
+        private String lineForEach() {
+            Set<String> said = new HashSet<>();
+            List<String> lines = new ArrayList<>();
+            for (ConsensusServer server : servers) {
+                List<String> sentences = SENTENCES.splitToList(failureOf(server).text());
+                StringBuilder line = new StringBuilder(sentences.getFirst());
+                for (String sentence : sentences.subList(1, sentences.size())) {
+                    if (said.add(sentence)) {
+                        line.append(' ').append(sentence);
+                    }
+                }
+                lines.add(server.labelled(line.toString()));
+            }
+            return String.join("\n", lines);
         }
 
         private SyncException failureOf(ConsensusServer server) {

@@ -186,6 +186,11 @@ public final class LightClient implements HeadSource, AutoCloseable {
         return fresh;
     }
 
+    @Override
+    public boolean bypassesProxy() {
+        return settings.bypassesProxy();
+    }
+
     private void awaitFirstPoll() {
         try {
             boolean ignored = firstPoll.await(MAX_START_WAIT.toSeconds(), TimeUnit.SECONDS);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,9 +21,6 @@ public final class LightClientSettings {
     /** How long a request may take, unless {@link #withTransport} says otherwise. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The age at which a checkpoint is refused, unless {@link #withMaxCheckpointDays} says otherwise. */
-    public static final int DEFAULT_MAX_CHECKPOINT_DAYS = 14;
-
     private static final int MAX_CHECKPOINT_DAYS = 365;
     private static final int MAX_SERVERS = 8;
 
@@ -31,8 +29,8 @@ public final class LightClientSettings {
     private Optional<Bytes32> checkpoint = Optional.empty();
     private Supplier<CheckpointStore> store = CheckpointStore::inMemory;
     private Duration maxAge = Duration.ofMinutes(2);
-    private int maxCheckpointDays = DEFAULT_MAX_CHECKPOINT_DAYS;
-    private Function<URI, HttpTransport> transport = any -> new DirectHttp(DEFAULT_TIMEOUT);
+    private OptionalInt maxCheckpointDays = OptionalInt.empty();
+    private Optional<Function<URI, HttpTransport>> transport = Optional.empty();
     private Function<URI, Duration> timeout = any -> DEFAULT_TIMEOUT;
     private InstantSource clock = InstantSource.system();
 
@@ -57,40 +55,41 @@ public final class LightClientSettings {
     public static LightClientSettings of(List<URI> consensus, BeaconChain chain) {
         List<URI> servers = List.copyOf(consensus);
         if (servers.isEmpty() || servers.size() > MAX_SERVERS) {
-            throw FailureReason.SETTINGS_INVALID.because("Name from 1 to " + MAX_SERVERS + " consensus clients.");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--consensus: name from 1 to " + MAX_SERVERS + " consensus clients.");
         }
         if (servers.stream().map(LightClientSettings::urlOf).distinct().count() < servers.size()) {
-            throw FailureReason.SETTINGS_INVALID.because("A consensus client is named twice. Leave one out.");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--consensus: a consensus client is named twice. Leave one out.");
         }
         return new LightClientSettings(servers, chain);
     }
 
     private static EthereumNodeUrl urlOf(URI server) {
         if (!String.valueOf(server.getScheme()).matches("(?i)https?") || server.getHost() == null) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    "A consensus client needs a URL such as http://127.0.0.1:5052.");
+            throw FailureReason.SETTINGS_INVALID.because("--consensus: needs a URL such as http://127.0.0.1:5052.");
         }
         return EthereumNodeUrl.of(server);
     }
 
     /**
      * Names a recent finalized checkpoint root. Without one, and without a stored one, the light client
-     * trusts the consensus client's, and {@linkplain LightClient#warnings warns} of that.
+     * trusts one on which the consensus clients that answer agree, and {@linkplain LightClient#warnings warns} of that.
      */
     public LightClientSettings withCheckpoint(Bytes32 root) {
         return with(copy -> copy.checkpoint = Optional.of(root));
     }
 
     /**
-     * Sets the age, from 1 to 365 days, beyond which a given or stored checkpoint is refused. From Gloas on, one that
-     * is over 7 days old causes a {@linkplain LightClient#warnings warning}.
+     * Sets the age, from 1 to 365 days, beyond which a given or stored checkpoint is refused. The default is the
+     * safe one: 14 days, and 7 from Gloas on. Following an older one causes a {@linkplain LightClient#warnings warning}.
      */
     public LightClientSettings withMaxCheckpointDays(int days) {
         if (days < 1 || days > MAX_CHECKPOINT_DAYS) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "--max-checkpoint-days: must be from 1 to " + MAX_CHECKPOINT_DAYS + ".");
         }
-        return with(copy -> copy.maxCheckpointDays = days);
+        return with(copy -> copy.maxCheckpointDays = OptionalInt.of(days));
     }
 
     /** Keeps newer checkpoints with their committees, so that only the first start needs a bootstrap. */
@@ -107,7 +106,7 @@ public final class LightClientSettings {
     }
 
     /**
-     * Replaces the direct connection, which ignores the proxy of the parties' settings.
+     * Replaces the direct connection, which a client with a proxy accepts only on loopback.
      *
      * @param transports makes a transport for each consensus client, which the light client closes
      * @param requestTimeout for a request with its whole reply
@@ -120,7 +119,7 @@ public final class LightClientSettings {
     public LightClientSettings withTransports(
             Function<URI, HttpTransport> transports, Function<URI, Duration> requestTimeout) {
         return with(copy -> {
-            copy.transport = transports;
+            copy.transport = Optional.of(transports);
             copy.timeout = requestTimeout;
         });
     }
@@ -146,8 +145,16 @@ public final class LightClientSettings {
     List<EthereumNodeHttp> openHttp() {
         return servers.stream()
                 .map(url -> new EthereumNodeHttp(
-                        urlOf(url), timeout.apply(url), EthereumNodeHttp.Encoding.GZIP, transport.apply(url)))
+                        urlOf(url), timeout.apply(url), EthereumNodeHttp.Encoding.GZIP, transportTo(url)))
                 .toList();
+    }
+
+    private HttpTransport transportTo(URI url) {
+        return transport.map(open -> open.apply(url)).orElseGet(() -> new DirectHttp(DEFAULT_TIMEOUT));
+    }
+
+    boolean bypassesProxy() {
+        return transport.isEmpty() && !servers.stream().allMatch(DirectHttp::isLoopback);
     }
 
     WeakSubjectivity weakSubjectivity() {

@@ -18,12 +18,14 @@ final class LightClientSync {
     private static final int USUAL_FINALITY_EPOCHS = 4;
 
     private final BeaconChain chain;
+    private final List<BeaconApi> apis;
     private final Failover servers;
     private final WeakSubjectivity age;
     private final Checkpoints checkpoints;
     private final InstantSource clock;
     private final Duration maxAge;
 
+    private FirstCheckpoint first;
     private Optional<LightClientStore> store = Optional.empty();
     private Optional<SyncException> problem = Optional.empty();
     private Optional<Warning> ageWarning = Optional.empty();
@@ -46,6 +48,8 @@ final class LightClientSync {
 
     LightClientSync(LightClientSettings settings, List<BeaconApi> apis) {
         this.chain = settings.chain();
+        this.apis = apis;
+        this.first = new FirstCheckpoint(apis);
         this.servers = new Failover(apis, chain, settings.clock());
         this.age = settings.weakSubjectivity();
         this.checkpoints = new Checkpoints(settings);
@@ -72,6 +76,7 @@ final class LightClientSync {
         if (state().has(Kind.CONFLICTING_COMMITTEES)) {
             return state();
         }
+        first = new FirstCheckpoint(apis);
         try {
             servers.poll(
                     turn, () -> store.filter(open -> isFresh(open.newest())).isPresent());
@@ -107,7 +112,7 @@ final class LightClientSync {
         store = store.filter(open -> !age.isTooOld(open.newest().slot()));
         if (store.isEmpty()) {
             ageWarning = Optional.empty();
-            store = Optional.of(checkpoints.bootstrap(server.api()));
+            store = Optional.of(checkpoints.bootstrap(server.api(), first));
         }
         if (ageWarning.isEmpty()) {
             ageWarning = age.warningFor(store.orElseThrow().newest().slot());
@@ -194,8 +199,12 @@ final class LightClientSync {
             // The wallet may have slept through the fork.
             case NO_LIGHT_CLIENT_API -> currentSlot();
             case STALLED, UNREACHABLE, INVALID_UPDATE -> Math.min(currentSlot(), newest.slot() + usualFinalitySlots());
-            case CHECKPOINT_NOT_SERVED, STALE_CHECKPOINT, UNKNOWN_FORK, FUTURE_SLOT, CONFLICTING_COMMITTEES ->
-                newest.slot();
+            case CHECKPOINT_NOT_SERVED,
+                    STALE_CHECKPOINT,
+                    CONFLICTING_CHECKPOINTS,
+                    UNKNOWN_FORK,
+                    FUTURE_SLOT,
+                    CONFLICTING_COMMITTEES -> newest.slot();
         };
         return chain.forkBetween(newest.slot(), until).map(failure::since).orElse(failure);
     }

@@ -21,6 +21,7 @@ final class SyncException extends Exception {
         NO_LIGHT_CLIENT_API,
         CHECKPOINT_NOT_SERVED,
         STALE_CHECKPOINT,
+        CONFLICTING_CHECKPOINTS,
         UNKNOWN_FORK,
         INVALID_UPDATE,
         FUTURE_SLOT,

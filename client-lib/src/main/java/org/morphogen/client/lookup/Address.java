@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.AddressChecksum;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.trie.TrieKind;
 
 /** An Ethereum address. Its Keccak-256 hash is the key of the account. */
@@ -59,6 +60,11 @@ public final class Address implements LookupKey {
         byte[] word = new byte[Bytes32.LENGTH];
         System.arraycopy(bytes, 0, word, word.length - bytes.length, bytes.length);
         return Bytes32.of(word);
+    }
+
+    /** Returns 0x and 40 hex digits in lower case. Never log it. */
+    public String secretHex() {
+        return Hex.of(bytes);
     }
 
     @Override

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.morphogen.epoch.Epoch;
 
 /**
- * The newest state that a party claims to answer for. Lookups use only what both parties have, so a party that is stuck
- * or lies can hold them at an older block; compare the heads to see by how much.
+ * The newest state that a party claims to answer for. Lookups use only what both parties have, so a party that is
+ * behind holds them at its block, until that is stale.
  *
  * @param party 0 or 1
  * @param epoch the party's head, with its block

@@ -1,6 +1,7 @@
 package org.morphogen.client.proof;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -16,6 +17,16 @@ public interface HeaderSource {
      * and may block.
      */
     Optional<Bytes32> stateRoot(long number, Bytes32 hash);
+
+    /** Returns the number of the source's newest block, if it can tell. The parties' newest must not be far behind it. */
+    default OptionalLong newestNumber() {
+        return OptionalLong.empty();
+    }
+
+    /** Returns whether the source makes direct connections beyond loopback. A client with a proxy refuses such a source. */
+    default boolean bypassesProxy() {
+        return false;
+    }
 
     /** Returns a source that knows a single block. */
     static HeaderSource of(BlockInfo block) {

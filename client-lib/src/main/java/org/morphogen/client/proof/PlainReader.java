@@ -10,8 +10,8 @@ import org.morphogen.hash.Bytes32;
  * only for what many users read alike, and never let a private lookup decide what it reads.
  *
  * <p>What one party falsifies or withholds is fetched from the other. If neither supplies it, the whole call fails with a
- * {@link org.morphogen.failure.MorphogenException}: PARTY_MISBEHAVES, RELEASE_TOO_OLD if the nodes have no plain reads, or the
- * reason why a node did not answer. Used by one thread.
+ * {@link org.morphogen.failure.MorphogenException}: PARTY_MISBEHAVES, or the reason why a node did not answer.
+ * Used by one thread.
  */
 public interface PlainReader {
     /**

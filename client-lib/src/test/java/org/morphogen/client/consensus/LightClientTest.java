@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,33 @@ class LightClientTest {
         assertThatThrownBy(() -> LightClient.start(server.settings()))
                 .isInstanceOfSatisfying(
                         MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(FailureReason.SETTINGS_INVALID))
-                .hasMessageContainingAll("more than two weeks old", "--checkpoint 0xROOT");
+                .hasMessageContainingAll("more than 7 days old", "--checkpoint 0xROOT", "--max-checkpoint-days");
+    }
+
+    @Test
+    void failingServersGetALineEachAndTheirAdviceOnce() throws Exception {
+        List<URI> five = IntStream.rangeClosed(1, 5)
+                .mapToObj(port -> URI.create("http://127.0.0.1:" + port))
+                .toList();
+        LightClientSettings settings = LightClientSettings.of(five, BeaconChain.of(1))
+                .withTransports(url -> new Refusing(500 + 2 * url.getPort()), url -> Duration.ofMinutes(1));
+        try (LightClient client = LightClient.withoutPolling(settings)) {
+            client.poll();
+
+            String problem = client.problem().orElseThrow();
+            assertThat(problem).containsOnlyOnce("Check that it is running");
+            assertThat(problem.lines()).hasSize(5).allMatch(line -> line.startsWith("Server ") && line.length() < 160);
+        }
+    }
+
+    private record Refusing(int status) implements HttpTransport {
+        @Override
+        public Response send(Request request) {
+            return new Response(status, _ -> Optional.empty(), InputStream.nullInputStream());
+        }
+
+        @Override
+        public void close() {}
     }
 
     @Test
@@ -155,11 +182,12 @@ class LightClientTest {
         URI first = nine.getFirst();
 
         assertThatThrownBy(() -> LightClientSettings.of(List.of(), chain)).hasMessageContaining("from 1 to 8");
-        assertThatThrownBy(() -> LightClientSettings.of(nine, chain)).hasMessageContaining("from 1 to 8");
+        assertThatThrownBy(() -> LightClientSettings.of(nine, chain))
+                .hasMessageContaining("--consensus: name from 1 to 8");
         assertThatThrownBy(() -> LightClientSettings.of(List.of(first, first.resolve("/")), chain))
-                .hasMessageContaining("named twice");
+                .hasMessageContainingAll("--consensus: ", "named twice");
         assertThatThrownBy(() -> LightClientSettings.of(List.of(first, URI.create("localhost:1")), chain))
-                .hasMessageContaining("needs a URL");
+                .hasMessageContaining("--consensus: needs a URL");
         assertThatThrownBy(() -> server.settings().withMaxCheckpointDays(0)).hasMessageContaining("from 1 to 365");
     }
 
@@ -196,7 +224,10 @@ class LightClientTest {
 
             assertThat(client.problem()).isEmpty();
             assertThat(client.origin()).isEmpty();
-            assertThat(client.warnings()).singleElement().asString().contains("release 0.6.0 had stored");
+            assertThat(client.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("stored checkpoint, whose origin is unknown");
         }
     }
 

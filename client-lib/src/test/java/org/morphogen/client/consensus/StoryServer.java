@@ -59,10 +59,10 @@ final class StoryServer implements HttpTransport {
         List<URI> urls = numbers()
                 .mapToObj(number -> URI.create("http://me:hidden@127.0.0.1:1/" + (number == 1 ? "" : number)))
                 .toList();
-        return LightClientSettings.of(urls, BeaconChain.of(Vectors.CHAIN_ID, config.keys()))
+        LightClientSettings usual = LightClientSettings.of(urls, BeaconChain.of(Vectors.CHAIN_ID, config.keys()));
+        JsonNode days = story.path("maxCheckpointDays");
+        return (days.isInt() ? usual.withMaxCheckpointDays(days.asInt()) : usual)
                 .withStore(store)
-                .withMaxCheckpointDays(
-                        story.path("maxCheckpointDays").asInt(LightClientSettings.DEFAULT_MAX_CHECKPOINT_DAYS))
                 .withClock(() -> Instant.ofEpochSecond(poll.path("time").asLong() + waitedSeconds.get() + laterSeconds))
                 .withTransport(() -> this, Waits.TIMEOUT);
     }

@@ -67,6 +67,11 @@ public record FakeChain(List<FakeEpoch> states) {
         return next(overflow, random32(random), head().epoch().block().stateRoot(), random);
     }
 
+    /** Returns the chain with one more epoch, for this next block. */
+    public FakeChain followedBy(BlockInfo block) {
+        return next(head().overflow(), block.hash(), block.stateRoot(), new Random(block.number()));
+    }
+
     private FakeChain next(Overflow overflow, Random random) {
         return next(overflow, random32(random), random32(random), random);
     }

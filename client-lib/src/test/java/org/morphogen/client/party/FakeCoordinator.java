@@ -22,6 +22,8 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.protocol.v1.BlockHeaders;
 import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc.ClusterViewServiceImplBase;
@@ -29,6 +31,7 @@ import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.protocol.v1.GetAccessListRequest;
 import org.morphogen.protocol.v1.GetBlockRequest;
+import org.morphogen.protocol.v1.GetHeadersRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.PackedAccessList;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc.SnapshotServiceImplBase;
@@ -40,6 +43,7 @@ import org.morphogen.transport.TlsSettings;
 /** A coordinator with a real server that sends the view and the files it was given. */
 public final class FakeCoordinator implements AutoCloseable {
     private volatile ByteString accessList = ByteString.EMPTY;
+    private volatile List<ByteString> headers = List.of();
     private final List<StreamObserver<ClusterView>> watchers = new CopyOnWriteArrayList<>();
     private final List<FetchRequest> fetches = new CopyOnWriteArrayList<>();
     private final Map<String, byte[]> files = new HashMap<>();
@@ -95,6 +99,11 @@ public final class FakeCoordinator implements AutoCloseable {
     public synchronized void sendFiles(int bytesEach, int pieces) {
         pieceBytes = bytesEach;
         breakAfterPieces = pieces;
+    }
+
+    /** Answers every request for headers with these. */
+    public void sendHeaders(List<BlockHeader> all) {
+        headers = all.stream().map(one -> ByteString.copyFrom(one.rlp())).toList();
     }
 
     /** Stops answering requests. */
@@ -199,6 +208,12 @@ public final class FakeCoordinator implements AutoCloseable {
                 answer.onNext(view());
                 answer.onCompleted();
             }
+        }
+
+        @Override
+        public void getHeaders(GetHeadersRequest request, StreamObserver<BlockHeaders> answer) {
+            answer.onNext(BlockHeaders.newBuilder().addAllHeaders(headers).build());
+            answer.onCompleted();
         }
 
         @Override

@@ -13,7 +13,7 @@ public interface PlainReaction {
 
     PlainReaction HANG = (request, right, caller) -> {};
 
-    /** What gRPC answers for a node of an earlier release. */
+    /** What gRPC answers for a node that lacks the method. */
     PlainReaction UNIMPLEMENTED = (request, right, caller) -> caller.onError(Status.UNIMPLEMENTED.asRuntimeException());
 
     void to(PlainRequest request, PlainResponse right, StreamObserver<PlainResponse> caller);

@@ -66,6 +66,13 @@ class ExecutionClientHeadersTest {
     }
 
     @Test
+    void tellsItsNewestBlock() {
+        try (ExecutionClientHeaders headers = headers("", LONG)) {
+            assertThat(headers.newestNumber()).hasValue(7);
+        }
+    }
+
+    @Test
     void doesNotHaveABlockThatAnotherOneReplaced() {
         try (ExecutionClientHeaders headers = headers("", LONG)) {
             assertThat(headers.stateRoot(7, ROOT)).isEmpty();

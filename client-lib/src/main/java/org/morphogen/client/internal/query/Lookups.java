@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.client.internal.connection.NodeStreams;
+import org.morphogen.client.internal.view.BlockAges;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.CommonViewFollower;
 import org.morphogen.client.internal.view.ShardReplica;
@@ -30,6 +31,7 @@ import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.BytesKey;
 import org.morphogen.client.lookup.LookupKey;
 import org.morphogen.client.lookup.LookupOutcome;
+import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.client.lookup.Unreadable;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.epoch.Overflow;
@@ -52,6 +54,7 @@ public final class Lookups {
     private static final int ADDRESS_BYTES = 20;
 
     private final CommonViewFollower views;
+    private final BlockAges ages;
     private final List<NodeStreams> streams;
     private final DpfKeyGenerator generator;
     private final ReplicaChoice choice;
@@ -75,6 +78,7 @@ public final class Lookups {
      */
     public Lookups(
             CommonViewFollower views,
+            BlockAges ages,
             List<NodeStreams> streams,
             DpfKeyGenerator generator,
             ReplicaOrder order,
@@ -82,6 +86,7 @@ public final class Lookups {
             LookupLimits limits,
             ExecutorService executor) {
         this.views = views;
+        this.ages = ages;
         this.streams = List.copyOf(streams);
         this.generator = generator;
         this.choice = new ReplicaChoice(order, limits.maxAttempts());
@@ -120,17 +125,19 @@ public final class Lookups {
 
     /**
      * Begins lookups in the state after a block. Fails with PARTY_MISBEHAVES if too many answers were corrupted, see
-     * {@link CorruptionLimit}.
+     * {@link CorruptionLimit}, and like {@link BlockAges#asOf}.
      */
     public PinnedLookups at(BlockChoice block) {
         corruption.check();
+        CommonView view = currentView();
         // Only a wave can leave a misfit for the next one.
-        return new PinnedLookups(this, currentView(), block, OptionalInt.empty(), BatchCodes.NONE);
+        return new PinnedLookups(this, view, ages.asOf(view, block), OptionalInt.empty(), BatchCodes.NONE);
     }
 
     /** Begins the lookups of a wave. No number of corrupted answers stops them: that would end a burst early. */
     public PinnedLookups forWave(BlockChoice block, int replica) {
-        return new PinnedLookups(this, currentView(), block, OptionalInt.of(replica), codes);
+        CommonView view = currentView();
+        return new PinnedLookups(this, view, ages.quietlyAsOf(view, block), OptionalInt.of(replica), codes);
     }
 
     /** Returns the limit on corrupted answers, which counts those of all lookups of this client. */
@@ -139,11 +146,11 @@ public final class Lookups {
     }
 
     PinnedLookups.Prepared prepare(
-            CommonView view, BlockChoice block, List<TableKeys> tables, OptionalInt waveReplica, BatchCodes chosen) {
+            CommonView view, StateVersion asOf, List<TableKeys> tables, OptionalInt waveReplica, BatchCodes chosen) {
         boolean isWave = waveReplica.isPresent();
         List<TableLookup> questions = new ArrayList<>();
         for (TableKeys table : tables) {
-            TableQueryPlan plan = TableQueryPlan.of(view, block, table.table(), limits.maxKeysPerMessage());
+            TableQueryPlan plan = TableQueryPlan.of(view, asOf, table.table(), limits.maxKeysPerMessage());
             TableLookup question = TableLookup.of(plan, table, chosen, generator, random);
             questions.add(isWave ? question.withKeys() : question);
         }
@@ -152,7 +159,7 @@ public final class Lookups {
                         ? ReplicaOrder.from(waveReplica.getAsInt())
                         : choice.order().forRoundTrip(),
                 choice.maxAttempts());
-        return onSent -> ask(overflows.of(view, view.epoch(block)), questions, replicas, onSent);
+        return onSent -> ask(overflows.of(view, view.epoch(asOf)), questions, replicas, onSent);
     }
 
     private List<TableAnswers> ask(

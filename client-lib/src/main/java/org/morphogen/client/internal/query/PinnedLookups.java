@@ -3,7 +3,6 @@ package org.morphogen.client.internal.query;
 import java.util.List;
 import java.util.OptionalInt;
 import org.morphogen.client.internal.view.CommonView;
-import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.snapshot.Manifest;
 
@@ -14,7 +13,7 @@ import org.morphogen.snapshot.Manifest;
 public final class PinnedLookups {
     private final Lookups lookups;
     private final CommonView view;
-    private final BlockChoice block;
+    private final StateVersion asOf;
     private final OptionalInt waveReplica;
     private final BatchCodes codes;
 
@@ -25,22 +24,22 @@ public final class PinnedLookups {
     }
 
     /** @param waveReplica for the lookups of a wave, which replica of each shard to ask first */
-    PinnedLookups(Lookups lookups, CommonView view, BlockChoice block, OptionalInt waveReplica, BatchCodes codes) {
+    PinnedLookups(Lookups lookups, CommonView view, StateVersion asOf, OptionalInt waveReplica, BatchCodes codes) {
         this.codes = codes;
         this.waveReplica = waveReplica;
         this.lookups = lookups;
         this.view = view;
-        this.block = block;
+        this.asOf = asOf;
     }
 
     /** Returns the same lookups of a wave with the folds of cover traffic. */
     public PinnedLookups forCover() {
-        return new PinnedLookups(lookups, view, block, waveReplica, codes.forCover());
+        return new PinnedLookups(lookups, view, asOf, waveReplica, codes.forCover());
     }
 
-    /** Returns the state that the lookups read. Fails if the block cannot be looked up. */
+    /** Returns the state that the lookups read. */
     public StateVersion asOf() {
-        return view.asOf(block);
+        return asOf;
     }
 
     /** Returns the description of the tables. */
@@ -58,6 +57,6 @@ public final class PinnedLookups {
      * now, which takes a time that depends on them: pause before sending.
      */
     public Prepared prepare(List<TableKeys> tables) {
-        return lookups.prepare(view, block, tables, waveReplica, codes);
+        return lookups.prepare(view, asOf, tables, waveReplica, codes);
     }
 }

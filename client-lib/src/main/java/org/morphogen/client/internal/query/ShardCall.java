@@ -173,7 +173,7 @@ final class ShardCall {
                         name(attempt) + ": no answer within " + attempt.shareMillis() + " ms.");
             }
         };
-        // A node of an earlier release scans as if there were no lanes or folds.
+        // Rows in other lanes or folds would spoil the sum, and another replica may do better.
         WayKeys asked = request.getWays(0);
         if (rows.getWaysList().stream()
                 .anyMatch(way -> way.getLanes() != asked.getLanes() || way.getFolds() != asked.getFolds())) {

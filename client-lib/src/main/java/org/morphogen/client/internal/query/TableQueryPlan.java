@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.morphogen.addressing.Folds;
 import org.morphogen.addressing.LaneChoice;
 import org.morphogen.addressing.TableAddressing;
@@ -13,7 +12,6 @@ import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.HeldWay;
 import org.morphogen.client.internal.view.ShardReplica;
 import org.morphogen.client.internal.view.ShardView;
-import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfKeyCodec;
@@ -39,30 +37,27 @@ record TableQueryPlan(
     private static final int SLOW_LINE_BYTES_PER_MILLI = 1000;
 
     /**
-     * Prepares the requests for lookups in a table. Fails with TABLE_UNKNOWN, with UNAVAILABLE if a shard has no
-     * replica, or like {@link CommonView#epoch} if the block cannot be looked up.
+     * Prepares the requests for lookups in a table. Fails with TABLE_UNKNOWN, or with UNAVAILABLE if a shard has no
+     * replica.
      */
-    static TableQueryPlan of(CommonView view, BlockChoice block, String tableName, int maxKeysPerMessage) {
+    static TableQueryPlan of(CommonView view, StateVersion asOf, String tableName, int maxKeysPerMessage) {
         TableManifest table = view.snapshot().table(tableName);
-        Epoch epoch = view.epoch(block);
+        Epoch epoch = view.epoch(asOf);
         List<ShardPlan> shards = new ArrayList<>();
         shards.addAll(shards(view, epoch, 0, tableName));
         shards.addAll(shards(view, epoch, 1, tableName));
         return new TableQueryPlan(
-                view.asOf(block),
+                asOf,
                 table.addressing(),
                 table.rowSchema(),
                 Math.min(maxKeysPerMessage, maxKeys(table, shards)),
                 List.copyOf(shards));
     }
 
-    /**
-     * Returns the lanes for a message's number of lookups, if all replicas of both parties have lanes, and they pay.
-     */
+    /** Returns the lanes for a message's number of lookups, if they pay. */
     Optional<LaneChoice> lanes(int lookups, BatchCodes codes) {
         return codes.lanes()
                 .of(lookups, addressing.rowsPerWay(), schema.rowBytes())
-                .filter(chosen -> allReplicas(ShardReplica::lanes))
                 // With three ways, a message has room for a quarter more keys than it may have without lanes.
                 .filter(line -> addressing.ways() <= 3
                         && line.lanes() * line.keysPerLane() <= keysPerMessage + keysPerMessage / 4);
@@ -72,11 +67,9 @@ record TableQueryPlan(
     Optional<Folds> folds(int lookups, BatchCodes codes) {
         return codes.folds()
                 .of(lookups, addressing.rowsPerWay(), schema.rowBytes())
-                .filter(chosen -> allReplicas(ShardReplica::folds));
-    }
-
-    private boolean allReplicas(Predicate<ShardReplica> have) {
-        return shards.stream().flatMap(shard -> shard.replicas().stream()).allMatch(have);
+                .filter(unused -> shards.stream()
+                        .flatMap(shard -> shard.replicas().stream())
+                        .allMatch(ShardReplica::folds));
     }
 
     /**

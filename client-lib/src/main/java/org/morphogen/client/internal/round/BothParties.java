@@ -255,7 +255,7 @@ public final class BothParties {
     private Round tryStartAtParty1(Round at0) {
         RoundId id = SameRound.id(at0);
         if (!NamedIds.commitsTo(id, at0.getName())) {
-            return awaitAtParty1(at0);
+            return findAtParty1(at0);
         }
         try {
             return party1.start(at0.getName(), id, at0.getPlan());
@@ -268,24 +268,17 @@ public final class BothParties {
         }
     }
 
-    /**
-     * A wholly random id may be any old round's, or party 0's own invention. So only the client of an earlier release that
-     * drew it takes it to party 1.
-     */
-    private Round awaitAtParty1(Round at0) {
+    /** A wholly random id may be any old round's, or party 0's own invention. So it is never taken to party 1. */
+    private Round findAtParty1(Round at0) {
         RoundId id = SameRound.id(at0);
-        for (int i = 0; i < MAX_TRIES; i++) {
-            Optional<Round> at1 = party1.find(id);
-            if (at1.isPresent()) {
-                return SameRound.as(at0, at1.get());
-            }
-            if (party0.find(id).isEmpty()) {
-                throw gone();
-            }
-            pause.accept(Duration.ofMillis(LEAST_PAUSE_MILLIS));
+        Optional<Round> at1 = party1.find(id);
+        if (at1.isPresent()) {
+            return SameRound.as(at0, at1.get());
         }
-        throw SameRound.exchanged("Only party 0 knows the id that it gives '" + at0.getName()
-                + "'. If a client of an earlier release started it, let that one start it again.");
+        if (party0.find(id).isEmpty()) {
+            throw gone();
+        }
+        throw SameRound.exchanged("Only party 0 knows the id that it gives '" + at0.getName() + "'.");
     }
 
     private void requireNoOtherAtParty1(Round known) {

@@ -13,7 +13,7 @@ import org.morphogen.round.RoundId;
  */
 final class NamedIds {
     private static final int NONCE_BYTES = 6;
-    /** Tells these ids from the wholly random ones of earlier clients, which must stay valid. */
+    /** Tells these ids from the wholly random ones that stored rounds may have. */
     private static final int MARK_BYTES = 4;
 
     private static final int NAME_AT = NONCE_BYTES + MARK_BYTES;

@@ -337,7 +337,6 @@ public final class BlockPartFetcher {
                         case APART -> source.party().ask(source.coordinator(), calls);
                     });
         } catch (MorphogenException e) {
-            // Earlier releases lack the methods.
             LOG.debug("{} sent no block data: {}", source.party().name(source.coordinator()), e.getMessage());
             return Optional.empty();
         }

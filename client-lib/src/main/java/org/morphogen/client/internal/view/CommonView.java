@@ -53,6 +53,11 @@ public record CommonView(List<PartyView> parties, AgreedGenerations agreement, P
         return CommonEpochs.of(served(0), served(1)).chosen(choice);
     }
 
+    /** Returns the epoch of a state that {@link #asOf} has returned. */
+    public Epoch epoch(StateVersion state) {
+        return served(0).window().numbered(state.epoch()).orElseThrow();
+    }
+
     /** Returns the blocks that both parties answer for, oldest first. */
     public List<BlockInfo> blocks() {
         return CommonEpochs.of(served(0), served(1)).all().stream()

@@ -25,7 +25,7 @@ final class Heartbeat {
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     /**
-     * No server has this method, and every release says so at once. HTTP/2's own pings would not do: servers hang up on
+     * No server has this method, and each says so at once. HTTP/2's own pings would not do: servers hang up on
      * a client that sends them more often than every 15 s.
      */
     private static final MethodDescriptor<GetViewRequest, ClusterView> PING =

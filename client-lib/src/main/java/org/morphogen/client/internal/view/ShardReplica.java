@@ -7,7 +7,6 @@ import org.morphogen.transport.Endpoint;
  *
  * @param endpoint endpoint of the node's query service
  * @param ready whether the node is alive and holds all chunks of the shard
- * @param lanes whether it takes queries with lanes
- * @param folds whether it takes queries with folds
+ * @param folds whether it takes queries with folds, which a GPU does not
  */
-public record ShardReplica(String nodeId, Endpoint endpoint, boolean ready, boolean lanes, boolean folds) {}
+public record ShardReplica(String nodeId, Endpoint endpoint, boolean ready, boolean folds) {}

@@ -89,7 +89,15 @@ final class ViewDecoder {
                                 blobs.getSince(),
                                 new BlobSchedule(blobs.getTarget(), blobs.getMax(), blobs.getBaseFeeUpdateFraction())))
                         .filter(stated -> view.hasBlobSchedule()),
-                view.getServesBlocks());
+                view.getServesBlocks(),
+                view.getPastAmsterdam() ? Optional.of(StatedChain.Fork.UNKNOWN) : fork(view));
+    }
+
+    private static Optional<StatedChain.Fork> fork(ClusterView view) {
+        var fork = view.getFork();
+        long until = fork.getUntil() > 0 ? fork.getUntil() : Long.MAX_VALUE;
+        return Optional.of(new StatedChain.Fork(fork.getName(), fork.getSince(), until))
+                .filter(stated -> view.hasFork() && stated.since() >= 0);
     }
 
     private static OptionalLong blockNumber(boolean isStated, long number) {
@@ -189,7 +197,6 @@ final class ViewDecoder {
                 name("node_id", replica.getNodeId()),
                 Endpoint.parse(name("endpoint", replica.getEndpoint())),
                 replica.getReady(),
-                replica.getLanes(),
                 replica.getFolds());
     }
 

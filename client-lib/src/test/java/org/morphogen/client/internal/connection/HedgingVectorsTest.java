@@ -102,7 +102,7 @@ final class HedgingVectorsTest {
     private static List<ShardReplica> replicas(JsonNode names) {
         return names.valueStream()
                 .map(JsonNode::asText)
-                .map(name -> new ShardReplica(name, node(name), true, true, true))
+                .map(name -> new ShardReplica(name, node(name), true, true))
                 .toList();
     }
 

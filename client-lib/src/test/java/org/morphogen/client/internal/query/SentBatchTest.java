@@ -19,7 +19,6 @@ import org.morphogen.client.internal.connection.Hedging;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.connection.Reachability;
 import org.morphogen.client.internal.view.CommonView;
-import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.QueryObserver;
 import org.morphogen.client.party.FakeNode;
 import org.morphogen.client.party.FakeSnapshot;
@@ -69,7 +68,7 @@ final class SentBatchTest {
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
             view = ClientViews.of(client);
         }
-        TableQueryPlan plan = TableQueryPlan.of(view, BlockChoice.LATEST, "accounts", 1);
+        TableQueryPlan plan = TableQueryPlan.of(view, view.asOf(), "accounts", 1);
         KeyBatch batch = KeyBatch.generate(
                 plan, List.of(FakeSnapshot.randomAddress(new Random(1))), new DpfKeyGenerator(Seeds.secureRandom()));
         List<ShardCall> calls = new ArrayList<>();
