@@ -82,7 +82,10 @@ public final class Gateway implements AutoCloseable {
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, server));
         WalletCalls calls = new WalletCalls(InstantSource.system());
-        pages = new BrowserPages(new Dashboard(status, this::url, calls), registry);
+        pages = new BrowserPages(
+                new Dashboard(status, this::url, calls, InstantSource.system()),
+                registry,
+                access.secret().isPresent());
         RpcMethods counted = new RpcCounts(services.methods(), registry);
         JsonRpc rpc = new JsonRpc((method, parameters) -> {
             calls.note();
@@ -216,8 +219,9 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Returns the dashboard's secret URL, where it has pending transactions too. Show it only to the user. It is new at
-     * each start, and no response holds it unless the request did.
+     * Returns the dashboard's secret URL, where it has pending transactions and all else that tells of the wallet's
+     * use; the metrics are below it. Show it only to the user. It is new at each start, and no response holds it unless
+     * the request did.
      */
     public URI dashboardUrl() {
         return URI.create(url() + pages.ownerPath());

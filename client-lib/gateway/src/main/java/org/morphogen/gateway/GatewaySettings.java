@@ -30,6 +30,7 @@ import org.morphogen.transport.Endpoint;
  * @param evm how to start the local EVM; empty disables eth_call and related methods
  * @param folder the data directory, for relayed transactions, the EVM and checkpoints
  * @param remembered what else to persist there
+ * @param hasSingleCaller whether one program is the only caller, so that the shared stores need no gates
  * @param roundPause the pause after each round trip; the gap between waves is a multiple of this pause
  * @param publicContracts the public contracts, by chain id
  */
@@ -42,6 +43,7 @@ public record GatewaySettings(
         Optional<Evm> evm,
         Path folder,
         Remembered remembered,
+        boolean hasSingleCaller,
         Duration roundPause,
         HeadSettings head,
         HistoryLimits limits,
@@ -79,8 +81,9 @@ public record GatewaySettings(
      * @param launcher the gateway's start script. The gateway finds the EVM's JavaScript bundle or sources relative to
      *     this path
      * @param fork the hard fork whose rules apply. If empty, the EVM infers the fork from each block header
+     * @param allowsCcipRead whether a contract's request for an off-chain lookup (EIP-3668) reaches the caller
      */
-    public record Evm(Path launcher, Optional<String> fork) {}
+    public record Evm(Path launcher, Optional<String> fork, boolean allowsCcipRead) {}
 
     /** Returns settings for a test chain: no limit on the latest block's age, and all contracts read privately. */
     public static GatewaySettings forTestChain(Endpoint listen, long chainId, Peers peers, Path launcher, Path folder) {
@@ -90,9 +93,10 @@ public record GatewaySettings(
                 Set.of(),
                 OptionalLong.of(chainId),
                 peers,
-                Optional.of(new Evm(launcher, Optional.empty())),
+                Optional.of(new Evm(launcher, Optional.empty(), false)),
                 folder,
                 Remembered.READS,
+                false,
                 DEFAULT_ROUND_PAUSE,
                 new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false, Optional.empty()),
                 HistoryLimits.USUAL,
@@ -101,7 +105,19 @@ public record GatewaySettings(
 
     public GatewaySettings withPublicContracts(ContractList list) {
         return new GatewaySettings(
-                listen, secret, origins, chainId, peers, evm, folder, remembered, roundPause, head, limits, _ -> list);
+                listen,
+                secret,
+                origins,
+                chainId,
+                peers,
+                evm,
+                folder,
+                remembered,
+                hasSingleCaller,
+                roundPause,
+                head,
+                limits,
+                _ -> list);
     }
 
     /**

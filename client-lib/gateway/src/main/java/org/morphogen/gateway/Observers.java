@@ -133,15 +133,18 @@ record Observers(GatewaySettings settings, List<PartySettings> parties, boolean 
         return row.sees("That a gateway is running")
                 .seesUnless(
                         settings.secret().isPresent(),
-                        "This page, and answers to their calls, whose timing shows whether you have read an"
-                                + " account that they guess",
+                        "Answers to their calls, whose timing tests guesses of what you have read, " + guessRate(),
                         "--secret-url")
-                .hides("The list of pending transactions, without the dashboard’s URL");
+                .hides("Your calls, data used, metrics and pending transactions, unless they know a secret URL");
     }
 
-    private static Row pages() {
+    private String guessRate() {
+        return settings.hasSingleCaller() ? "at thousands a second, because of --single-caller" : "at a few a second";
+    }
+
+    private Row pages() {
         return new Row("Web pages behind your wallet", "even with --secret-url")
-                .sees("Whether you have read an account that they guess, by the timing of answers")
+                .sees("Whether you have read an account that they guess, " + guessRate())
                 .sees("The pending nonce of an account that they name, and what its pending transactions do")
                 .hides("This page")
                 .remedy("Limit the sites on which your wallet’s extension runs");

@@ -94,6 +94,10 @@ final class Periods implements AutoCloseable {
         return current;
     }
 
+    boolean endsWhenIdle() {
+        return endsWhenIdle;
+    }
+
     boolean isResting() {
         return isResting;
     }

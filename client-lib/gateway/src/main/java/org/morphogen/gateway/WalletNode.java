@@ -1,5 +1,6 @@
 package org.morphogen.gateway;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.evm.Evm;
+import org.morphogen.gateway.gate.WaitingGate;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.head.FirstCause;
@@ -27,6 +29,7 @@ import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.head.WakeUp;
 import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.history.History;
+import org.morphogen.gateway.history.InstalledFilters;
 import org.morphogen.gateway.history.Mempool;
 import org.morphogen.gateway.history.PendingTransactions;
 import org.morphogen.gateway.history.Relay;
@@ -37,11 +40,13 @@ import org.morphogen.gateway.methods.DeadlineMethods;
 import org.morphogen.gateway.methods.EvmCalls;
 import org.morphogen.gateway.methods.FillMethod;
 import org.morphogen.gateway.methods.FilterMethods;
+import org.morphogen.gateway.methods.GatedMethods;
 import org.morphogen.gateway.methods.NodeMethods;
 import org.morphogen.gateway.methods.StateMethods;
 import org.morphogen.gateway.methods.SubscriptionFeed;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.methods.SyncSendMethod;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
@@ -71,6 +76,7 @@ final class WalletNode implements AutoCloseable {
     private final PrivateState state;
     private final History history;
     private final PendingTransactions pending;
+    private final Mempool mempool;
     private final Usage usage;
     private final Parties parties;
     private final WakeUp wakeUp;
@@ -78,6 +84,7 @@ final class WalletNode implements AutoCloseable {
     private final HoldingsMethod methods;
     private final boolean trustsChangeLists;
     private final MonotonicClock clock;
+    private volatile boolean isClosed;
 
     /**
      * The wallet's external dependencies: the two parties, the user's own execution client ({@code sources}), the light
@@ -92,19 +99,21 @@ final class WalletNode implements AutoCloseable {
             Optional<Evm> evm) {}
 
     /** What the wallets of all {@link Periods} share, since it may be in memory alone. */
-    record Records(SentStore sent, SuspectContracts suspects) {
+    record Records(SentStore sent, SuspectContracts suspects, InstalledFilters filters) {
         static Records open(WalletSettings settings) {
             boolean remembers = settings.remembered() != Remembered.NOTHING;
             return new Records(
-                    SentStore.ofChain(settings.folder(), settings.chainId(), remembers), new SuspectContracts());
+                    SentStore.ofChain(settings.folder(), settings.chainId(), remembers),
+                    new SuspectContracts(),
+                    new InstalledFilters());
         }
     }
 
     WalletNode(Peers peers, WalletSettings settings, Records records, MonotonicClock clock, InstantSource wallClock) {
         this.clock = clock;
         this.chainId = settings.chainId();
-        this.upstream =
-                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), chainId.value(), clock));
+        this.upstream = peers.upstream()
+                .map(node -> new Upstream(node, settings.head().timeout(), chainId.valueOrZero(), clock));
         Optional<Duration> cover = settings.head().cover();
         // The light client knows no old blocks, so it anchors none.
         HeaderTrust anchors = new HeaderTrust(peers.sources());
@@ -122,7 +131,8 @@ final class WalletNode implements AutoCloseable {
                 .map(node -> new Relay(
                         node, sent, head::last, head::isFresh, why -> FirstCause.unansweredByRelay(why, parties)));
         this.pending = new PendingTransactions(sent, head::last);
-        this.history = new History(names, sent, settings.limits(), chainId.value(), usage, clock);
+        WaitingGate gate = new WaitingGate(clock, settings.hasSingleCaller());
+        this.history = new History(names, sent, settings.limits(), chainId.valueOrZero(), usage, gate, clock);
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
         StateFiles files = new StateFiles(
                 settings.folder(),
@@ -144,16 +154,19 @@ final class WalletNode implements AutoCloseable {
                 settings.roundPause(),
                 cover,
                 trustsChangeLists,
+                settings.hasSingleCaller(),
                 clock,
                 wallClock);
-        Mempool mempool = new Mempool(sent, pending, relay, chainId, state::cachedNonce);
-        this.filters = new FilterMethods(names, history, clock);
+        this.mempool = new Mempool(sent, pending, relay, chainId, state::cachedNonce, gate);
+        this.filters = new FilterMethods(history, records.filters(), clock);
         RpcMethods ofChain = new StateMethods(
                 names,
                 state,
                 calls,
                 mempool,
-                DeadlineMethods.around(new ChainMethods(names, history, relay, mempool, filters), upstream));
+                new GatedMethods(
+                        DeadlineMethods.around(new ChainMethods(names, history, relay, mempool, filters), upstream),
+                        history));
         RpcMethods basic = new NodeMethods(chainId::stated, this::latest, head::last, (method, parameters) -> {
             usage.note();
             requireSameChain();
@@ -162,7 +175,8 @@ final class WalletNode implements AutoCloseable {
                         .ifPresent(node -> requireMaySend(node, Parameters.bytes("transaction", parameters.at(0))));
                 return ofChain.answer(method, parameters);
             }
-            return fromParties(() -> ofChain.answer(method, parameters));
+            NodeMethods.Awaited<JsonNode> answer = () -> ofChain.answer(method, parameters);
+            return method.equals("eth_getFilterChanges") ? poll(answer) : fromParties(answer);
         });
         this.methods = new HoldingsMethod(
                 new FillMethod(new SyncSendMethod(basic, history, clock)),
@@ -188,6 +202,16 @@ final class WalletNode implements AutoCloseable {
             return answer.get();
         } catch (RpcError | MorphogenException e) {
             throw FirstCause.withFirstCause(e, parties);
+        }
+    }
+
+    private JsonNode poll(NodeMethods.Awaited<JsonNode> changes) throws InterruptedException {
+        try {
+            return fromParties(changes);
+        } catch (RpcError e) {
+            throw FilterMethods.asPollFailure(e);
+        } catch (MorphogenException e) {
+            throw RpcError.failed(e.explain()).asPollFailure();
         }
     }
 
@@ -262,6 +286,10 @@ final class WalletNode implements AutoCloseable {
         }
     }
 
+    History history() {
+        return history;
+    }
+
     PendingTransactions pending() {
         return pending;
     }
@@ -303,6 +331,7 @@ final class WalletNode implements AutoCloseable {
         } catch (RpcError e) {
             LOG.debug("New blocks could not be fetched; requests that need them will report the cause.");
         }
+        mempool.endUsedNonces();
     }
 
     /** Opens the event feed for an eth_subscribe request. */
@@ -313,15 +342,21 @@ final class WalletNode implements AutoCloseable {
         HeadChanges changes = new HeadChanges(head, ChainHead::last);
         Subscriptions.Changes poll = tryReserve -> {
             usage.note();
-            return changes.await().isEmpty() || chainId.problem().isPresent()
-                    ? List.of()
-                    : filter.changes(head, tryReserve);
+            boolean hasHead = changes.await().isPresent();
+            // The machine may have slept meanwhile, and a subscription keeps its period of use.
+            usage.note();
+            Optional<String> end = isClosed ? Optional.of("Its period of use has ended.") : chainId.problem();
+            if (end.isPresent()) {
+                throw RpcError.skippedBlocks(end.get());
+            }
+            return hasHead ? filter.changes(head, new Cancellation(), tryReserve) : List.of();
         };
         return new SubscriptionFeed(poll, filter::backlog, clock);
     }
 
     @Override
     public void close() {
+        isClosed = true;
         upstream.ifPresent(Upstream::close);
         state.close();
     }

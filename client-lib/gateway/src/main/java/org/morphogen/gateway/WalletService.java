@@ -63,8 +63,10 @@ final class WalletService implements AutoCloseable {
             this.evm = settings.evm()
                     .map(of -> parts.add(new EvmProcess(
                             () -> EvmBundle.find(of.launcher(), settings.folder(), packages()),
-                            chainId.value(),
-                            of.fork())));
+                            chainId,
+                            of.fork(),
+                            of.allowsCcipRead(),
+                            settings.hasSingleCaller())));
             this.node = parts.add(new WalletNode(
                     new WalletNode.Peers(
                             parties,

@@ -1,12 +1,17 @@
 package org.morphogen.gateway;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.PartyHead;
+import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.dashboard.GatewayStatus;
+import org.morphogen.gateway.dashboard.Lookup;
 import org.morphogen.gateway.dashboard.Overview;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.history.PendingTransactions;
@@ -14,11 +19,22 @@ import org.morphogen.gateway.holdings.EnsName;
 import org.morphogen.gateway.holdings.Holdings;
 import org.morphogen.gateway.holdings.HoldingsMethod;
 import org.morphogen.gateway.rpc.Cancellation;
+import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Presents a wallet to the dashboard, also while it waits for its parties or rests. Thread-safe. */
 record WalletStatus(Periods periods, GatewaySettings settings) implements GatewayStatus {
+    /** The problems under this topic arise only from lookups. */
+    private static final String TOPIC_OF_USE = "the parties' answers";
+
+    private static final String HIDDEN_PROBLEM = "The dashboard's secret URL and the gateway's log say why.";
+    private static final String NEED_HEADERS = " need block headers, which these parties do not serve.";
+    /** Two minutes by default, and six through a proxy. */
+    private static final int TIMEOUTS_PER_LOOKUP = 10;
+    /** A name, the symbols and the balances are three calls, and each may take 30 ticks of cover traffic. */
+    private static final int TICKS_PER_LOOKUP = 90;
+
     private WalletStarter wallet() {
         return periods.current().wallet();
     }
@@ -29,12 +45,17 @@ record WalletStatus(Periods periods, GatewaySettings settings) implements Gatewa
     }
 
     @Override
-    public List<String> problems() {
-        return periods.isResting() ? List.of() : List.copyOf(wallet().problems().values());
+    public List<String> problems(boolean isOwner) {
+        if (periods.isResting()) {
+            return List.of();
+        }
+        return wallet().problems().entrySet().stream()
+                .map(problem -> isOwner || !problem.getKey().equals(TOPIC_OF_USE) ? problem.getValue() : HIDDEN_PROBLEM)
+                .toList();
     }
 
     @Override
-    public Overview overview() {
+    public Overview overview(boolean isOwner) {
         boolean isResting = periods.isResting();
         Periods.Period period = periods.current();
         Parties parties = period.connection().parties();
@@ -43,23 +64,36 @@ record WalletStatus(Periods periods, GatewaySettings settings) implements Gatewa
         Optional<WalletNode> node = service.map(WalletService::node);
         boolean hasList =
                 node.map(one -> one.state().contracts().status().isPresent()).orElse(true);
+        // Where connections end with a period of use, they and the blocks that they bring tell of it.
+        boolean showsConnections = isOwner || !periods.endsWhenIdle();
+        List<PartyHead> heads = isResting ? List.of() : heads(node, parties);
+        List<Overview.Party> described = isResting ? now.describeResting() : now.describe(parties, heads);
         return new Overview(
-                node.map(WalletStatus::chainOf),
-                isResting ? now.describeResting() : now.describe(parties, heads(node, parties)),
-                period.sentBytes(),
-                period.receivedBytes(),
+                node.map(one -> chainOf(one, heads, showsConnections)),
+                showsConnections ? described : List.of(),
                 node.map(WalletNode::trustSummary)
                         .map(trust -> List.of(trust.ofBlocks(), trust.ofCarriedValues()))
                         .orElse(List.of()),
                 Stream.concat(now.proxyWarning().stream(), service.stream().flatMap(one -> one.warnings().stream()))
                         .toList(),
+                isOwner ? Optional.of(activityOf(period, node, isResting)) : Optional.empty(),
+                new Observers(settings, now.parties(), hasList, parties.chain().servesBlocks()).all(),
+                settings.head()
+                        .timeout()
+                        .multipliedBy(TIMEOUTS_PER_LOOKUP)
+                        .plus(settings.head().cover().orElse(Duration.ZERO).multipliedBy(TICKS_PER_LOOKUP)));
+    }
+
+    private static Overview.Activity activityOf(Periods.Period period, Optional<WalletNode> node, boolean isResting) {
+        return new Overview.Activity(
+                period.sentBytes(),
+                period.receivedBytes(),
                 node.stream()
                         .flatMap(one -> one.state().suspectContracts().stream())
                         .map(HoldingsMethod::reworded)
                         .toList(),
                 !isResting && node.filter(one -> one.state().isBackingOff()).isPresent(),
-                isResting,
-                new Observers(settings, now.parties(), hasList, parties.chain().servesBlocks()).all());
+                isResting);
     }
 
     /** Asks only while there is a head. Else each refresh of the page could retry a download that a party withholds. */
@@ -71,12 +105,16 @@ record WalletStatus(Periods periods, GatewaySettings settings) implements Gatewa
         }
     }
 
-    private static Overview.Chain chainOf(WalletNode node) {
-        long id = node.chainId().value();
+    private static Overview.Chain chainOf(WalletNode node, List<PartyHead> heads, boolean showsBlock) {
+        long id = node.chainId().valueOrZero();
+        Optional<Long> latest = node.head().last().map(BlockInfo::number).filter(_ -> showsBlock);
+        LongSummaryStatistics stated =
+                heads.stream().mapToLong(head -> head.epoch().block().number()).summaryStatistics();
         return new Overview.Chain(
-                node.chainId().name().orElse("Chain " + id),
+                node.chainId().name().orElse(id == 0 ? "Unknown" : "Chain " + id),
                 id,
-                node.head().last().map(BlockInfo::number));
+                latest,
+                latest.map(number -> stated.getMin() < stated.getMax() ? stated.getMax() : number));
     }
 
     @Override
@@ -92,15 +130,59 @@ record WalletStatus(Periods periods, GatewaySettings settings) implements Gatewa
     @Override
     public Address resolve(String name, Cancellation cancellation) throws InterruptedException {
         EnsName parsed = EnsName.parse(name);
-        return periods.run(wallet -> parsed.resolve(nodeOf(wallet).methods(), cancellation));
+        return periods.run(wallet -> {
+            WalletNode node = nodeOf(wallet);
+            if (node.head().header(latest(node, cancellation)).isEmpty()) {
+                throw RpcError.failed("ENS names" + NEED_HEADERS + " Enter the address.");
+            }
+            return parsed.resolve(node.methods(), cancellation);
+        });
     }
 
     @Override
-    public Holdings holdings(Address holder, Cancellation cancellation) throws InterruptedException {
-        return periods.run(wallet -> nodeOf(wallet).holdings().read(holder, cancellation));
+    public Lookup holdings(Address holder, Cancellation cancellation) throws InterruptedException {
+        return periods.run(wallet -> {
+            WalletNode node = nodeOf(wallet);
+            BlockInfo first = latest(node, cancellation);
+            Optional<BlockHeader> header = node.head().header(first);
+            Optional<String> withoutCalls = whyNoCalls(node, header.isPresent());
+            Holdings holdings = withoutCalls.isEmpty()
+                    ? node.holdings().read(holder, cancellation)
+                    : node.holdings().readEther(holder, cancellation);
+            return new Lookup(
+                    holdings,
+                    first.number(),
+                    node.head().last().orElse(first).number(),
+                    header.map(BlockHeader::time),
+                    settings.head().maxAge(),
+                    withoutCalls
+                            .or(() -> Optional.of("For tokens, list them with --public-contracts."))
+                            .filter(_ -> holdings.tokenCount() == 0));
+        });
+    }
+
+    /** Waits for a latest block as a wallet's call does, and fails as that does. */
+    private static BlockInfo latest(WalletNode node, Cancellation cancellation) throws InterruptedException {
+        if (node.head().last().isEmpty()) {
+            var _ = node.methods()
+                    .answer("eth_blockNumber", Parameters.oneOff(JsonNodeFactory.instance.arrayNode(), cancellation));
+        }
+        return node.head().latestOfAnyAge();
+    }
+
+    private Optional<String> whyNoCalls(WalletNode node, boolean hasHeader) {
+        if (settings.evm().isEmpty()) {
+            return Optional.of("For tokens, remove --no-evm.");
+        }
+        if (!hasHeader) {
+            return Optional.of("Tokens" + NEED_HEADERS);
+        }
+        return node.chainId().isKnown() ? Optional.empty() : Optional.of("For tokens, set --chain-id.");
     }
 
     private WalletNode nodeOf(WalletStarter wallet) {
-        return wallet.node().orElseThrow(() -> RpcError.failed(String.join(" ", problems())));
+        return wallet.node()
+                .orElseThrow(
+                        () -> RpcError.failed(String.join(" ", wallet.problems().values())));
     }
 }

@@ -100,7 +100,9 @@ class AllowedOriginsTest {
             throws Exception {
         assertThat(send(method, path, PAGE, type).statusCode()).isEqualTo(status);
 
-        assertThat(http.send(HttpRequest.newBuilder(gateway.url()).build(), HttpResponse.BodyHandlers.ofString())
+        assertThat(http.send(
+                                HttpRequest.newBuilder(gateway.dashboardUrl()).build(),
+                                HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("Resume now");
     }

@@ -50,6 +50,7 @@ class DashboardAccessTest {
             HttpResponse<String> page = get(url, "Accept", "*/*");
             assertThat(page.body() + page.headers().map()).doesNotContain(secret);
             assertThat(post(url, own, FORGET).statusCode()).isEqualTo(403);
+            assertThat(post(url, own, "").statusCode()).isEqualTo(403);
         }
         assertThat(post(gateway.dashboardUrl(), own, FORGET).body()).contains("no longer pending");
         try (Gateway next = start()) {
@@ -57,6 +58,29 @@ class DashboardAccessTest {
                             .body())
                     .contains("changes with each start");
         }
+    }
+
+    @Test
+    void theWalletsUseIsShownOnlyWithASecret() throws Exception {
+        try (Gateway open = FakeServices.start((method, _) -> TextNode.valueOf(method), Optional.empty())) {
+            for (String path : List.of("/metrics", "/dashboard/metrics", "/dashboard/" + "0".repeat(32) + "/metrics")) {
+                HttpResponse<String> refusal = get(open.url().resolve(path), "Accept", "*/*");
+                assertThat(refusal.statusCode()).isEqualTo(403);
+                assertThat(refusal.body()).contains("dashboard URL", "--secret-url");
+            }
+            assertThat(get(open.url(), "Accept", "*/*").body()).doesNotContain("No call yet", " down, ");
+            assertThat(get(open.dashboardUrl(), "Accept", "*/*").body()).contains("No call yet", " down, ");
+        }
+    }
+
+    @Test
+    void aProbeWithoutTheSecretLearnsNoReason() throws Exception {
+        HttpResponse<String> bare = get(URI.create(own + "/readyz"), "Accept", "*/*");
+
+        assertThat(bare.statusCode()).isEqualTo(503);
+        assertThat(bare.body()).contains("add /readyz to the RPC URL").doesNotContain("backing off");
+        assertThat(get(URI.create(gateway.url() + "/readyz"), "Accept", "*/*").body())
+                .contains("backing off");
     }
 
     @ParameterizedTest
@@ -83,7 +107,7 @@ class DashboardAccessTest {
     })
     void aBadFormIsExplainedAndChangesNothing(String form, String words) throws Exception {
         assertThat(post(gateway.dashboardUrl(), own, form).body()).contains(words);
-        assertThat(get(gateway.url(), "Accept", "*/*").body()).contains("Resume now", "No call yet");
+        assertThat(get(gateway.dashboardUrl(), "Accept", "*/*").body()).contains("Resume now", "No call yet");
     }
 
     private HttpResponse<String> get(URI url, String... headers) throws IOException, InterruptedException {

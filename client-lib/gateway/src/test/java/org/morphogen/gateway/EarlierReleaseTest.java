@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +24,6 @@ import org.morphogen.gateway.disk.UrlSecret;
 class EarlierReleaseTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path RELEASES = Story.VECTORS.resolve("../../releases");
-    private static final Path VALUES_STORY = Story.VECTORS.resolve("earlier-values.json");
-    private static final String VALUES_SUFFIX = "-gateway-values.json";
 
     @ParameterizedTest
     @CsvSource({
@@ -39,7 +36,10 @@ class EarlierReleaseTest {
         "0.6.0,earlier-default-id",
         "0.7.0,earlier-release",
         "0.7.0,earlier-public-code",
-        "0.7.0,earlier-default-id"
+        "0.7.0,earlier-default-id",
+        "0.8.0,earlier-release",
+        "0.8.0,earlier-public-code",
+        "0.8.0,earlier-default-id"
     })
     void knowsWhatWasReadAndSent(String release, String name, @TempDir Path folder) throws IOException {
         JsonNode record =
@@ -65,27 +65,43 @@ class EarlierReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
     void needsNoLookupForRememberedValues(String release, @TempDir Path folder) throws IOException {
-        unpack(Story.read(RELEASES.resolve(release + VALUES_SUFFIX)), folder);
+        unpack(Story.read(recordOf(release, "values")), folder);
 
-        play(Story.read(VALUES_STORY), "steps", folder);
+        play(storyOf("values"), "steps", folder);
     }
 
-    /** Records the values that this version remembers. CONTRIBUTING.md says when. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = "0.8.0")
+    void keepsItsBackOff(String release, @TempDir Path folder) throws IOException {
+        unpack(Story.read(recordOf(release, "back-off")), folder);
+
+        play(storyOf("back-off"), "steps", folder);
+    }
+
+    /** Records what this version stores in a story. CONTRIBUTING.md says when. */
+    @ParameterizedTest
+    @ValueSource(strings = {"values", "back-off"})
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
     @Tag("record")
-    void record(@TempDir Path folder) throws IOException {
-        play(Story.read(VALUES_STORY), "recorded", folder);
+    void record(String kind, @TempDir Path folder) throws IOException {
+        play(storyOf(kind), "recorded", folder);
         ObjectNode files = JSON.createObjectNode();
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
                 files.put(folder.relativize(file).toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
-        Files.writeString(
-                RELEASES.resolve(System.getProperty("record.release") + VALUES_SUFFIX), files.toPrettyString() + "\n");
+        Files.writeString(recordOf(System.getProperty("record.release"), kind), files.toPrettyString() + "\n");
+    }
+
+    private static JsonNode storyOf(String kind) throws IOException {
+        return Story.read(Story.VECTORS.resolve("earlier-" + kind + ".json"));
+    }
+
+    private static Path recordOf(String release, String kind) {
+        return RELEASES.resolve(release + "-gateway-" + kind + ".json");
     }
 
     private static void play(JsonNode plan, String steps, Path folder) {

@@ -2,15 +2,16 @@ package org.morphogen.gateway;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.dashboard.GatewayStatus;
+import org.morphogen.gateway.dashboard.Lookup;
 import org.morphogen.gateway.dashboard.Overview;
 import org.morphogen.gateway.history.PendingTransactions;
-import org.morphogen.gateway.holdings.Holdings;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Cancellation;
@@ -29,18 +30,22 @@ final class FakeServices {
         }
 
         @Override
-        public Overview overview() {
+        public List<String> problems(boolean isOwner) {
+            return problems;
+        }
+
+        @Override
+        public Overview overview(boolean isOwner) {
+            Overview.Activity activity =
+                    new Overview.Activity(0, 0, List.of(), problems.contains("backing off"), false);
             return new Overview(
                     Optional.empty(),
                     List.of(),
-                    0,
-                    0,
                     List.of(),
                     List.of(),
+                    Optional.of(activity).filter(_ -> isOwner),
                     List.of(),
-                    problems.contains("backing off"),
-                    false,
-                    List.of());
+                    Duration.ofMinutes(2));
         }
 
         @Override
@@ -54,7 +59,7 @@ final class FakeServices {
         }
 
         @Override
-        public Holdings holdings(Address holder, Cancellation cancellation) {
+        public Lookup holdings(Address holder, Cancellation cancellation) {
             throw RpcError.failed("There are no parties.");
         }
 

@@ -43,16 +43,25 @@ final class GatewayOnStory implements AutoCloseable {
 
     final StoryParties parties;
     final Gateway gateway;
+    private final StoryChain chain;
     private final HttpServer relay = startRelay();
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private volatile PartyLink link = PartyLink.unconnected(NAMES);
 
     /** Starts while the parties are away. All accounts that have code are listed. */
     GatewayOnStory(JsonNode state, Set<WebOrigin> origins, Path folder) throws IOException, InterruptedException {
-        StoryChain chain = new StoryChain(state, 21);
-        ObjectNode block = JSON.objectNode();
-        block.putObject("header").put("miner", "0x" + "c0".repeat(20)).put("mixHash", Bytes32.ZERO.toString());
-        chain.mine(block);
+        this(state, origins, folder, 0);
+    }
+
+    GatewayOnStory(JsonNode state, Set<WebOrigin> origins, Path folder, int port)
+            throws IOException, InterruptedException {
+        this(state, origins, folder, port, /* allowsCcipRead= */ false);
+    }
+
+    GatewayOnStory(JsonNode state, Set<WebOrigin> origins, Path folder, int port, boolean allowsCcipRead)
+            throws IOException, InterruptedException {
+        chain = new StoryChain(state, 21);
+        mine(JSON.objectNode());
         parties = new StoryParties(chain, () -> StoryChain.GENESIS, _ -> {});
         parties.serve = true;
         parties.behaviour = JSON.objectNode().put("away", true);
@@ -61,7 +70,7 @@ final class GatewayOnStory implements AutoCloseable {
                 .map(account -> Address.parse(account.getKey()))
                 .toList());
         GatewaySettings settings = new GatewaySettings(
-                new Endpoint("127.0.0.1", 0),
+                new Endpoint("127.0.0.1", port),
                 Optional.empty(),
                 origins,
                 OptionalLong.empty(),
@@ -72,14 +81,26 @@ final class GatewayOnStory implements AutoCloseable {
                         Optional.empty(),
                         Optional.empty(),
                         ExecutionClientProxy.NONE),
-                Optional.of(new GatewaySettings.Evm(installEvm(folder), Optional.empty())),
+                Optional.of(new GatewaySettings.Evm(installEvm(folder), Optional.empty(), allowsCcipRead)),
                 folder,
                 Remembered.READS,
+                false,
                 Duration.ofMillis(20),
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Waits.TIMEOUT, false, Optional.empty()),
                 HistoryLimits.USUAL,
                 _ -> list);
         gateway = Gateway.start(() -> new Periods.Connection(parties, () -> link, () -> {}), settings, registry);
+    }
+
+    void mine(JsonNode writes) {
+        ObjectNode block = JSON.objectNode().set("writes", writes);
+        block.putObject("header").put("miner", "0x" + "c0".repeat(20)).put("mixHash", Bytes32.ZERO.toString());
+        chain.mine(block);
+    }
+
+    /** Changes one thing in what the parties do. */
+    void behave(String name, JsonNode value) {
+        parties.behaviour = parties.behaviour.<ObjectNode>deepCopy().set(name, value);
     }
 
     private static HttpServer startRelay() throws IOException {
@@ -122,12 +143,14 @@ final class GatewayOnStory implements AutoCloseable {
         return registry.get("morphogen.gateway.asking").gauge().value() > 0;
     }
 
+    void lose(List<Integer> lost) {
+        link = new PartyLink(link.parties(), true, lost, link.sentBytes(), link.receivedBytes(), link.proxyWarning());
+        behave("unreachable", new ObjectMapper().valueToTree(lost));
+    }
+
     void goOffline() {
-        link = new PartyLink(
-                link.parties(), true, List.of(0, 1), link.sentBytes(), link.receivedBytes(), link.proxyWarning());
-        parties.behaviour = JSON.objectNode()
-                .put("away", true)
-                .set("unreachable", JSON.arrayNode().add(0).add(1));
+        lose(List.of(0, 1));
+        behave("away", JSON.booleanNode(true));
     }
 
     /** Returns the code of a token that keeps each balance in the slot whose number is the holder's address. */

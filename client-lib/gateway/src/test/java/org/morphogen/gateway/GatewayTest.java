@@ -100,13 +100,14 @@ class GatewayTest {
     @Test
     void onlyThePagesOwnButtonEndsABackOff() throws Exception {
         try (Gateway waiting = FakeServices.start((_, _) -> TextNode.valueOf(""), Optional.empty(), "backing off")) {
+            String dashboard = waiting.dashboardUrl().getPath();
             for (String origin : List.of(
                     "https://example.org",
                     "http://127.0.0.1:1",
                     "null",
                     waiting.url().toString())) {
-                assertThat(page(waiting, "/").body()).contains("Resume now");
-                HttpRequest click = HttpRequest.newBuilder(waiting.url())
+                assertThat(page(waiting, dashboard).body()).contains("Resume now");
+                HttpRequest click = HttpRequest.newBuilder(waiting.dashboardUrl())
                         .headers("Origin", origin, "Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.noBody())
                         .build();
@@ -114,7 +115,7 @@ class GatewayTest {
                                 .statusCode())
                         .isEqualTo(origin.equals(waiting.url().toString()) ? 303 : 403);
             }
-            assertThat(page(waiting, "/").body()).doesNotContain("Resume now");
+            assertThat(page(waiting, dashboard).body()).doesNotContain("Resume now");
         }
     }
 
@@ -350,12 +351,14 @@ class GatewayTest {
         "/livez, {\"status\":\"alive\"}",
         "/startupz, {\"status\":\"started\"}",
         "/readyz, {\"status\":\"ready\"}",
-        "/metrics, calls_total{outcome="
+        "SECRET/readyz, {\"status\":\"ready\"}",
+        "SECRET/metrics, calls_total{outcome="
     })
     void hasPagesForBrowsersAndMonitoring(String path, String text) throws Exception {
         answer(CALL.formatted("1", "one"));
 
-        HttpResponse<String> page = page(gateway, path);
+        HttpResponse<String> page =
+                page(gateway, path.replace("SECRET", gateway.dashboardUrl().getPath()));
 
         assertThat(page.statusCode()).isEqualTo(OK);
         assertThat(page.body()).contains(text).doesNotContain("eth_one");
@@ -386,7 +389,8 @@ class GatewayTest {
 
             assertThat(page.statusCode()).isEqualTo(UNAVAILABLE);
             assertThat(page.body()).startsWith("{\"status\":\"not ready\",\"reasons\":[\"Party 1 is away.");
-            assertThat(page(cutOff, "/").body()).contains("Not ready.", "Party 1 is away.", "is &lt;a test&gt;");
+            assertThat(page(cutOff, cutOff.dashboardUrl().getPath()).body())
+                    .contains("Not ready.", "Party 1 is away.", "is &lt;a test&gt;");
         }
     }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,14 @@ class ObserversTest {
     private static final String TIMES = "When you read, and roughly how much";
     private static final Optional<URI> KEYED =
             Optional.of(URI.create("http://me:KEY@" + "KEY".repeat(8) + ".rpc.example/KEY"));
+
+    @Test
+    void openGatesPromiseNoLimitOnGuesses() {
+        assertThat(observers(GatewaySettings.Peers.NONE, Optional.empty(), "127.0.0.1", true).stream()
+                        .flatMap(observer -> observer.sees().stream()))
+                .anyMatch(line -> line.toString().contains("thousands a second, because of --single-caller"))
+                .noneMatch(line -> line.toString().contains("a few"));
+    }
 
     @Test
     void withoutProtectionsEachLeakHasItsRemedy() {
@@ -74,7 +83,10 @@ class ObserversTest {
     @Test
     void eachConsensusClientHasItsRow() {
         ConsensusSettings consensus = new ConsensusSettings(
-                List.of(URI.create("https://a.example"), KEYED.orElseThrow()), Optional.empty(), 14, Optional.empty());
+                List.of(URI.create("https://a.example"), KEYED.orElseThrow()),
+                Optional.empty(),
+                OptionalInt.empty(),
+                Optional.empty());
         List<Overview.Observer> all = observers(
                 new GatewaySettings.Peers(
                         Optional.empty(),
@@ -99,6 +111,11 @@ class ObserversTest {
 
     private static List<Overview.Observer> observers(
             GatewaySettings.Peers peers, Optional<Duration> cover, String host) {
+        return observers(peers, cover, host, false);
+    }
+
+    private static List<Overview.Observer> observers(
+            GatewaySettings.Peers peers, Optional<Duration> cover, String host, boolean hasSingleCaller) {
         GatewaySettings settings = new GatewaySettings(
                 new Endpoint(host, 8545),
                 Optional.empty(),
@@ -108,6 +125,7 @@ class ObserversTest {
                 Optional.empty(),
                 Path.of("unused"),
                 Remembered.READS,
+                hasSingleCaller,
                 Duration.ofMillis(20),
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Duration.ZERO, false, cover),
                 HistoryLimits.USUAL,

@@ -51,6 +51,21 @@ class PeriodsTest {
     private Path folder;
 
     @Test
+    void aFilterReportsTheEndOfItsPeriodOnceAndGoesOn() throws InterruptedException {
+        try (Periods periods = start(PROXY, Optional.empty())) {
+            String id = call(periods, "eth_newBlockFilter").asText();
+
+            skip(Duration.ofMinutes(11));
+            periods.endIfIdle();
+
+            assertThatThrownBy(() -> call(periods, "eth_getFilterChanges", id))
+                    .isInstanceOfSatisfying(
+                            RpcError.class, e -> assertThat(e.text()).contains("has skipped blocks"));
+            assertThat(call(periods, "eth_getFilterChanges", id)).isEmpty();
+        }
+    }
+
+    @Test
     void anIdleWalletIsClosedAndTheNextRequestStartsAnother() throws InterruptedException {
         try (Periods periods = start(PROXY, Optional.empty())) {
             readBalance(periods);
@@ -91,13 +106,15 @@ class PeriodsTest {
             skip(Duration.ofMinutes(11));
             periods.endIfIdle();
             WalletStatus status = new WalletStatus(periods, settings(PROXY, Optional.empty()));
+            InstantSource wallClock = InstantSource.system();
+            Dashboard dashboard =
+                    new Dashboard(status, () -> URI.create("http://localhost"), new WalletCalls(wallClock), wallClock);
 
-            assertThat(new Dashboard(
-                                    status,
-                                    () -> URI.create("http://localhost"),
-                                    new WalletCalls(InstantSource.system()))
-                            .page(true))
+            assertThat(dashboard.page(Dashboard.Viewer.OWNER))
                     .contains("Ready.", "The next call connects under a new identity.", "Closed until the next call");
+            assertThat(dashboard.page(Dashboard.Viewer.ANYBODY))
+                    .contains("Ready.")
+                    .doesNotContain("The next call connects", "Closed until", ", block ");
             assertThat(opened).hasSize(1);
         }
     }
@@ -149,8 +166,8 @@ class PeriodsTest {
         assertThat(periods.answer("eth_getBalance", address).asText()).isEqualTo("0x0");
     }
 
-    private static JsonNode call(Periods periods, String method) throws InterruptedException {
-        return periods.answer(method, new Parameters(JSON.createArrayNode()));
+    private static JsonNode call(Periods periods, String method, String... parameters) throws InterruptedException {
+        return periods.answer(method, new Parameters(JSON.valueToTree(parameters)));
     }
 
     private GatewaySettings settings(ExecutionClientProxy proxy, Optional<Duration> cover) {
@@ -164,6 +181,7 @@ class PeriodsTest {
                 Optional.empty(),
                 folder,
                 Remembered.READS,
+                false,
                 Duration.ofMillis(1),
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Waits.TIMEOUT, false, cover),
                 HistoryLimits.USUAL,

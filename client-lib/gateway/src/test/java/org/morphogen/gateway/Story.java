@@ -13,14 +13,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +34,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
@@ -45,11 +50,11 @@ import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Cancellation;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.state.CoverStream;
 import org.morphogen.gateway.state.Remembered;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -60,6 +65,7 @@ import org.morphogen.snapshot.BlockInfo;
 final class Story implements AutoCloseable {
     static final Path VECTORS = Path.of("../../proto/src/test/resources/vectors/wallet");
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String CALLER = "story-caller";
 
     /** Lists are fetched side by side. */
     private static final Comparator<String> BY_LABEL = Comparator.comparingInt(
@@ -89,6 +95,9 @@ final class Story implements AutoCloseable {
     private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
     private final ObjectNode settings = JSON.createObjectNode();
     private final Subscriptions subscriptions;
+    /** When each caller that sleeps under cover wakes. */
+    private final Queue<Long> sleepers = new ConcurrentLinkedQueue<>();
+
     private final List<Thread> flights = new CopyOnWriteArrayList<>();
     private volatile String filter = "";
     private volatile String earlierFilter = "";
@@ -97,6 +106,7 @@ final class Story implements AutoCloseable {
     private volatile JsonNode relayChain = JSON.nullNode();
     private volatile WalletNode wallet;
     private volatile Cancellation client = new Cancellation();
+    private volatile long stepBegan;
     private long startedAt;
 
     Story(JsonNode story, Path folder) {
@@ -111,8 +121,8 @@ final class Story implements AutoCloseable {
             millis.addAndGet(12_000);
         }
         this.wallet = start(story.path("settings"));
-        this.subscriptions =
-                new Subscriptions(parameters -> wallet.subscribe(parameters), messages -> messages.next(_ -> true));
+        this.subscriptions = new Subscriptions(
+                parameters -> wallet.subscribe(parameters), messages -> messages.next(_ -> true), _ -> {});
         pass(0);
     }
 
@@ -141,6 +151,17 @@ final class Story implements AutoCloseable {
         return Bytes32.parse("%064x".formatted(number));
     }
 
+    private void moveSentToDefault(long chainId) {
+        try {
+            Files.move(
+                    folder.resolve("private/sent-" + chainId),
+                    folder.resolve("private/sent-1"),
+                    StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private WalletNode start(JsonNode more) {
         more.properties().forEach(setting -> settings.set(setting.getKey(), setting.getValue()));
         Upstream.Node upstream = (method, parameters) -> {
@@ -159,9 +180,12 @@ final class Story implements AutoCloseable {
         WalletSettings of = new WalletSettings(
                 new ChainId(StoryParties.chainId(settings.path("chainId")), parties),
                 folder,
-                Remembered.of(
-                        settings.path("remember").asBoolean(true),
-                        settings.path("rememberValues").asBoolean()),
+                settings.has("tor") && !settings.has("remember")
+                        ? Remembered.UNLINKED
+                        : Remembered.of(
+                                settings.path("remember").asBoolean(true),
+                                settings.path("rememberValues").asBoolean()),
+                settings.path("singleCaller").asBoolean(),
                 Duration.ofMillis(20),
                 new HeadSettings(
                         Duration.ofSeconds(settings.path("refresh").asLong()),
@@ -188,7 +212,7 @@ final class Story implements AutoCloseable {
         return new WalletNode(peers, of, WalletNode.Records.open(of), new StoryClock(origin), clock);
     }
 
-    /** Time passes for who sleeps as soon as no call to the upstream is under way. */
+    /** Time passes for who sleeps as soon as no call to the upstream is under way. But no caller skips a tick of cover. */
     private final class StoryClock implements MonotonicClock {
         private final long origin;
 
@@ -204,6 +228,14 @@ final class Story implements AutoCloseable {
         @Override
         public void sleep(Duration time) {
             long due = millis.get() + time.toMillis();
+            if (settings.has("coverSeconds") && Thread.currentThread().getName().equals(CALLER)) {
+                sleepers.add(due);
+                while (millis.get() < due) {
+                    LockSupport.parkNanos(50_000);
+                }
+                sleepers.remove(due);
+                return;
+            }
             awaitUpstream(Upstream::hasRunningCalls);
             millis.accumulateAndGet(due, Math::max);
         }
@@ -262,6 +294,7 @@ final class Story implements AutoCloseable {
             case "relay" -> relayReply = JSON.createObjectNode().set("error", value);
             case "relayChain" -> relayChain = value;
             case "relayed" -> assertThat(relayed).hasValue(value.asInt());
+            case "sentUnderDefault" -> moveSentToDefault(value.asLong());
             case "chainWarning" ->
                 assertThat(wallet.chainId().warning().orElse("none")).startsWith(value.asText());
             case "serving" -> {
@@ -346,13 +379,17 @@ final class Story implements AutoCloseable {
         parties.maxInFlight = 0;
         parties.events = step.path("waves");
         upstreamAsked.clear();
+        stepBegan = millis.get();
+        int seenBefore = seenByOther.size();
         CompletableFuture<Void> calls = startCalls(step);
         wallet.state()
                 .cover()
                 .ifPresentOrElse(cover -> sendCover(cover, step.path("ticks").asInt(), calls), () -> sendWaves(calls));
         calls.join();
+        wallet.history().blocks().store().parties().endOfFetches().join();
         followParties();
         awaitUpstream(upstream -> upstream.requests().hasBackgroundWork());
+        seenByOther.subList(seenBefore, seenByOther.size()).sort(Comparator.naturalOrder());
         if (step.has("other")) {
             seenByOther.add(parties.waves.size() + " waves");
         }
@@ -432,7 +469,7 @@ final class Story implements AutoCloseable {
             long wait = cover.step(this::fly).toMillis();
             awaitCalls(calls);
             pass(0);
-            millis.set(Math.min(end, millis.get() + wait));
+            millis.set(Math.min(wakeUps().min().orElse(end), Math.min(end, millis.get() + wait)));
         }
         parties.hanging.release(parties.hanging.getQueueLength());
         flights.forEach(Uninterruptibles::joinUninterruptibly);
@@ -453,7 +490,8 @@ final class Story implements AutoCloseable {
     private CompletableFuture<Void> startCalls(JsonNode step) {
         List<JsonNode> all = IntStream.range(0, step.path("times").asInt(1))
                 .boxed()
-                .flatMap(_ -> step.has("calls") ? step.path("calls").valueStream() : Stream.of(step))
+                .flatMap(_ ->
+                        step.has("calls") ? step.path("calls").valueStream().flatMap(Story::repeated) : Stream.of(step))
                 .toList();
         if (!step.has("together")) {
             return startCaller(all);
@@ -466,15 +504,26 @@ final class Story implements AutoCloseable {
         return calls;
     }
 
+    private static Stream<JsonNode> repeated(JsonNode call) {
+        return Collections.nCopies(call.path("times").asInt(1), call).stream();
+    }
+
     private CompletableFuture<Void> startCaller(List<JsonNode> calls) {
         callers.incrementAndGet();
-        return CompletableFuture.runAsync(() -> calls.forEach(this::call), Thread::startVirtualThread)
+        return CompletableFuture.runAsync(
+                        () -> calls.forEach(this::call), Thread.ofVirtual().name(CALLER)::start)
                 .whenComplete((_, _) -> callers.decrementAndGet());
     }
 
-    /** Waits until each caller has ended or waits for a wave. */
+    private LongStream wakeUps() {
+        return sleepers.stream().mapToLong(Long::longValue).filter(due -> due > millis.get());
+    }
+
+    /** Waits until each caller has ended, sleeps, or waits for a wave. */
     private void awaitCalls(CompletableFuture<Void> calls) {
-        while (!calls.isDone() && Math.max(1, callers.get()) > wallet.state().waitingCalls()) {
+        while (!calls.isDone()
+                && Math.max(1, callers.get())
+                        > wallet.state().waitingCalls() + wakeUps().count()) {
             LockSupport.parkNanos(50_000);
         }
     }
@@ -525,7 +574,7 @@ final class Story implements AutoCloseable {
         }
         String what = step + " gave " + reply;
         if (step.has("other")) {
-            seenByOther.add(reply.toString());
+            seenByOther.add(parties.waves.size() + " waves, " + (millis.get() - stepBegan) + " ms: " + request + reply);
         }
         if (step.at("/call/0").asText().equals("eth_newFilter")) {
             earlierFilter = filter;
@@ -533,6 +582,14 @@ final class Story implements AutoCloseable {
         }
         if (step.has("after")) {
             assertThat(parties.waves).as(what).hasSize(step.path("after").asInt());
+        }
+        assertThat(parties.waves.size())
+                .as(what)
+                .isLessThanOrEqualTo(step.path("within").asInt(Integer.MAX_VALUE));
+        if (step.has("afterMillis")) {
+            assertThat(millis.get() - stepBegan)
+                    .as(what)
+                    .isEqualTo(step.path("afterMillis").asLong());
         }
         if (step.has("mayFail") && reply.has("error")) {
             assertThat(reply.at("/error/code").asText()).as(what).doesNotStartWith("-326");
@@ -582,6 +639,11 @@ final class Story implements AutoCloseable {
                     ? TextNode.valueOf(value.path("after").asText()
                             + all.stream().map(one -> "0".repeat(24) + one).collect(Collectors.joining()))
                     : list;
+        }
+        if (value.has("copies")) {
+            ArrayNode list = JSON.createArrayNode();
+            IntStream.range(0, value.path("copies").asInt()).forEach(_ -> list.add(expanded(value.path("of"))));
+            return list;
         }
         if (value.has("zeros")) {
             return TextNode.valueOf(value.at("/between/0").asText()

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpReader;
 

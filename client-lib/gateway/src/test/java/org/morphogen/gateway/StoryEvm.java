@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.evm.Evm;
-import org.morphogen.gateway.rpc.Hex;
 
 /** Stands in for the EVM; the README beside the vectors says what its contracts do. */
 final class StoryEvm implements Evm {
@@ -70,7 +69,11 @@ final class StoryEvm implements Evm {
         }
         state.done(read);
         return JSON.arrayNode()
-                .addAll(given.stream().sorted().map(JSON::textNode).toList());
+                .addAll(given.stream()
+                        .filter(name -> !name.matches("last wave|recent"))
+                        .sorted()
+                        .map(JSON::textNode)
+                        .toList());
     }
 
     private record Run(State state, ObjectNode found, ArrayNode read, ObjectNode publicCodes, Runnable compute) {
@@ -123,7 +126,7 @@ final class StoryEvm implements Evm {
                     get(checkpoints);
                 }
             } else {
-                get(List.of(Hex.of(Address.parse(to))));
+                get(List.of(Address.parse(to).secretHex()));
             }
             return result;
         }

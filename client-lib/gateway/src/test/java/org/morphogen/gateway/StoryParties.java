@@ -37,10 +37,10 @@ import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.Parties;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.state.Leaf;
 import org.morphogen.gateway.state.Value;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
@@ -72,6 +72,10 @@ final class StoryParties implements Parties {
 
     /** Whether they serve blocks and change lists. */
     volatile boolean serve;
+    /** Whether accounts without code are absent. Otherwise all have storage, so that no contract can be created. */
+    volatile boolean hasOnlyContracts;
+
+    volatile Optional<StatedChain.Fork> fork = Optional.empty();
 
     volatile JsonNode behaviour = MissingNode.getInstance();
     /** What happens during each wave, and during plain reads. */
@@ -162,7 +166,9 @@ final class StoryParties implements Parties {
     @Override
     public List<OptionalLong> chainIds() {
         JsonNode stated = behaviour.path("chainIds");
-        return List.of(chainId(stated.path(0)), chainId(stated.path(1)));
+        return stated.isMissingNode()
+                ? List.of(OptionalLong.of(1), OptionalLong.of(1))
+                : List.of(chainId(stated.path(0)), chainId(stated.path(1)));
     }
 
     static OptionalLong chainId(JsonNode id) {
@@ -174,13 +180,7 @@ final class StoryParties implements Parties {
         OptionalLong finalized = behaviour.has("finalized")
                 ? OptionalLong.of(behaviour.path("finalized").asLong())
                 : OptionalLong.empty();
-        return new StatedChain(finalized, finalized, Optional.empty(), serve);
-    }
-
-    @Override
-    public boolean isPastAmsterdam() {
-        JsonNode stated = behaviour.path("pastAmsterdam");
-        return stated.path(0).asBoolean() && stated.path(1).asBoolean();
+        return new StatedChain(finalized, finalized, Optional.empty(), serve, fork);
     }
 
     @Override
@@ -314,7 +314,7 @@ final class StoryParties implements Parties {
             @Override
             public List<ProvenAccount> accounts(List<AccountSlots> wanted) {
                 see(wanted.stream()
-                        .map(one -> Hex.of(one.account()).substring(40)
+                        .map(one -> one.account().secretHex().substring(40)
                                 + one.slots().stream()
                                         .map(slot -> "/" + new BigInteger(1, slot.bytes()))
                                         .collect(Collectors.joining()))
@@ -351,9 +351,11 @@ final class StoryParties implements Parties {
                 block.written(Leaf.account(address).name(), "/code").asText("0x")));
     }
 
-    private static ProvenAccount account(StoryChain.Block block, StateVersion asOf, AccountSlots wanted) {
+    private ProvenAccount account(StoryChain.Block block, StateVersion asOf, AccountSlots wanted) {
         String name = Leaf.account(wanted.account()).name();
-        AccountLeaf leaf = block.plan.at("/writes/" + name).has("gone")
+        boolean isAbsent = block.plan.at("/writes/" + name).has("gone")
+                || (hasOnlyContracts && code(block, wanted.account()).length == 0);
+        AccountLeaf leaf = isAbsent
                 ? Value.NO_ACCOUNT
                 : new AccountLeaf(
                         block.written(name, "/nonce").asLong(),

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.history.PendingTransactions;
 import org.morphogen.gateway.history.Relay;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 /** The steps of a story that concern what becomes of the user's transactions. */
 final class StorySending {

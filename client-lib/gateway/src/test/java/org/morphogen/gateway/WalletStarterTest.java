@@ -125,6 +125,7 @@ class WalletStarterTest {
                 Optional.empty(),
                 folder,
                 Remembered.READS,
+                false,
                 Duration.ofMillis(20),
                 new HeadSettings(Duration.ZERO, Duration.ZERO, Duration.ZERO, false, Optional.empty()),
                 HistoryLimits.USUAL,

@@ -36,6 +36,11 @@ public final class AnswerSize implements AutoCloseable {
         return isExceeded || bytes > MAX_BYTES / 8;
     }
 
+    /** Returns whether a filter leaves the rest of a block's logs to its next poll. */
+    public boolean isHalfFull() {
+        return bytes > MAX_BYTES / 2;
+    }
+
     /** Counts logs before they are decoded, and throws if they do not fit. */
     void add(int logs, long rlpBytes) {
         isExceeded |= bytes + estimate(logs, rlpBytes) > MAX_BYTES;

@@ -6,8 +6,8 @@ import java.math.BigInteger;
 import java.util.Map;
 import org.morphogen.gateway.blocks.RlpShape.Scalar;
 import org.morphogen.gateway.blocks.RlpShape.Struct;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 
 /** Works out which nonces a transaction's authorizations use (EIP-7702). */

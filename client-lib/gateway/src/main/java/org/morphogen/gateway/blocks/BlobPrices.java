@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.morphogen.client.proof.BlobSchedule;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.StatedChain;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 import org.morphogen.runtime.ethereum.HeaderFields;
 
 /**
@@ -20,11 +20,11 @@ import org.morphogen.runtime.ethereum.HeaderFields;
  * contain the schedule. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every
  * schedule that Ethereum has used is a candidate.
  *
- * @param stated supplies the current blob schedule, if both parties report the same schedule
+ * @param stated supplies the current fork and its blob schedule, as far as both parties report the same
  * @param trustsParties whether to accept a reported schedule that matches no known fork. True if the user has no source
  *     of headers, and so already trusts the parties for chain data
  */
-public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> stated, boolean trustsParties) {
+public record BlobPrices(long chainId, Supplier<StatedChain> stated, boolean trustsParties) {
     static final long GAS_PER_BLOB = 1 << 17;
 
     private static final BlobSchedule CANCUN = new BlobSchedule(3, 6, 3_338_477);
@@ -49,7 +49,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
 
     /** Uses only the blob schedules of known forks, and ignores the schedule that the parties report. */
     BlobPrices(long chainId) {
-        this(chainId, Optional::empty, false);
+        this(chainId, () -> StatedChain.NOTHING, false);
     }
 
     /** Returns the block's blob base fee; empty if the chain's possible blob schedules give different fees. */
@@ -58,13 +58,38 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Returns the next block's blob base fee, assuming that no fork activates; empty if the chain's possible blob
-     * schedules give different fees.
+     * Returns the next block's blob base fee, assuming that no fork activates; empty if the chain's possible forks
+     * and blob schedules give different fees.
      */
     Optional<BigInteger> after(BlockHeader header) {
-        return has(header, "excessBlobGas")
-                ? ifSchedulesAgree(header, schedule -> price(nextExcess(header, schedule), schedule))
-                : Optional.of(BigInteger.ZERO);
+        if (!has(header, "excessBlobGas")) {
+            return Optional.of(BigInteger.ZERO);
+        }
+        List<Optional<BigInteger>> prices = reservePriceRules(header).stream()
+                .map(rule -> ifSchedulesAgree(header, schedule -> price(nextExcess(header, schedule, rule), schedule)))
+                .distinct()
+                .toList();
+        return prices.size() == 1 ? prices.getFirst() : Optional.empty();
+    }
+
+    /**
+     * Returns whether the blob reserve price applies (EIP-7918, from Osaka on); both answers if that is unknown, since
+     * Prague and Osaka headers have the same fields.
+     */
+    private List<Boolean> reservePriceRules(BlockHeader header) {
+        long time = header.time().getEpochSecond();
+        if (!has(header, "requestsHash") || has(header, "blockAccessListHash")) {
+            return List.of(has(header, "requestsHash"));
+        }
+        return Optional.ofNullable(FORK_TIMES.get(chainId))
+                .map(times -> time >= times.osaka())
+                .or(() -> stated.get()
+                        .fork()
+                        .filter(fork -> fork.since() <= time && time < fork.until())
+                        .filter(fork -> List.of("prague", "osaka").contains(fork.name()))
+                        .map(fork -> fork.name().equals("osaka")))
+                .map(List::of)
+                .orElse(List.of(false, true));
     }
 
     /** Returns blobGasUsed divided by the block's blob gas limit; empty if that limit is unknown on this chain. */
@@ -94,22 +119,14 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
         return Optional.of(values.getFirst()).filter(_ -> values.size() == 1);
     }
 
-    /**
-     * Computes the next block's excessBlobGas, applying the blob reserve price (EIP-7918) from Osaka on. Prague and
-     * Osaka headers have the same fields. If the chain's fork times are unknown, such a header counts as Osaka, both
-     * here and in eth_call.
-     */
-    private BigInteger nextExcess(BlockHeader header, BlobSchedule schedule) {
+    /** Computes the next block's excessBlobGas. */
+    private static BigInteger nextExcess(BlockHeader header, BlobSchedule schedule, boolean hasReservePrice) {
         BigInteger excess = HeaderJson.number(header, "excessBlobGas").orElseThrow();
         BigInteger used = HeaderJson.number(header, "blobGasUsed").orElseThrow();
         BigInteger beyondTarget = excess.add(used).subtract(BigInteger.valueOf(schedule.target() * GAS_PER_BLOB));
         BigInteger reserve =
                 HeaderJson.number(header, "baseFeePerGas").orElseThrow().multiply(BigInteger.valueOf(BLOB_BASE_COST));
-        long osaka = Optional.ofNullable(FORK_TIMES.get(chainId))
-                .map(ForkTimes::osaka)
-                .orElse(0L);
-        boolean isBelowReserve = has(header, "requestsHash")
-                && header.time().getEpochSecond() >= osaka
+        boolean isBelowReserve = hasReservePrice
                 && price(excess, schedule)
                                 .multiply(BigInteger.valueOf(GAS_PER_BLOB))
                                 .compareTo(reserve)
@@ -176,6 +193,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
 
     private Optional<BlobSchedule> statedFor(BlockHeader header) {
         return stated.get()
+                .blobs()
                 .filter(blobs -> blobs.since() <= header.time().getEpochSecond())
                 .map(StatedChain.Blobs::schedule)
                 .filter(BlobPrices::isUsable);

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.RlpException;
@@ -19,13 +20,22 @@ final class BlockDownload {
     private final BlobPrices blobPrices;
     private final Optional<BlockStore> upstream;
     private final BlockMemory memory;
-    /** The range of old blocks that was last searched for one of the user's transactions. */
-    private final Map<Bytes32, BlockReceipts> searched = new ConcurrentHashMap<>();
-    /** Only one such range is downloaded at a time, however many transactions are searched for. */
+    /** The ranges of old blocks that were fetched last, by their first number. */
+    private final Recent<Long, Map<Bytes32, BlockReceipts>> older;
+    /** Only one such range is downloaded at a time, however many are wanted. */
     private final ReentrantLock searching = new ReentrantLock(true);
 
-    /** @param upstream the fallback for blocks that neither party delivers */
-    BlockDownload(PartyHistory parties, BlobPrices blobPrices, Optional<BlockStore> upstream, BlockMemory memory) {
+    /**
+     * @param upstream the fallback for blocks that neither party delivers
+     * @param keptRanges how many old ranges stay in memory
+     */
+    BlockDownload(
+            PartyHistory parties,
+            BlobPrices blobPrices,
+            Optional<BlockStore> upstream,
+            BlockMemory memory,
+            int keptRanges) {
+        this.older = new Recent<>(keptRanges);
         this.parties = parties;
         this.blobPrices = blobPrices;
         this.upstream = upstream;
@@ -36,6 +46,9 @@ final class BlockDownload {
     Map<Bytes32, BlockReceipts> fetchOlder(List<BlockHeader> headers) throws InterruptedException {
         searching.lockInterruptibly();
         try {
+            long first = headers.getFirst().block().number();
+            Map<Bytes32, BlockReceipts> searched =
+                    older.add(first, older.find(first).orElseGet(ConcurrentHashMap::new));
             searched.keySet()
                     .retainAll(Lists.transform(headers, one -> one.block().hash()));
             List<BlockHeader> missing = headers.stream()

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
 
 /**
  * Bounds caches of blocks in bytes. An evicted block stays in its cache and is never fetched again, since a server would
@@ -25,9 +27,15 @@ public final class BlockMemory {
     /** A search may download this multiple of the memory, since blocks shrink to about a third when they are compressed. */
     private static final int SEARCH_FACTOR = 3;
 
+    private static final int MAX_HELD_BLOCKS = 4096;
+
     private final long maxBytes;
     private final Supplier<List<Transaction>> own;
+    private final Recent<Bytes32, Held> held;
     private volatile boolean hasGaps;
+
+    /** @param bytes the block's size at arrival, since an eviction changes that */
+    private record Held(BlockReceipts block, long bytes) {}
 
     /** A cached block. Its sizes follow from the chain alone. */
     interface Evictable {
@@ -54,6 +62,18 @@ public final class BlockMemory {
     public BlockMemory(long maxBytes, Supplier<List<Transaction>> own) {
         this.maxBytes = maxBytes;
         this.own = own;
+        this.held = new Recent<>(maxBytes, one -> Math.max(Math.ceilDiv(maxBytes, MAX_HELD_BLOCKS), one.bytes()));
+    }
+
+    /**
+     * Keeps an old block for a filter, beyond its time in the cache. Each filter may stand at other blocks, so all
+     * share one bound, and the result throws once later blocks have pushed this one out.
+     */
+    public Supplier<BlockReceipts> hold(BlockReceipts block) {
+        long number = block.number();
+        Bytes32 hash = block.block().hash();
+        held.add(hash, new Held(block, block.bytes()));
+        return () -> held.find(hash).map(Held::block).orElseThrow(() -> evictedError(number));
     }
 
     /** Returns the most that this JVM's heap allows. */
@@ -65,6 +85,12 @@ public final class BlockMemory {
         return RpcError.tooLarge(
                 "Block " + number + " does not fit into memory, because the blocks around it are unusually"
                         + " large. Ask for newer blocks, or raise --block-memory.");
+    }
+
+    static RpcError ownReceiptError(long number) {
+        return RpcError.tooLarge("The transaction was mined in block " + number
+                + ", but its receipt does not fit into memory. Among large blocks, your receipts share a quarter of"
+                + " --block-memory. Raise that, and restart the gateway.");
     }
 
     static long bytesOf(Collection<? extends Evictable> blocks) {

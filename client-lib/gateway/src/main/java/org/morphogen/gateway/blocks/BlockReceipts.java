@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,8 +15,8 @@ import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.RlpShape.ListOf;
 import org.morphogen.gateway.blocks.RlpShape.Scalar;
 import org.morphogen.gateway.blocks.RlpShape.Struct;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.rlp.RlpReader;
 
 /**
@@ -119,7 +120,7 @@ public final class BlockReceipts implements BlockMemory.Evictable {
         return block.evictableBytes() + packed.bytes();
     }
 
-    boolean isWhole() {
+    public boolean isWhole() {
         return packed.isWhole() && block.transactions().isWhole();
     }
 
@@ -159,8 +160,11 @@ public final class BlockReceipts implements BlockMemory.Evictable {
         return block;
     }
 
-    /** Returns a transaction's receipt in the format of eth_getTransactionReceipt. */
+    /** Answers eth_getTransactionReceipt. For a transaction that is not the user's, call {@link #requireWhole} first. */
     public ObjectNode receipt(int index) {
+        if (!hasReceipt(index)) {
+            throw BlockMemory.ownReceiptError(number());
+        }
         byte[] rlp = packed.at(index);
         try (AnswerSize size = new AnswerSize()) {
             size.reserve(firstLogs[index + 1] - firstLogs[index], rlp.length);
@@ -184,13 +188,19 @@ public final class BlockReceipts implements BlockMemory.Evictable {
 
     /** Returns the logs whose address and topics match, in their order. The data of the others is never decoded. */
     public List<JsonNode> logs(Predicate<JsonNode> matches, AnswerSize size) {
+        return logs(matches, size, _ -> true);
+    }
+
+    /** Returns those of the matching logs whose index in the block is wanted. */
+    public List<JsonNode> logs(Predicate<JsonNode> matches, AnswerSize size, IntPredicate isWanted) {
         requireWhole();
         List<JsonNode> found = new ArrayList<>();
         packed.forEach((receipt, index) -> {
             RlpReader logs = logsOf(receipt);
             for (int position = 0; logs.hasNext(); position++) {
                 int start = logs.position();
-                if (matches.test(LOG_WITHOUT_DATA.decode(logs))) {
+                JsonNode heading = LOG_WITHOUT_DATA.decode(logs);
+                if (isWanted.test(firstLogs[index] + position) && matches.test(heading)) {
                     size.add(1, logs.position() - start);
                     ObjectNode log = LOG.decode(new RlpReader(receipt, start, logs.position()));
                     found.add(withPosition(log, index, block.transactions().hashAt(index), position));

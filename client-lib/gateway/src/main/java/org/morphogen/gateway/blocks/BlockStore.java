@@ -2,13 +2,12 @@ package org.morphogen.gateway.blocks;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.cache.Recent;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
@@ -33,11 +32,6 @@ public final class BlockStore {
      * download.
      */
     private final Recent<Bytes32, Index> indexes;
-
-    private final Recent<Bytes32, Held> held;
-
-    /** @param bytes the block's size at arrival, since an eviction changes that */
-    private record Held(BlockReceipts block, long bytes) {}
 
     private record Index(BlockInfo block, HashList transactions) {
         static Index of(VerifiedBlock block) {
@@ -68,18 +62,6 @@ public final class BlockStore {
         this.indexes = new Recent<>(
                 memory.maxRangeBytes(),
                 index -> Math.max(minBytes, index.transactions().bytes()));
-        this.held = new Recent<>(memory.maxBytes(), one -> Math.max(minBytes, one.bytes()));
-    }
-
-    /**
-     * Keeps an old block for a filter, beyond its time in the cache. Each filter may stand at other blocks, so all share
-     * one bound, and the result throws once later blocks have pushed this one out.
-     */
-    Supplier<BlockReceipts> hold(BlockReceipts block) {
-        long number = block.number();
-        Bytes32 hash = block.block().hash();
-        held.add(hash, new Held(block, block.bytes()));
-        return () -> held.find(hash).map(Held::block).orElseThrow(() -> BlockMemory.evictedError(number));
     }
 
     /** Returns a block with its receipts if both are cached. */

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 
 /**
  * A block's transactions, compressed, and indexed by hash and nonce. What an eviction spares names the user, so every
@@ -75,8 +75,9 @@ public final class BlockTransactions {
         return hashes.at(index);
     }
 
+    /** Always recovers the sender. A cached one would tell a caller, by the time, which transaction the user has read. */
     public Transaction at(int index) {
-        return decoded(packed.at(index), index);
+        return Transaction.ofRaw(packed.at(index), Optional.empty());
     }
 
     List<Transaction> all() {
@@ -89,7 +90,7 @@ public final class BlockTransactions {
     public int indexOfOwn(Transaction own) {
         return candidatesFor(List.of(own)).stream()
                 .flatMap(List::stream)
-                .filter(index -> at(index).conflictsWith(own))
+                .filter(index -> decoded(packed.at(index), index).conflictsWith(own))
                 .findFirst()
                 .orElse(-1);
     }

@@ -5,7 +5,6 @@ import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.PartyBlocks.Purpose;
 import org.morphogen.gateway.rpc.RpcError;
@@ -113,9 +112,25 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
                 : store().withReceipts(latest, wanted);
     }
 
-    /** Keeps an old block for a filter. Without an upstream, no filter can fall far behind. */
-    public Supplier<BlockReceipts> hold(BlockReceipts block) {
-        return upstream.map(store -> store.hold(block)).orElse(() -> block);
+    /** Returns whether a filter can get the blocks from {@code number} onwards. */
+    public boolean canCatchUp(BlockInfo latest, long number) {
+        // Even if nobody supplies blocks, a filter for new blocks may find their headers.
+        return upstream.isPresent() || !areFromParties() || isFromParties(latest, number) || isOlder(latest, number);
+    }
+
+    /** Returns canonical headers for a filter. Without an upstream, the parties supply the old ones too. */
+    public List<BlockHeader> headersForFilter(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+        if (upstream.isEmpty()) {
+            var _ = tryFetchOlderHeaders(latest, wanted.first());
+        }
+        return chain.headers(latest, wanted);
+    }
+
+    /** Returns the blocks of such headers, which must lie within one aligned 64-block range. */
+    public List<BlockReceipts> blocksForFilter(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+        return upstream.isEmpty() && isOlder(latest, wanted.first())
+                ? parties.getMissed(latest, wanted)
+                : withReceipts(latest, wanted);
     }
 
     /**
@@ -150,27 +165,28 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns the canonical header of block {@code number}. Use only to search for a transaction that the user sent: no
-     * other operation may ask the parties for headers more than 256 blocks old.
+     * Returns the canonical header of block {@code number}. Use only to search for a transaction that the user sent:
+     * nothing else but a filter may ask the parties for headers more than 256 blocks old.
      */
     public BlockHeader headerSinceSent(BlockInfo latest, long number) throws InterruptedException {
         var _ = tryFetchOlderHeaders(latest, number);
         return chain.header(latest, number);
     }
 
-    /**
-     * Returns whether block {@code number} is too old for the wallet's cache of recent blocks, but may still be
-     * downloaded from the parties. If so, also fetches the headers back to the start of that block's aligned 64-block
-     * range.
-     */
-    private boolean tryFetchOlderHeaders(BlockInfo latest, long number) {
+    /** Returns whether a block is too old for the cache of recent blocks, but may still be downloaded from the parties. */
+    private boolean isOlder(BlockInfo latest, long number) {
         long first = BlockRange.around(number, number).first();
-        boolean isOlder = areFromParties()
+        return areFromParties()
                 && !chain.hasCoverTraffic()
                 && !parties.isInReach(latest, number)
                 && latest.number() - first < PartyHistory.MAX_BLOCKS - BlockRange.ALIGNED;
+    }
+
+    /** For such a block, fetches the headers back to the start of its aligned 64-block range, and returns true. */
+    private boolean tryFetchOlderHeaders(BlockInfo latest, long number) {
+        boolean isOlder = isOlder(latest, number);
         if (isOlder) {
-            chain.fetchFromParties(latest, first);
+            chain.fetchFromParties(latest, BlockRange.around(number, number).first());
         }
         return isOlder;
     }

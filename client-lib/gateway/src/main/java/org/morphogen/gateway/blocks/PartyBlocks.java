@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
@@ -41,12 +43,18 @@ public final class PartyBlocks {
      */
     private static final int EVICTION_SLACK_BLOCKS = 8;
 
+    /** A poll of a filter spans up to this many aligned ranges, and other filters want them next. */
+    private static final int MISSED_RANGES = 3;
+
     private static final Duration FIRST_RETRY = Duration.ofSeconds(4);
     private static final int MAX_DOUBLINGS = 4;
 
     private final PartyHistory parties;
     private final HeaderChain chain;
     private final BlockDownload download;
+    /** Filters have a cache of their own, since any caller could otherwise find the range of the user's transaction. */
+    private final BlockDownload missed;
+
     private final BlockMemory memory;
     private final MonotonicClock clock;
     private final int reach;
@@ -91,7 +99,8 @@ public final class PartyBlocks {
             MonotonicClock clock) {
         this.parties = parties;
         this.chain = chain;
-        this.download = new BlockDownload(parties, blobPrices, upstream, memory);
+        this.download = new BlockDownload(parties, blobPrices, upstream, memory, 1);
+        this.missed = new BlockDownload(parties, blobPrices, upstream, memory, MISSED_RANGES);
         this.memory = memory;
         this.clock = clock;
         this.reach = reach(searchBlocks);
@@ -159,6 +168,24 @@ public final class PartyBlocks {
         if (!chain.hasCoverTraffic()) {
             var _ = advanceTo(latest);
         }
+    }
+
+    /** Starts the fetches of a search by hash that reaches back to block {@code number}, and does not wait for them. */
+    public void startSearch(BlockInfo latest, long number) throws InterruptedException {
+        try {
+            if (!chain.hasCoverTraffic()) {
+                long from = widenTo(latest, number, Purpose.HASH);
+                var _ = startFetches(chain.headers(latest, new BlockRange(from, latest.number())), false);
+            }
+        } catch (RpcError | MorphogenException _) {
+            // The background prefetch asks for the headers again.
+        }
+    }
+
+    /** Returns a future that completes when the fetches that have begun so far have ended. */
+    public synchronized CompletableFuture<Void> endOfFetches() {
+        return CompletableFuture.allOf(
+                attempts.values().stream().map(Attempt::end).toArray(CompletableFuture<?>[]::new));
     }
 
     private synchronized long windowStart(BlockInfo latest) {
@@ -351,12 +378,22 @@ public final class PartyBlocks {
      * mined while the wallet was idle. The parties learn the aligned 64-block range that contains {@code wanted}.
      */
     List<BlockReceipts> getOlder(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+        return fetchOlder(download, latest, wanted);
+    }
+
+    /** Fetches such blocks for a filter that has missed them, as during sleep. The parties learn the same. */
+    List<BlockReceipts> getMissed(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+        return fetchOlder(missed, latest, wanted);
+    }
+
+    private List<BlockReceipts> fetchOlder(BlockDownload source, BlockInfo latest, BlockRange wanted)
+            throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, BlockRange.around(wanted.first(), latest.number()));
-        Map<Bytes32, BlockReceipts> found = download.fetchOlder(headers);
+        Map<Bytes32, BlockReceipts> found = source.fetchOlder(headers);
         return headers.stream()
                 .filter(header -> wanted.contains(header.block().number()))
                 .map(header -> Optional.ofNullable(found.get(header.block().hash()))
-                        .orElseThrow(() -> download.notSent(header, "Try again.")))
+                        .orElseThrow(() -> source.notSent(header, "Try again.")))
                 .toList();
     }
 }

@@ -10,7 +10,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpReader;
 

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import org.morphogen.client.consensus.BeaconChain;
 import org.morphogen.client.consensus.LightClient;
@@ -17,17 +18,22 @@ import org.morphogen.hash.Bytes32;
  * Where the gateway's light client syncs from.
  *
  * @param urls consensus clients with the light client API, in the order in which they are tried
- * @param maxCheckpointDays the age beyond which a checkpoint is refused
+ * @param maxCheckpointDays the age beyond which a checkpoint is refused; empty for the safe one
  * @param config a file that describes the beacon chain, or corrects a built-in one
  */
 public record ConsensusSettings(
-        List<URI> urls, Optional<Bytes32> checkpoint, int maxCheckpointDays, Optional<Path> config) {
+        List<URI> urls, Optional<Bytes32> checkpoint, OptionalInt maxCheckpointDays, Optional<Path> config) {
     private static final long MAINNET = 1;
 
     public ConsensusSettings {
         urls = List.copyOf(urls);
         // The light client starts only once the chain is known, but what is wrong on any chain should fail now.
-        var _ = LightClientSettings.of(urls, BeaconChain.of(MAINNET)).withMaxCheckpointDays(maxCheckpointDays);
+        var _ = settingsOf(urls, BeaconChain.of(MAINNET), maxCheckpointDays);
+    }
+
+    private static LightClientSettings settingsOf(List<URI> urls, BeaconChain chain, OptionalInt days) {
+        LightClientSettings settings = LightClientSettings.of(urls, chain);
+        return days.isPresent() ? settings.withMaxCheckpointDays(days.getAsInt()) : settings;
     }
 
     /**
@@ -40,8 +46,7 @@ public record ConsensusSettings(
         BeaconChain chain =
                 config.map(file -> BeaconChain.load(chainId, file)).orElseGet(() -> BeaconChain.of(chainId));
         Function<URI, Duration> timeout = url -> proxy.stretched(url, LightClientSettings.DEFAULT_TIMEOUT);
-        LightClientSettings settings = LightClientSettings.of(urls, chain)
-                .withMaxCheckpointDays(maxCheckpointDays)
+        LightClientSettings settings = settingsOf(urls, chain, maxCheckpointDays)
                 .withStore(CheckpointFile.in(folder, chain))
                 .withMaxAge(maxAge)
                 .withTransports(url -> proxy.transportTo(url, timeout.apply(url)), timeout);

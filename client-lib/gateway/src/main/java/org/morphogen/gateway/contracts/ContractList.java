@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.LongFunction;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.gateway.rpc.Hex;
 
 /**
  * The public contracts, whose code the wallet reads in the clear, for speed.
@@ -28,7 +27,7 @@ public record ContractList(List<Address> addresses) {
     public ContractList {
         addresses = addresses.stream()
                 .distinct()
-                .sorted(Comparator.comparing(Hex::of))
+                .sorted(Comparator.comparing(Address::secretHex))
                 .toList();
     }
 

@@ -38,7 +38,7 @@ final class ListFile {
             return CharStreams.toString(TextReader.open(new ByteArrayInputStream(bytes), MAX_BYTES))
                     .replace("\ufeff", "");
         } catch (BadText e) {
-            throw entries.refusal("is a workbook or an archive. Save it as CSV, or unpack it.");
+            throw entries.refusal(e.reason() + ".");
         } catch (NoSuchFileException | InvalidPathException e) {
             throw entries.refusal("there is no such file. Specify a file that lists addresses, 'default' or 'none'.");
         } catch (AccessDeniedException e) {

@@ -1,5 +1,6 @@
 package org.morphogen.gateway.contracts;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;
@@ -13,53 +14,40 @@ import org.morphogen.runtime.text.BadText;
 import org.morphogen.runtime.text.CsvHeader;
 import org.morphogen.runtime.text.CsvTable;
 
-/**
- * Parses a CSV token list with an address column and an optional chain id column.
- *
- * @param firstRow the index of the line below the CSV header
- */
-record TableList(List<String> lines, int firstRow, char separator, List<String> header) {
+/** Parses a CSV token list with an address column and an optional chain id column. */
+record TableList(List<String> lines, CsvHeader header) {
     /** The body of a regex character class that matches spaces and quotes, including invisible and typographic ones. */
     static final String PADDING = " \\t\\x1a\\u00a0\\u200b-\\u200f\\u2018-\\u201e\"'`";
 
-    private static final int MAX_HEADER_LINE = 32;
-    private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
     private static final Pattern PAD = Pattern.compile("[\\n" + PADDING + "]");
     private static final Pattern COMMENT = Pattern.compile("[ \\t\"]*+(?:#(?![,;\\t|\"])|//)");
     private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]{40}");
 
     /** Looks for a CSV header in the lines above the first address. */
-    static Optional<TableList> find(List<String> lines) throws IOException {
-        for (int i = 0; i < Math.min(lines.size(), MAX_HEADER_LINE); i++) {
-            String line = lines.get(i);
-            if (COMMENT.matcher(line).lookingAt()) {
-                continue;
-            }
-            if (DIGITS.matcher(line).find()) {
-                break;
-            }
-            for (char separator : SEPARATORS) {
-                List<String> header = headerCells(line, separator);
-                if (ListEntries.find(ListEntries.ADDRESS_FIELDS, header).isPresent()
-                        && (header.size() > 1 || SEPARATORS.stream().noneMatch(other -> line.indexOf(other) >= 0))) {
-                    return Optional.of(new TableList(lines, i + 1, separator, header));
-                }
-            }
-        }
-        return Optional.empty();
+    static Optional<CsvHeader> header(List<String> lines) throws IOException {
+        String top = lines.stream()
+                .map(line -> COMMENT.matcher(line).lookingAt() ? "" : line)
+                .takeWhile(line -> !DIGITS.matcher(line).find())
+                .collect(Collectors.joining("\n"));
+        return CsvHeader.find(new BufferedReader(new StringReader(top)), TableList::headerCells, TableList::isHeader);
     }
 
-    int width() {
-        return header.size();
+    private static boolean isHeader(CsvHeader line) {
+        return ListEntries.find(ListEntries.ADDRESS_FIELDS, line.names()).isPresent() && !line.isUnsplit();
+    }
+
+    private int width() {
+        return header.names().size();
     }
 
     void read(ListEntries entries) throws IOException {
-        int address = ListEntries.find(ListEntries.ADDRESS_FIELDS, header).orElseThrow();
-        Optional<Integer> chain = ListEntries.find(ListEntries.CHAIN_FIELDS, header);
-        String rows = lines.stream().skip(firstRow).map(TableList::normalize).collect(Collectors.joining("\n"));
-        CsvHeader csvHeader = new CsvHeader(firstRow, lines.get(firstRow - 1), separator, header);
-        CSVFormat format = dialect(separator).get();
-        CsvTable table = new CsvTable(new StringReader(rows), csvHeader, format, rows.length());
+        int address =
+                ListEntries.find(ListEntries.ADDRESS_FIELDS, header.names()).orElseThrow();
+        Optional<Integer> chain = ListEntries.find(ListEntries.CHAIN_FIELDS, header.names());
+        String rows =
+                lines.stream().skip(header.line()).map(TableList::normalize).collect(Collectors.joining("\n"));
+        CSVFormat format = dialect(header.delimiter()).get();
+        CsvTable table = new CsvTable(new StringReader(rows), header, format, rows.length());
         try {
             while (table.advance()) {
                 List<String> cells = withoutPadding(table.cells());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.morphogen.runtime.text.CsvHeader;
 
 /** Parses a text file of addresses with optional comments. CSV with a header is delegated to {@link TableList}. */
 final class TextList {
@@ -21,16 +22,13 @@ final class TextList {
         if (text.stripLeading().startsWith("<")) {
             throw entries.refusal("is a web page, not a list. Download the raw file.");
         }
-        if (text.indexOf(0) >= 0) {
-            throw entries.refusal("is not text, or is in another encoding. Save it as UTF-8.");
-        }
         List<String> lines = text.lines().toList();
-        Optional<TableList> table = TableList.find(lines);
-        if (table.isPresent() && table.get().width() > 1) {
-            table.get().read(entries);
+        Optional<CsvHeader> header = TableList.header(lines);
+        if (header.isPresent() && header.get().names().size() > 1) {
+            new TableList(lines, header.get()).read(entries);
             return;
         }
-        for (int i = table.map(TableList::firstRow).orElse(0); i < lines.size(); i++) {
+        for (int i = header.map(found -> (int) found.line()).orElse(0); i < lines.size(); i++) {
             readLine("line " + (i + 1), lines.get(i), entries);
         }
     }

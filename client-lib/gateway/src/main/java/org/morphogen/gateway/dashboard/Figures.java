@@ -4,6 +4,9 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /** Writes numbers for people, alike in every locale. */
@@ -12,6 +15,8 @@ public final class Figures {
     private static final int SHOWN_DECIMALS = 6;
     private static final BigDecimal MIN_SHOWN = BigDecimal.ONE.movePointLeft(SHOWN_DECIMALS);
     private static final BigDecimal MAX_SHOWN = BigDecimal.TEN.pow(15);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
 
     private Figures() {}
 
@@ -25,7 +30,10 @@ public final class Figures {
 
     /** Writes an amount exactly, without trailing zeros. */
     private static String exact(BigDecimal amount) {
-        BigDecimal value = amount.stripTrailingZeros();
+        return withAllDecimals(amount.stripTrailingZeros());
+    }
+
+    private static String withAllDecimals(BigDecimal value) {
         return String.format(Locale.ROOT, "%,." + Math.max(0, value.scale()) + "f", value);
     }
 
@@ -49,7 +57,8 @@ public final class Figures {
         int wholeDigits = Math.max(1, value.precision() - value.scale());
         BigDecimal cut =
                 value.setScale(Math.clamp(SHOWN_DECIMALS + 1 - wholeDigits, 2, SHOWN_DECIMALS), RoundingMode.DOWN);
-        return exact(cut) + (cut.compareTo(value) == 0 ? "" : "…");
+        // Zeros stay before the ellipsis, or it would seem to stand for digits of the whole part.
+        return cut.compareTo(value) == 0 ? exact(cut) : withAllDecimals(cut) + "…";
     }
 
     static Html ether(BigInteger wei) {
@@ -63,6 +72,10 @@ public final class Figures {
         return bytes < 1_000_000_000
                 ? String.format(Locale.ROOT, "%.1f MB", bytes / 1e6)
                 : String.format(Locale.ROOT, "%,.2f GB", bytes / 1e9);
+    }
+
+    static String time(Instant instant) {
+        return TIME.format(instant);
     }
 
     static String ago(Duration age) {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.history.PendingTransactions;
-import org.morphogen.gateway.holdings.Holdings;
 import org.morphogen.gateway.rpc.Cancellation;
 
 /**
@@ -15,10 +14,10 @@ public interface GatewayStatus {
     /** Returns which chain is served, who is trusted, and which features are unavailable, with all warnings. */
     List<String> description();
 
-    /** Returns why the gateway is not ready, the first cause first. */
-    List<String> problems();
+    /** Returns why the gateway is not ready, the first cause first. Only the owner learns one that follows from use. */
+    List<String> problems(boolean isOwner);
 
-    Overview overview();
+    Overview overview(boolean isOwner);
 
     /**
      * Resumes waves that were paused after a corrupt response. Call only at the user's request: the pause limits what a
@@ -33,5 +32,5 @@ public interface GatewayStatus {
     Address resolve(String name, Cancellation cancellation) throws InterruptedException;
 
     /** Looks an address up at the parties. Throws RpcError or MorphogenException, as a wallet's call does. */
-    Holdings holdings(Address holder, Cancellation cancellation) throws InterruptedException;
+    Lookup holdings(Address holder, Cancellation cancellation) throws InterruptedException;
 }

@@ -4,6 +4,7 @@ import com.google.common.io.Resources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
@@ -28,8 +29,9 @@ final class Layout {
 
     private Layout() {}
 
-    static String page(String state, List<Html> sections) {
-        return Html.of(PAGE, state, Html.of(STYLE), Html.each(sections, Function.identity()), Html.of(SCRIPT))
+    static String page(String state, Instant now, List<Html> sections) {
+        Html main = Html.each(sections, Function.identity());
+        return Html.of(PAGE, state, Html.of(STYLE), Figures.time(now), main, Html.of(SCRIPT))
                 .markup();
     }
 

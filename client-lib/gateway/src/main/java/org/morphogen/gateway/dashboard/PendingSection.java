@@ -10,9 +10,8 @@ import org.morphogen.gateway.history.PendingTransactions;
 /** The dashboard's list of pending transactions, with what the user must know of dropped and forgotten ones. */
 final class PendingSection {
     static final Html LOCKED = section(
-            quiet("They reveal your accounts, so they are shown only at the dashboard’s secret URL. The gateway"
-                    + " prints it"
-                    + " at each start."),
+            quiet("They reveal your accounts, so they are shown only at the dashboard’s secret URL, as is all that"
+                    + " tells of your wallet’s use. The gateway prints that URL at each start."),
             Html.NONE);
 
     private static final int MAX_ROWS = 100;
@@ -52,7 +51,7 @@ final class PendingSection {
                 <li>
                   <div><b>{}</b><small>Nonce {}, sent {} ago</small></div>
                   <form method="post" data-target="forgetting">
-                    <input type="hidden" name="forget" value="{}"><button>Forget</button>
+                    <input type="hidden" name="forget" value="{}"><button id="forget-{}">Forget</button>
                   </form>
                   <code>From {}<br>{}<br>Hash {}</code>
                 </li>
@@ -60,6 +59,7 @@ final class PendingSection {
                 title(one),
                 one.nonce(),
                 Figures.count(one.ageBlocks(), "block"),
+                one.hash(),
                 one.hash(),
                 one.from(),
                 recipient(one),
@@ -99,7 +99,7 @@ final class PendingSection {
         return Html.of("""
                 <section>
                 <h2>Pending transactions</h2>
-                <div id="pending" data-live>{}</div>
+                <div id="pending" tabindex="-1" data-live>{}</div>
                 <div id="forgetting" role="status">{}</div>
                 </section>
                 """, content, failure);

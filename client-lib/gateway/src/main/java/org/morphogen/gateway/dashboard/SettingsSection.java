@@ -4,10 +4,13 @@ import java.util.List;
 
 /** The part of the dashboard that says what the settings mean: who sees what, who is trusted, and what is missing. */
 final class SettingsSection {
+    private static final Html LOCKED = Html.of("<p class=\"quiet\">These are at the dashboard’s secret URL.</p>");
+
     private SettingsSection() {}
 
     static Html of(List<Overview.Observer> observers, List<String> description) {
-        return Html.of("""
+        return Html.of(
+                """
                 <section id="observers" data-live>
                 <h2>Who sees what, with these settings</h2>
                 <table>
@@ -19,7 +22,7 @@ final class SettingsSection {
                 <summary>Trust and limits</summary>
                 <div id="description" data-live>{}</div>
                 </details>
-                """, Html.each(observers, SettingsSection::row), list(description));
+                """, Html.each(observers, SettingsSection::row), description.isEmpty() ? LOCKED : list(description));
     }
 
     /** Honest contracts are named too, so these notes stand apart from the warnings. */

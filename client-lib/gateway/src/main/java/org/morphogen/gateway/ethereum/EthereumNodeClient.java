@@ -3,8 +3,7 @@ package org.morphogen.gateway.ethereum;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -14,26 +13,23 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
 import org.morphogen.transport.http.EthereumNodeHttp;
-import org.morphogen.transport.http.EthereumNodeUrl;
+import org.morphogen.transport.http.JsonRpcClient;
 import org.morphogen.transport.http.NoTunnelException;
 import org.morphogen.transport.http.PrintableText;
 import org.morphogen.transport.http.ReplyTooLargeException;
 
 /**
- * A JSON-RPC client for an execution client. Replies are limited to {@value #MAX_BYTES} bytes unless the caller expects
+ * The wallet's calls to an execution client. Replies are limited to {@value #MAX_BYTES} bytes unless the caller expects
  * more, and {@link ReplyMemory} limits the memory of a parsed reply. Exceptions carry enough detail for
  * {@link UpstreamFailure} to classify the failure. Thread-safe.
  */
 public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
     private static final long MAX_EXPECTED_BYTES = 512 << 20;
     /** Maximum size of an execution client's reply as a relay. The reply holds only a hash, a chain id or an error. */
@@ -51,12 +47,10 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final Set<String> DERIVED_FIELDS = Set.of(
             "blockHash", "blockNumber", "blockTimestamp", "transactionHash", "transactionIndex", "logIndex", "removed");
 
-    private static final String SEND = "eth_sendRawTransaction";
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-    private final EthereumNodeUrl url;
     private final Duration deadline;
-    private final EthereumNodeHttp http;
+    private final JsonRpcClient rpc;
     private final UrlSecrets secrets;
 
     private record Reply(EthereumNodeHttp.Status status, JsonNode json) {}
@@ -79,15 +73,10 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
 
     /** @param timeout for each call; longer behind the proxy */
     public EthereumNodeClient(URI url, ExecutionClientProxy proxy, Duration timeout) {
-        if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
-            throw FailureReason.SETTINGS_INVALID.because(
-                    "An execution client needs a URL such as http://127.0.0.1:8545.");
-        }
-        this.url = EthereumNodeUrl.of(url);
+        Duration stretched = proxy.stretched(url, timeout);
+        this.rpc = new JsonRpcClient(url, stretched, () -> proxy.transportTo(url, stretched));
+        this.deadline = stretched;
         this.secrets = new UrlSecrets(url);
-        this.deadline = proxy.stretched(url, timeout);
-        this.http = new EthereumNodeHttp(
-                this.url, deadline, EthereumNodeHttp.Encoding.GZIP, proxy.transportTo(url, deadline));
     }
 
     /**
@@ -117,20 +106,18 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
      * client does not reply.
      */
     public JsonNode reply(String method, Object... params) {
-        long maxBytes = method.equals(SEND) || method.equals("eth_chainId") ? MAX_RELAY_BYTES : MAX_BYTES;
+        long maxBytes = method.equals(JsonRpcClient.SEND) || method.equals("eth_chainId") ? MAX_RELAY_BYTES : MAX_BYTES;
         try (ReplyMemory memory = new ReplyMemory()) {
             return exchange(memory, Set.of(), maxBytes, method, params).json();
         }
     }
 
     private Reply exchange(ReplyMemory memory, Set<String> skipped, long maxBytes, String method, Object... params) {
-        ObjectNode request = JSON.createObjectNode();
-        request.put("jsonrpc", "2.0").put("id", 1).put("method", method).set("params", JSON.valueToTree(params));
         try {
-            return post(
-                    request.toString(),
+            return rpc.call(
+                    method,
+                    params,
                     maxBytes,
-                    !method.equals(SEND),
                     (status, body) -> new Reply(status, parse(memory, skipped, method, status, body)));
         } catch (HttpConnectTimeoutException e) {
             throw failed(method, "no connection within " + deadline.toSeconds() + " s", e)
@@ -153,26 +140,6 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     }
 
     /**
-     * Posts a request. If {@code mayRepeat} is set and the connection fails before any reply, retries once: a server
-     * may close an idle keep-alive connection just as the client reuses the connection.
-     */
-    private Reply post(String json, long maxBytes, boolean mayRepeat, EthereumNodeHttp.StatusReader<Reply> reader)
-            throws IOException, InterruptedException {
-        AtomicBoolean hasReplied = new AtomicBoolean();
-        try {
-            return http.call(json, maxBytes, (status, body) -> {
-                hasReplied.set(true);
-                return reader.read(status, body);
-            });
-        } catch (IOException e) {
-            if (!mayRepeat || hasReplied.get() || e instanceof HttpTimeoutException || e instanceof ConnectException) {
-                throw e;
-            }
-            return http.call(json, maxBytes, reader);
-        }
-    }
-
-    /**
      * Parses a reply. Parser exceptions are not chained as causes: they quote the reply, which may echo the user's
      * private request.
      */
@@ -188,7 +155,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         } catch (StreamConstraintsException _) {
             throw tooLarge(method, "the reply is nested too deeply, or has too many values or an oversized value");
         } catch (JacksonException _) {
-            throw refusal(method, status, JSON.missingNode());
+            throw refusal(method, status, MissingNode.getInstance());
         }
     }
 
@@ -212,14 +179,11 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     }
 
     private MorphogenException failed(String method, String why, @Nullable Throwable cause) {
-        return FailureReason.UNAVAILABLE
-                .because("The execution client at " + url.target().getHost() + " failed at " + method + ": "
-                        + PrintableText.of(why, MAX_REASON_CHARS) + ".")
-                .causedBy(cause);
+        return rpc.failed(method, PrintableText.of(why, MAX_REASON_CHARS)).causedBy(cause);
     }
 
     @Override
     public void close() {
-        http.close();
+        rpc.close();
     }
 }

@@ -10,6 +10,9 @@ import org.morphogen.gateway.rpc.Cancellation;
 
 /** Executes eth_call and related methods locally. Thread-safe. */
 public interface Evm {
+    /** The internal method that finds the state to prefetch for public contracts. */
+    String WARM_UP = "warmUp";
+
     /**
      * Supplies the EVM with the accounts, slots and code of one block. The TypeScript file {@code evm/leaves.ts}
      * defines the JSON format. Must not be logged.
@@ -51,8 +54,7 @@ public interface Evm {
     }
 
     /**
-     * Executes a JSON-RPC method such as eth_call. Also accepts the internal method {@code warmUp}, which finds the
-     * state to prefetch for public contracts.
+     * Executes a JSON-RPC method such as eth_call. Also accepts {@link #WARM_UP}.
      *
      * @param headers the header of the call's block, then the headers of that block's known ancestors, newest first
      */

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.npm.NodeJsScript;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Hex;
 
 /**
  * Runs the TypeScript EVM in a Node.js subprocess. {@code evm-server.ts} describes the
@@ -30,11 +31,21 @@ public final class EvmProcess implements Evm, AutoCloseable {
     /** Timeout for the subprocess's next message. During a long call, the subprocess sends heartbeats. */
     private static final Duration MESSAGE_TIMEOUT = Duration.ofMinutes(3);
 
+    private final ChainId chainId;
     private final NodeJsScript script;
 
     /** Starts the EVM in the background. */
-    public EvmProcess(Supplier<Path> bundle, long chainId, Optional<String> fork) {
-        ObjectNode settings = JSON.objectNode().put("chainId", chainId);
+    public EvmProcess(
+            Supplier<Path> bundle,
+            ChainId chainId,
+            Optional<String> fork,
+            boolean allowsCcipRead,
+            boolean hasSingleCaller) {
+        this.chainId = chainId;
+        ObjectNode settings = JSON.objectNode()
+                .put("chainId", chainId.value())
+                .put("ccipRead", allowsCcipRead)
+                .put("singleCaller", hasSingleCaller);
         fork.ifPresent(name -> settings.put("fork", name));
         this.script = NodeJsScript.start("The EVM", () -> {
             Path file = bundle.get();
@@ -58,6 +69,9 @@ public final class EvmProcess implements Evm, AutoCloseable {
     @Override
     public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
             throws InterruptedException {
+        if (!method.equals(WARM_UP)) {
+            chainId.requireKnown();
+        }
         ObjectNode request = JSON.objectNode()
                 .put("method", method)
                 .put("header", Hex.of(headers.getFirst().rlp()));
@@ -65,6 +79,11 @@ public final class EvmProcess implements Evm, AutoCloseable {
         request.set("found", state.first());
         request.putArray("earlier").addAll(state.earlier());
         state.blobs().ifPresent(blobs -> request.set("blobs", blobs));
+        chainId.statedFork()
+                .ifPresent(fork -> request.putObject("statedFork")
+                        .put("name", fork.name())
+                        .put("since", fork.since())
+                        .put("until", fork.until()));
         state.traces().ifPresent(traces -> request.set("traces", traces));
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));

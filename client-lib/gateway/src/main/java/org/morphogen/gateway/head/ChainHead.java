@@ -41,6 +41,12 @@ public final class ChainHead {
      */
     private static final int USUAL_LAG = 5;
 
+    /** A coordinator states this when it cannot read its rows, also before it has noticed that a node is gone. */
+    private static final String NO_DELTA = "A block cannot be turned into a delta.";
+
+    private static final String NO_DELTA_FOR_USERS =
+            "It cannot read a part of its data, as when one of its nodes is down. If this lasts, inform its operator.";
+
     private final Parties parties;
     private final FinalityTags tags;
     private final HeaderChain chain;
@@ -250,6 +256,11 @@ public final class ChainHead {
         return current().map(Head::latest);
     }
 
+    /** Returns a block's header, unless neither the parties nor the upstream have it. */
+    public Optional<BlockHeader> header(BlockInfo block) throws InterruptedException {
+        return chain.header(block);
+    }
+
     /** Returns whether there is a latest block that is not stale. Never waits. */
     public synchronized boolean isFresh() {
         return current().filter(head -> staleness(head).isEmpty()).isPresent();
@@ -345,6 +356,9 @@ public final class ChainHead {
         try {
             for (PartyHead head : unheld().isPresent() ? parties.heads() : List.<PartyHead>of()) {
                 head.stalled()
+                        // A missing node is named above, and is the stall's cause.
+                        .filter(_ -> !parties.withoutNode().contains(head.party()))
+                        .map(why -> why.equals(NO_DELTA) ? NO_DELTA_FOR_USERS : why)
                         .ifPresent(why -> problems.put(
                                 "party " + head.party(),
                                 "Party " + head.party() + " does not follow the chain: " + why));

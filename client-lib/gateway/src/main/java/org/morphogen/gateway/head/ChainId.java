@@ -10,13 +10,14 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.RpcError;
 
 /**
- * The chain id in use: the user's, else the one that both parties state, else mainnet's. It never changes, since
- * wallets sign for it. One party cannot choose it: by stating none, it only brings about the default, and the other
- * party's id then stops all sending. Thread-safe.
+ * The chain id in use: the user's, else the one that both parties state. It never changes, since wallets sign for it.
+ * One party cannot choose it: by stating none, it only leaves the chain unknown. The wallet then keeps its records under
+ * mainnet's id, and refuses whatever depends on the chain until both parties state that id. Thread-safe.
  */
 public final class ChainId {
     private static final long MAINNET = 1;
@@ -24,9 +25,8 @@ public final class ChainId {
     private static final Map<Long, String> NAMES =
             Map.of(MAINNET, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
     private static final Pattern NUMBER = Pattern.compile("0x[0-9a-fA-F]{1,64}|\\d{1,64}");
-    private static final String UNKNOWN_RULES =
-            "Both parties state that the chain has had a fork after Amsterdam, whose"
-                    + " rules are unknown. Calls and gas estimates may be wrong. Upgrade Morphogen.";
+    private static final String UNKNOWN = "The parties did not both state the chain id at the start, so eth_chainId,"
+            + " calls and sending are refused. Set --chain-id, or restart once both state it.";
 
     private final OptionalLong given;
     private final OptionalLong taken;
@@ -53,24 +53,40 @@ public final class ChainId {
                 .toList();
     }
 
+    /** Returns the id, which counts only if {@link #isKnown}. */
     public long value() {
         return taken.orElse(configured());
     }
 
-    /** Returns the id for a wallet to sign with. Throws while a party contradicts an id that is only assumed. */
-    public long stated() {
-        List<Long> others = unconfirmed();
-        if (!others.isEmpty()) {
-            throw RpcError.failed("A party states chain id " + others.getFirst() + ", but " + value()
-                    + " is only assumed. Set --chain-id, or restart once both state it.");
+    public boolean isKnown() {
+        return given.isPresent() || taken.isPresent() || agreed().equals(OptionalLong.of(value()));
+    }
+
+    /** Returns the id, or 0 while the chain is unknown, so that no public chain's schedule applies. */
+    public long valueOrZero() {
+        return isKnown() ? value() : 0;
+    }
+
+    public void requireKnown() {
+        if (!isKnown()) {
+            throw RpcError.failed(UNKNOWN);
         }
+    }
+
+    /** Returns the id for a wallet to sign with. Throws while the chain is unknown. */
+    public long stated() {
+        requireKnown();
         return value();
     }
 
-    /** Throws if a transaction is signed for another chain, unless nobody has named this one. */
+    /** Returns what the parties last stated of the chain's fork. */
+    public Optional<StatedChain.Fork> statedFork() {
+        return parties.chain().fork();
+    }
+
+    /** Throws if a transaction is signed for another chain. */
     public void requireSignedFor(BigInteger signed) {
-        boolean isNamed = given.isPresent() || taken.isPresent() || statedIds().contains(OptionalLong.of(value()));
-        if (isNamed && !signed.equals(BigInteger.valueOf(value()))) {
+        if (!signed.equals(BigInteger.valueOf(value()))) {
             throw RpcError.failed("invalid chain id: the transaction is signed for chain " + signed + ", but " + value()
                     + " is in use, so it is not sent. Check the wallet's network.");
         }
@@ -78,7 +94,7 @@ public final class ChainId {
 
     /** Returns the chain's name, if it is a well-known one. */
     public Optional<String> name() {
-        return Optional.ofNullable(NAMES.get(value()));
+        return Optional.ofNullable(NAMES.get(value())).filter(_ -> isKnown());
     }
 
     /** Returns the user's id, or else the default. No party has a say in it. */
@@ -97,19 +113,14 @@ public final class ChainId {
     /** Returns a sentence that names the chain, and who says so. */
     public String description() {
         long id = value();
-        String source = given.isPresent() ? "--chain-id" : taken.isPresent() ? "the word of both parties" : "default";
+        String source = given.isPresent() ? "--chain-id" : "the word of both parties";
         String chain = name().map(name -> name + " (id " + id + ")").orElse("the one with id " + id);
-        return "By " + source + ", the chain is " + chain + ".";
+        return isKnown() ? "By " + source + ", the chain is " + chain + "." : "The chain is unknown.";
     }
 
-    /** Returns a warning while a party contradicts the id, the id is only assumed, or the chain's rules are unknown. */
+    /** Returns a warning while the chain is unknown, or a party contradicts the id. */
     public Optional<String> warning() {
-        boolean isAssumed = given.isEmpty() && taken.isEmpty() && agreed().isEmpty();
-        return contradiction()
-                .or(() -> Optional.of("At least one party states no chain id, so 1 (mainnet) is assumed. Set"
-                                + " --chain-id.")
-                        .filter(_ -> isAssumed))
-                .or(() -> Optional.of(UNKNOWN_RULES).filter(_ -> parties.isPastAmsterdam()));
+        return isKnown() ? contradiction() : Optional.of(UNKNOWN);
     }
 
     /** Returns why nothing may be read: the id came from the parties, and both have moved to another chain. */
@@ -122,12 +133,12 @@ public final class ChainId {
     }
 
     /**
-     * Throws if a party or the relay states another id.
+     * Throws if the chain is unknown, or a party or the relay states another id.
      *
      * @param askRelay returns the relay's whole reply to eth_chainId
      */
     public void requireMaySend(Supplier<JsonNode> askRelay) {
-        contradiction().or(() -> contradictionOf(askRelay)).ifPresent(why -> {
+        warning().or(() -> contradictionOf(askRelay)).ifPresent(why -> {
             throw RpcError.failed(why);
         });
     }

@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.rpc.BlockName;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Checks the parties' blocks against the sources of headers, which must all agree. Thread-safe. */

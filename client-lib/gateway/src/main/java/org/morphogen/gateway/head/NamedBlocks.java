@@ -117,7 +117,7 @@ public record NamedBlocks(
     public BlockHeader header(BlockInfo block) throws InterruptedException {
         return chain.header(block)
                 .orElseThrow(() -> RpcError.failed("Calls and blocks need the header of block " + block.number()
-                        + ", and the parties do not serve it: they run an earlier release, or have no execution client. "
+                        + ", and the parties do not serve it: they may have no execution client. "
                         + (upstream.isPresent()
                                 ? "--upstream lacks it too."
                                 : "Start the gateway with --upstream URL.")));

@@ -45,9 +45,6 @@ public interface Parties extends PartyHistory {
     /** Returns the chain id that each party stated last, even while they disagree. Makes no network request. */
     List<OptionalLong> chainIds();
 
-    /** Returns whether both parties last stated that the chain has had a fork after Amsterdam. Sends no request. */
-    boolean isPastAmsterdam();
-
     /** Returns each party's last reported chain head. Makes no network request. */
     List<PartyHead> heads();
 

@@ -31,8 +31,6 @@ public final class PartyConnection implements Parties, AutoCloseable {
     /** The chain metadata from the last poll of the parties, cached so that no JSON-RPC request waits for a party. */
     private volatile StatedChain chain = StatedChain.NOTHING;
 
-    private volatile boolean isPastAmsterdam;
-
     /** Why the last attempt to connect failed. If the parties' chain ids differ, these facts have them. */
     private volatile Map<String, String> refusal = Map.of();
 
@@ -63,7 +61,6 @@ public final class PartyConnection implements Parties, AutoCloseable {
                     .advising("Use 'morphogen query' or the Java library.");
         }
         chain = client().chain();
-        isPastAmsterdam = client().isPastAmsterdam();
         return client().blocks();
     }
 
@@ -82,11 +79,6 @@ public final class PartyConnection implements Parties, AutoCloseable {
     @Override
     public StatedChain chain() {
         return chain;
-    }
-
-    @Override
-    public boolean isPastAmsterdam() {
-        return isPastAmsterdam;
     }
 
     @Override

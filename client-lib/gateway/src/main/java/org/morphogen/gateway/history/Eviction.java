@@ -5,9 +5,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.morphogen.gateway.history.SentTransaction.Submission;
+import org.morphogen.hash.Bytes32;
 
 /**
  * Chooses the records of transactions that exceed the limits. Any caller can make records that no relay accepts, so
@@ -24,7 +27,30 @@ record Eviction(int maxCount, long maxBytes, ToLongFunction<SentTransaction> byt
     }
 
     /**
-     * Never evicts the newest record. Settled and dropped ones go first. A needed one counts for at most half of the
+     * Returns whether a transaction may count as accepted that the relay had already. Any caller can replay public ones,
+     * so they get only half of the limits, and cannot evict the user's.
+     */
+    boolean hasRoomForReplay(Collection<SentTransaction> all, Bytes32 hash) {
+        Predicate<SentTransaction> isReplay = one -> one.transaction().hash().equals(hash);
+        Predicate<SentTransaction> isPending = overAmong(all).negate().and(SentTransaction::accepted);
+        List<SentTransaction> counted =
+                all.stream().filter(isReplay.or(isPending)).toList();
+        return counted.stream().anyMatch(isReplay.and(isPending))
+                || (counted.size() <= maxCount / 2
+                        && counted.stream().mapToLong(bytesOf).sum() <= maxBytes / 2);
+    }
+
+    /** Returns a test for the records that are settled, dropped, or had expired when another was sent. */
+    private static Predicate<SentTransaction> overAmong(Collection<SentTransaction> all) {
+        long oldest =
+                all.stream().mapToLong(SentTransaction::height).max().orElse(0) - SentTransaction.MAX_PENDING_BLOCKS;
+        return one -> one.isSettled()
+                || one.submission().isDropped()
+                || (one.height() != Submission.UNDATED && one.height() < oldest);
+    }
+
+    /**
+     * Never evicts the newest record. Those that are over go first. A needed one counts for at most half of the
      * limit. Otherwise a contract could evict it with its logs, and the parties would see the search for its hash.
      */
     private Stream<SentTransaction> beyond(Stream<SentTransaction> records, long limit) {
@@ -38,7 +64,7 @@ record Eviction(int maxCount, long maxBytes, ToLongFunction<SentTransaction> byt
         while (kept.size() > maxCount || kept.stream().mapToLong(counted).sum() > limit) {
             SentTransaction next = kept.stream()
                     .limit(kept.size() - 1)
-                    .filter(one -> one.isSettled() || one.submission().isDropped())
+                    .filter(overAmong(kept))
                     .findFirst()
                     .orElseGet(() -> oldestOfLargestSender(kept, kept.size() > maxCount ? _ -> 1 : counted));
             kept.remove(next);

@@ -2,7 +2,9 @@ package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -24,15 +26,16 @@ final class FilterBacklog {
     /** A filter poll stops after the block that brings its result to this many logs or headers. */
     private static final int MAX_ITEMS = 10_000;
 
-    private final List<Entry> waiting = new ArrayList<>();
+    private List<Entry> waiting = new ArrayList<>();
     /** The recent blocks whose results were reported. */
     private final List<Entry> reported = new ArrayList<>();
     /** Those of them that a reorg has replaced since. */
-    private final List<Entry> removed = new ArrayList<>();
+    private List<Entry> removed = new ArrayList<>();
 
     /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
     interface Items {
-        List<JsonNode> make(AnswerSize size);
+        /** Returns the logs with indexes from {@code first} to before {@code end}, until the answer is half full; or the header. */
+        List<JsonNode> make(AnswerSize size, int first, int end);
 
         /** Returns the same results, from a block that counts towards a common bound. */
         default Items held() {
@@ -40,7 +43,12 @@ final class FilterBacklog {
         }
     }
 
-    private record Entry(long number, Items items) {}
+    /** A block's results. The indexes bound its logs, since those of a large block may take several polls. */
+    private record Entry(long number, Items items, int first, int end) {
+        Entry between(int from, int to) {
+            return new Entry(number, items, from, to);
+        }
+    }
 
     /** Replaces all blocks from number {@code first} on by these consecutive ones. */
     void replaceFrom(long first, List<Items> blocks) {
@@ -48,20 +56,27 @@ final class FilterBacklog {
         reported.removeIf(one -> one.number() >= first || one.number() < first - MAX_POLLED_BLOCKS);
         waiting.removeIf(one -> one.number() >= first);
         for (int i = 0; i < blocks.size(); i++) {
-            waiting.add(new Entry(first + i, blocks.get(i)));
+            waiting.add(new Entry(first + i, blocks.get(i), 0, Integer.MAX_VALUE));
         }
     }
 
     /** Stops keeping older blocks alive: no reorg reaches the reported ones, and the waiting ones get a common bound. */
     void releaseBefore(long first) {
         reported.removeIf(one -> one.number() < first);
-        waiting.replaceAll(one ->
-                one.number() < first ? new Entry(one.number(), one.items().held()) : one);
+        holdBefore(first);
+    }
+
+    /** Subjects the blocks before this one to the common bound. */
+    void holdBefore(long number) {
+        for (List<Entry> entries : List.of(reported, removed, waiting)) {
+            entries.replaceAll(one ->
+                    one.number() < number ? new Entry(one.number(), one.items().held(), one.first(), one.end()) : one);
+        }
     }
 
     /**
      * Returns the logs removed by a reorg, then as many new results as fit an answer. A failure loses none, unless it
-     * says "filter not found".
+     * {@linkplain RpcError#hasSkippedBlocks says so}.
      *
      * @param tryReserve reserves bytes until the results are sent
      */
@@ -69,8 +84,8 @@ final class FilterBacklog {
         if (waiting.size() > MAX_WAITING_BLOCKS) {
             // This leaves room for the next poll's blocks, which would otherwise fail it too.
             waiting.subList(0, waiting.size() - MAX_POLLED_BLOCKS).clear();
-            throw skippedError(RpcError.tooLarge(
-                    "It fell " + MAX_WAITING_BLOCKS + " blocks behind. Poll more often, or ask for fewer logs."));
+            throw RpcError.skippedBlocks(
+                    "It fell " + MAX_WAITING_BLOCKS + " blocks behind. Poll more often, or ask for fewer logs.");
         }
         try (AnswerSize size = new AnswerSize()) {
             return take(size, tryReserve);
@@ -78,21 +93,29 @@ final class FilterBacklog {
     }
 
     private List<JsonNode> take(AnswerSize size, IntPredicate tryReserve) {
-        List<JsonNode> changes = makeRemoved(size);
-        int maxSize = changes.size() + MAX_ITEMS;
-        int bytes = size.bytes();
+        List<JsonNode> changes = new ArrayList<>();
+        // Nothing is taken for good until the answer has its memory.
+        Deque<Entry> stillRemoved = new ArrayDeque<>(removed);
+        Deque<Entry> stillWaiting = new ArrayDeque<>(waiting);
         List<Entry> matching = new ArrayList<>();
         Optional<RpcError> gap = Optional.empty();
-        int taken = 0;
+        int bytes = 0;
         // A poll reports either results or a gap, and leaves the other to the next.
-        for (; taken < waiting.size() && changes.size() < maxSize && (taken == 0 || !size.isLarge()); taken++) {
+        for (int i = 0; changes.size() < MAX_ITEMS && (i == 0 || !size.isLarge()); i++) {
+            boolean isRemoved = !stillRemoved.isEmpty();
+            Deque<Entry> queue = isRemoved ? stillRemoved : stillWaiting;
+            if (queue.isEmpty()) {
+                break;
+            }
             try {
-                List<JsonNode> made = waiting.get(taken).items().make(size);
+                Entry entry = queue.getFirst();
+                List<JsonNode> made = entry.items().make(size, entry.first(), entry.end());
                 if (gap.isPresent()) {
                     break;
                 }
-                if (changes.addAll(made)) {
-                    matching.add(waiting.get(taken));
+                Entry taken = advance(queue, made, size);
+                if (changes.addAll(isRemoved ? asRemoved(made) : made) && !isRemoved) {
+                    matching.add(taken);
                 }
                 bytes = size.bytes();
             } catch (RpcError e) {
@@ -100,13 +123,14 @@ final class FilterBacklog {
                     break;
                 }
                 gap = Optional.of(skippedError(e));
+                queue.removeFirst();
             }
         }
         if (!changes.isEmpty() && !tryReserve.test(bytes)) {
             throw RpcError.tooManyLargeAnswers();
         }
-        removed.clear();
-        waiting.subList(0, taken).clear();
+        removed = new ArrayList<>(stillRemoved);
+        waiting = new ArrayList<>(stillWaiting);
         reported.addAll(matching);
         if (gap.isPresent()) {
             throw gap.get();
@@ -114,27 +138,30 @@ final class FilterBacklog {
         return changes;
     }
 
-    private List<JsonNode> makeRemoved(AnswerSize size) {
-        List<JsonNode> logs = new ArrayList<>();
-        try {
-            removed.stream()
-                    .flatMap(one -> one.items().make(size).stream())
-                    .filter(item -> item.has("removed"))
-                    .forEach(log -> logs.add(((ObjectNode) log).put("removed", true)));
-        } catch (RpcError e) {
-            RpcError skipped = skippedError(e);
-            // Every later poll would fail at the same block.
-            removed.clear();
-            throw skipped;
+    /** Takes these results off the queue's first block, and returns the part that they cover. */
+    private static Entry advance(Deque<Entry> queue, List<JsonNode> made, AnswerSize size) {
+        Entry entry = queue.removeFirst();
+        int end = size.isHalfFull()
+                ? Integer.decode(made.getLast().path("logIndex").asText()) + 1
+                : entry.end();
+        if (end < entry.end()) {
+            queue.addFirst(entry.between(end, entry.end()));
         }
-        return logs;
+        return entry.between(entry.first(), end);
+    }
+
+    private static List<JsonNode> asRemoved(List<JsonNode> items) {
+        return items.stream()
+                .filter(item -> item.has("removed"))
+                .<JsonNode>map(log -> ((ObjectNode) log).put("removed", true))
+                .toList();
     }
 
     /** Returns the error for blocks that are skipped for their size. Throws any other cause, after which the poll can be repeated. */
-    static RpcError skippedError(RpcError cause) {
+    private static RpcError skippedError(RpcError cause) {
         if (!cause.isTooLarge()) {
             throw cause;
         }
-        return RpcError.tooLarge("filter not found: it has skipped blocks. " + cause.text());
+        return RpcError.skippedBlocks(cause.text());
     }
 }

@@ -9,6 +9,7 @@ import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.Fees;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.PartyBlocks;
+import org.morphogen.gateway.gate.WaitingGate;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.rpc.RpcError;
@@ -29,10 +30,16 @@ public final class History {
     private final Usage usage;
 
     public History(
-            NamedBlocks names, SentStore sent, HistoryLimits limits, long chainId, Usage usage, MonotonicClock clock) {
+            NamedBlocks names,
+            SentStore sent,
+            HistoryLimits limits,
+            long chainId,
+            Usage usage,
+            WaitingGate gate,
+            MonotonicClock clock) {
         HeaderChain chain = names.chain();
-        this.blobPrices = new BlobPrices(
-                chainId, () -> names.parties().chain().blobs(), !names.trust().hasSources());
+        this.blobPrices =
+                new BlobPrices(chainId, names.parties()::chain, !names.trust().hasSources());
         BlockMemory memory = new BlockMemory(
                 (long) limits.blockMemory() << 20,
                 () -> sent.all().stream()
@@ -54,7 +61,7 @@ public final class History {
                 limits,
                 names.upstream().map(node -> new PublicLogs(node, chain, limits)));
         this.upstreamFollower = store.upstream().map(BlockFollower::new);
-        this.transactions = new TransactionQueries(blocks, this::keepFollowing, sent);
+        this.transactions = new TransactionQueries(blocks, this::keepFollowing, sent, gate, clock);
         this.fees = new Fees(chain, store, blobPrices, names.upstream());
     }
 
@@ -85,15 +92,6 @@ public final class History {
             }
         }
         return this;
-    }
-
-    /**
-     * Returns whether the blocks after block {@code number} are still available to a JSON-RPC filter. Also returns true
-     * if no server supplies block bodies, since a filter for new blocks needs only headers.
-     */
-    boolean canResumeAfter(BlockInfo latest, long number) {
-        ChainBlocks store = blocks.store();
-        return store.upstream().isPresent() || !store.areFromParties() || store.isFromParties(latest, number + 1);
     }
 
     public BlobPrices blobPrices() {

@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import org.morphogen.gateway.blocks.AnswerSize;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.rpc.BlockName;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
@@ -46,7 +45,7 @@ public record LogFilter(
             throw RpcError.parameters("invalid block range params");
         }
         return new LogFilter(
-                anyOf(filter.path("address"), one -> Hex.of(Parameters.address(one))),
+                anyOf(filter.path("address"), one -> Parameters.address(one).secretHex()),
                 Parameters.list("topics", filter.path("topics"), MAX_TOPICS).stream()
                         .map(some ->
                                 anyOf(some, one -> Parameters.hash("topic", one).toString()))
@@ -70,6 +69,11 @@ public record LogFilter(
     /** Returns the block's logs that match this filter's addresses and topics. */
     List<JsonNode> select(BlockReceipts receipts, AnswerSize size) {
         return receipts.logs(this::matches, size);
+    }
+
+    /** Returns the matching logs with indexes from {@code first} to before {@code end}, until the answer is half full. */
+    List<JsonNode> page(BlockReceipts receipts, AnswerSize size, int first, int end) {
+        return receipts.logs(this::matches, size, index -> index >= first && index < end && !size.isHalfFull());
     }
 
     /** Returns the matching logs of these blocks, as one answer. */

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Hex;
 
 /**
  * Pages through one contract's logs with eth_getLogs. Each page is a block range aligned to a power of two. The page

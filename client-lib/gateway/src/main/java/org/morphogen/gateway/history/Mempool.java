@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.cache.Recent;
+import org.morphogen.gateway.gate.WaitingGate;
 import org.morphogen.gateway.head.ChainId;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -39,23 +41,45 @@ public final class Mempool {
     private final Optional<Relay> relay;
     private final ChainId chainId;
     private final CachedNonces nonces;
+    private final WaitingGate gate;
     /** Kept so that polling repeats no question. */
     private final Recent<Question, Supplier<Boolean>> answers = new Recent<>(MAX_ANSWERS);
 
     private record Question(Bytes32 transaction, Bytes32 block) {}
 
-    /** Returns an account's nonce if it is known without a lookup. */
+    /** Returns an account's nonce {@code depth} blocks before a block, if it is known without a lookup. */
     public interface CachedNonces {
-        Optional<BigInteger> of(Address account, BlockInfo block);
+        Optional<BigInteger> of(Address account, BlockInfo block, long depth);
+    }
+
+    /** Finds a transaction or its receipt. */
+    public interface Search {
+        JsonNode find() throws InterruptedException;
     }
 
     public Mempool(
-            SentStore sent, PendingTransactions pending, Optional<Relay> relay, ChainId chainId, CachedNonces nonces) {
+            SentStore sent,
+            PendingTransactions pending,
+            Optional<Relay> relay,
+            ChainId chainId,
+            CachedNonces nonces,
+            WaitingGate gate) {
+        this.gate = gate;
         this.nonces = nonces;
         this.sent = sent;
         this.pending = pending;
         this.relay = relay;
         this.chainId = chainId;
+    }
+
+    /** Waits until a request may learn of this sender's pending transactions. */
+    public void admit(String sender, Cancellation cancellation) throws InterruptedException {
+        gate.pass(
+                sender,
+                () -> sent.all().stream()
+                        .anyMatch(one ->
+                                !one.isSettled() && one.transaction().sender().equals(sender)),
+                cancellation);
     }
 
     /** Returns the pending nonce of a sender who has {@code nonce} at this block. */
@@ -93,33 +117,68 @@ public final class Mempool {
         return first;
     }
 
-    /** Returns a result of eth_getTransactionByHash, or null if it is a transaction which was dropped. */
-    public JsonNode unlessDropped(JsonNode found, Optional<BlockInfo> latest) throws InterruptedException {
-        Optional<SentTransaction> own =
-                found.path("blockHash").isNull() ? sent.find(Hex.hash(found.path("hash"))) : Optional.empty();
-        if (own.isEmpty() || latest.isEmpty()) {
+    /** Answers eth_getTransactionByHash with what the search finds, unless that is a transaction which was dropped. */
+    public JsonNode transaction(Bytes32 hash, Search search, Supplier<Optional<BlockInfo>> head)
+            throws InterruptedException {
+        JsonNode found = search.find();
+        Optional<SentTransaction> own = sent.find(hash);
+        Optional<BlockInfo> latest = head.get();
+        if (!found.path("blockHash").isNull() || own.isEmpty() || latest.isEmpty()) {
             return found;
         }
-        if (hasLostNonce(own.get(), latest.get())) {
-            var _ = sent.drop(own.get());
-            return NullNode.getInstance();
+        if (!tryEndByNonce(own.get())) {
+            awaitRelay(() -> {
+                var _ = check(own.get(), latest.get());
+            });
         }
-        awaitRelay(() -> {
-            var _ = check(own.get(), latest.get());
-        });
+        if (sent.find(hash).filter(one -> one.submission().mayBeMined()).isPresent()) {
+            return search.find();
+        }
         return sent.isPending(own.get(), latest.get()) ? found : NullNode.getInstance();
     }
 
+    /** Answers eth_getTransactionReceipt with what the search finds. */
+    public JsonNode receipt(Bytes32 hash, Search search) throws InterruptedException {
+        JsonNode found = search.find();
+        Optional<SentTransaction> own = sent.find(hash);
+        return own.isPresent() && tryEndByNonce(own.get()) ? search.find() : found;
+    }
+
+    /** Ends the wait for each transaction whose nonce is known to be used. Asks nobody. */
+    public void endUsedNonces() {
+        for (SentTransaction one : sent.all()) {
+            var _ = tryEndByNonce(one);
+        }
+    }
+
     /**
-     * Returns whether the sender's nonce has moved on without a transaction, as by an authorization that somebody else
-     * has sent (EIP-7702). A lookup for this would show the parties that the wallet waits for a transaction.
+     * Ends the wait for a transaction if its nonce is used, although no block since its submission has used it. Unless
+     * another transaction or an authorization (EIP-7702) is known to have taken the nonce, it may have been mined long
+     * ago. A lookup for this would show the parties that the wallet waits.
      */
-    private boolean hasLostNonce(SentTransaction one, BlockInfo block) {
-        return one.outcome().isEmpty()
-                && one.searched().equals(Optional.of(block))
-                && nonces.of(Address.parse(one.transaction().sender()), block)
-                        .filter(nonce -> nonce.compareTo(one.transaction().nonce()) > 0)
-                        .isPresent();
+    private boolean tryEndByNonce(SentTransaction one) {
+        if (one.searched().isEmpty()
+                || one.outcome().isPresent()
+                || one.submission().isDropped()) {
+            return false;
+        }
+        BlockInfo searched = one.searched().get();
+        Address sender = Address.parse(one.transaction().sender());
+        Predicate<BigInteger> isUsed =
+                nonce -> nonce.compareTo(one.transaction().nonce()) > 0;
+        if (nonces.of(sender, searched, 0).filter(isUsed).isEmpty()) {
+            return false;
+        }
+        long depth = searched.number() - one.sentAt().orElse(searched.number());
+        boolean wasFree =
+                nonces.of(sender, searched, depth).filter(isUsed.negate()).isPresent();
+        boolean isReplaced = sent.all().stream()
+                .filter(other -> other.outcome()
+                        .filter(found -> found.receipt().isObject())
+                        .isPresent())
+                .anyMatch(other -> other.transaction().conflictsWith(one.transaction()));
+        var _ = sent.drop(one, !wasFree && !isReplaced);
+        return true;
     }
 
     /** Drops a transaction if that is due. Returns whether to go on with the sender's next one. */
@@ -150,6 +209,17 @@ public final class Mempool {
         if (answer.filter(JsonNode::isNull).isPresent()) {
             var _ = pending.drop(one, "is unknown to the relay, which has dropped or replaced it");
             return false;
+        }
+        boolean wasMinedEarlier = answer.map(found -> found.path("blockNumber").asText())
+                .filter(number -> number.matches("0x[0-9a-fA-F]{1,15}"))
+                .filter(number -> Long.decode(number) < one.sentAt().orElse(0))
+                .isPresent();
+        if (wasMinedEarlier
+                && sent.find(one.transaction().hash())
+                        .flatMap(SentTransaction::outcome)
+                        .isEmpty()) {
+            // No search has reached that block.
+            var _ = sent.drop(one, /* mayBeMined= */ true);
         }
         return answer.isPresent();
     }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.util.Optional;
 import org.morphogen.gateway.blocks.Transaction;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 
 /**
  * A transaction of the user that has not been seen in a block. It identifies the user, so never log it.

@@ -13,8 +13,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.blocks.UpstreamFailure;
 import org.morphogen.gateway.head.ChainId;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -83,9 +83,10 @@ public record Relay(
             throw mayHaveBeenSent("The reply has no result.");
         }
         boolean isInPool = IN_POOL.matcher(reply.at("/error/message").asText()).find();
-        if (isAccepted || isInPool) {
-            transaction.ifPresent(one -> sent.accept(one, isDated ? now : OptionalLong.empty(), node.id()));
-        } else {
+        OptionalLong height = isDated ? now : OptionalLong.empty();
+        if (isAccepted) {
+            transaction.ifPresent(one -> sent.accept(one, height, node.id()));
+        } else if (!isInPool || transaction.isEmpty() || !sent.tryAcceptReplay(transaction.get(), height, node.id())) {
             unrecord.run();
         }
         if (!isAccepted) {

@@ -13,7 +13,7 @@ import org.morphogen.hash.Bytes32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A folder with one file for each sent transaction. Failures are logged, since the wallet works without it. */
+/** A folder with one file for each sent transaction. Failures are logged. */
 record SentFolder(Path folder) {
     private static final Logger LOG = LoggerFactory.getLogger(SentFolder.class);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -56,14 +56,17 @@ record SentFolder(Path folder) {
         }
     }
 
-    void write(Bytes32 hash, byte[] json) {
+    /** Returns whether the file is on the disk. After a failure, it is as it was before. */
+    boolean write(Bytes32 hash, byte[] json) {
         try {
             PrivateFolder.write(file(hash), json);
+            return true;
         } catch (IOException e) {
             LOG.warn(
-                    "A transaction cannot be saved in {}, so it will be forgotten on restart: {}",
+                    "A transaction cannot be saved in {}: {}",
                     folder,
                     e.getClass().getSimpleName());
+            return false;
         }
     }
 

@@ -1,23 +1,27 @@
 package org.morphogen.gateway.history;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.morphogen.gateway.blocks.Authorizations;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.head.ChainId;
 import org.morphogen.gateway.history.SentTransaction.Submission;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -40,6 +44,7 @@ public final class SentStore {
     private final List<SentFolder> adopted = new ArrayList<>();
     private final Map<Bytes32, SentTransaction> all = new HashMap<>();
     private final Map<Bytes32, Long> sizes = new HashMap<>();
+    private final Set<Bytes32> unsaved = new HashSet<>();
     private final Eviction eviction;
     private final boolean remembers;
     private Optional<BlockInfo> latest = Optional.empty();
@@ -107,12 +112,13 @@ public final class SentStore {
         }
     }
 
-    /** Unless the store remembers, deletes the files of the transactions that are over at this block. */
+    /** Unless the store remembers, deletes the files of the transactions that are over at this block. Writes those again that the disk has refused. */
     synchronized void prune(BlockInfo block) {
         List<SentTransaction> stored =
                 all.values().stream().filter(this::isStored).toList();
         latest = Optional.of(block);
         stored.forEach(this::deleteUnlessStored);
+        List.copyOf(unsaved).forEach(hash -> find(hash).ifPresent(one -> put(one, true)));
     }
 
     private boolean isStored(SentTransaction one) {
@@ -169,14 +175,21 @@ public final class SentStore {
         return nextNonce(sender, nonce, one -> one.isLive(block));
     }
 
-    /** Records a transaction that is about to be sent; false if it is already stored. */
+    /**
+     * Records a transaction that is about to be sent; false if it is already known. Throws unless the record is on the
+     * disk, since its nonce would be free again after a restart.
+     */
     synchronized boolean add(Transaction transaction, OptionalLong now) {
-        if (all.containsKey(transaction.hash())) {
-            return false;
+        Optional<SentTransaction> known = find(transaction.hash());
+        if (!put(known.orElseGet(() -> SentTransaction.of(transaction, nextSequence(), now)), true)) {
+            if (known.isEmpty()) {
+                remove(transaction.hash());
+            }
+            throw RpcError.failed("The transaction was not sent, since the gateway's folder cannot store it."
+                    + " Free some disk space, or name a writable --folder, and send again.");
         }
-        put(SentTransaction.of(transaction, nextSequence(), now), true);
         trim();
-        return true;
+        return known.isEmpty();
     }
 
     /**
@@ -200,18 +213,31 @@ public final class SentStore {
 
     /** Records that a relay accepted the transaction, which now replaces earlier ones with the same nonce. */
     synchronized void accept(Transaction transaction, OptionalLong now, String relay) {
-        add(transaction, now);
-        SentTransaction known = find(transaction.hash()).orElseThrow();
+        SentTransaction known =
+                find(transaction.hash()).orElseGet(() -> SentTransaction.of(transaction, nextSequence(), now));
         long height = now.orElse(Submission.UNDATED);
         put(known.with(new Submission(nextSequence(), true, height, relay, false)), true);
         trim();
     }
 
+    /** Like {@link #accept} for a transaction that the relay had already; false if there is no room for those. */
+    synchronized boolean tryAcceptReplay(Transaction transaction, OptionalLong now, String relay) {
+        boolean hasRoom = eviction.hasRoomForReplay(all.values(), transaction.hash());
+        if (hasRoom) {
+            accept(transaction, now, relay);
+        }
+        return hasRoom;
+    }
+
     /** Marks a transaction as dropped; false if it was resent, removed or marked meanwhile. */
-    synchronized boolean drop(SentTransaction sent) {
+    boolean drop(SentTransaction sent) {
+        return drop(sent, false);
+    }
+
+    synchronized boolean drop(SentTransaction sent, boolean mayBeMined) {
         Optional<SentTransaction> known =
                 sameSubmission(sent).filter(one -> !one.submission().isDropped());
-        known.ifPresent(one -> put(one.with(one.submission().dropped()), true));
+        known.ifPresent(one -> put(one.with(one.submission().dropped(mayBeMined)), true));
         return known.isPresent();
     }
 
@@ -256,7 +282,10 @@ public final class SentStore {
         }
     }
 
-    private void put(SentTransaction sent, boolean shouldPersist) {
+    /** Returns false if the record's file could not be written. */
+    @CanIgnoreReturnValue
+    private boolean put(SentTransaction sent, boolean shouldPersist) {
+        boolean isSaved = true;
         all.put(sent.transaction().hash(), sent);
         sizes.computeIfAbsent(
                 sent.transaction().hash(), _ -> 2L * sent.transaction().raw().length);
@@ -264,15 +293,22 @@ public final class SentStore {
             byte[] json = sent.json().toString().getBytes(StandardCharsets.UTF_8);
             sizes.put(sent.transaction().hash(), (long) json.length);
             if (isStored(sent)) {
-                folder.write(sent.transaction().hash(), json);
+                isSaved = folder.write(sent.transaction().hash(), json);
+            }
+            if (isSaved) {
+                unsaved.remove(sent.transaction().hash());
+            } else {
+                unsaved.add(sent.transaction().hash());
             }
         }
         deleteUnlessStored(sent);
+        return isSaved;
     }
 
     private void remove(Bytes32 hash) {
         all.remove(hash);
         sizes.remove(hash);
+        unsaved.remove(hash);
         folder.delete(hash);
     }
 }

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.Transaction;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -46,17 +46,23 @@ record SentTransaction(
      * @param height the chain height at the acknowledgement, or {@link #UNDATED}; 0 before it
      * @param relay the {@link Relay.Node#id} of the relay that acknowledged it; empty if that is unknown
      * @param isDropped whether the relay has lost the transaction since, or the user has had it forgotten
+     * @param mayBeMined whether it was dropped since it may have been mined earlier, where no search has reached
      */
-    record Submission(long sequence, boolean accepted, long height, String relay, boolean isDropped) {
+    record Submission(
+            long sequence, boolean accepted, long height, String relay, boolean isDropped, boolean mayBeMined) {
         /** The height of a submission while the latest block was stale or missing, as after sleep. */
         static final long UNDATED = -1;
 
-        Submission at(long newHeight) {
-            return new Submission(sequence, accepted, newHeight, relay, isDropped);
+        Submission(long sequence, boolean accepted, long height, String relay, boolean isDropped) {
+            this(sequence, accepted, height, relay, isDropped, false);
         }
 
-        Submission dropped() {
-            return new Submission(sequence, accepted, height, relay, true);
+        Submission at(long newHeight) {
+            return new Submission(sequence, accepted, newHeight, relay, isDropped, mayBeMined);
+        }
+
+        Submission dropped(boolean isPerhapsMined) {
+            return new Submission(sequence, accepted, height, relay, true, isPerhapsMined);
         }
     }
 
@@ -128,10 +134,14 @@ record SentTransaction(
         return outcome.flatMap(Outcome::block);
     }
 
+    /** Returns the chain height at which this transaction was last sent, or {@link Submission#UNDATED}. */
+    long height() {
+        return submission.height() == 0 ? sentAt.orElse(Submission.UNDATED) : submission.height();
+    }
+
     /** Returns how many blocks ago this transaction was last sent. */
     long age(BlockInfo block) {
-        long height = submission.height() == 0 ? sentAt.orElse(Submission.UNDATED) : submission.height();
-        return height == Submission.UNDATED ? 0 : block.number() - height;
+        return height() == Submission.UNDATED ? 0 : block.number() - height();
     }
 
     /** Returns whether this transaction may still be in a mempool, unless a later one has replaced it. */
@@ -166,6 +176,9 @@ record SentTransaction(
                 .put("relay", submission.relay())
                 .put("dropped", submission.isDropped())
                 .put("settled", isSettled);
+        if (submission.mayBeMined()) {
+            json.put("mayBeMined", true);
+        }
         sentAt.ifPresent(height -> json.put("sentAt", height));
         searched.ifPresent(block -> json.putObject("searched")
                 .put("number", block.number())
@@ -192,7 +205,8 @@ record SentTransaction(
                         json.required("accepted").asBoolean(),
                         json.path("resentAt").asLong(),
                         json.path("relay").asText(),
-                        json.path("dropped").asBoolean()),
+                        json.path("dropped").asBoolean(),
+                        json.path("mayBeMined").asBoolean()),
                 json.has("sentAt") ? OptionalLong.of(json.get("sentAt").asLong()) : OptionalLong.empty(),
                 searched,
                 searched.map(_ -> json.get("outcome"))

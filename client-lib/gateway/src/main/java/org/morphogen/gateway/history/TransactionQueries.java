@@ -3,7 +3,10 @@ package org.morphogen.gateway.history;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
@@ -11,8 +14,11 @@ import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.cache.Recent;
+import org.morphogen.gateway.gate.WaitingGate;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -21,30 +27,80 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public final class TransactionQueries {
     private static final int MAX_AWAITED = 4096;
+    /** A transaction counts as awaited for this long after its receipt was last asked for. */
+    private static final Duration AWAITED = Duration.ofMinutes(1);
 
     private final BlockQueries blocks;
     private final Consumer<BlockInfo> keepFollowing;
     private final SentStore sent;
     private final SentSearch search;
-    /** Transaction hashes for which eth_getTransactionReceipt has found nothing. They could identify the user. */
-    private final Recent<Bytes32, Boolean> awaited = new Recent<>(MAX_AWAITED);
+    private final WaitingGate gate;
+    private final MonotonicClock clock;
+    /** When eth_getTransactionReceipt has last found nothing, by hash. The hashes could identify the user. */
+    private final Recent<Bytes32, Long> awaited = new Recent<>(MAX_AWAITED);
 
     /**
      * @param keepFollowing called with the latest block while a transaction is pending, to keep block prefetching
      *     active
      */
-    TransactionQueries(BlockQueries blocks, Consumer<BlockInfo> keepFollowing, SentStore sent) {
+    TransactionQueries(
+            BlockQueries blocks,
+            Consumer<BlockInfo> keepFollowing,
+            SentStore sent,
+            WaitingGate gate,
+            MonotonicClock clock) {
         this.blocks = blocks;
         this.keepFollowing = keepFollowing;
         this.sent = sent;
+        this.gate = gate;
+        this.clock = clock;
         this.search = new SentSearch(sent, blocks.names().head(), blocks.store());
+    }
+
+    /**
+     * Waits until a request may learn whether this transaction is the user's. But if a followed block has the transaction,
+     * returns that answer, which is the same for everybody's.
+     */
+    public Optional<JsonNode> admit(Bytes32 hash, boolean wantsReceipt, Cancellation cancellation)
+            throws InterruptedException {
+        BlockInfo latest = blocks.names().head().latest();
+        AtomicReference<Optional<SentTransaction.Outcome>> known = new AtomicReference<>(Optional.empty());
+        BooleanSupplier isCached =
+                () -> known.updateAndGet(_ -> findCached(hash, latest)).isPresent();
+        if (!isCached.getAsBoolean()) {
+            gate.pass(
+                    hash.toString(),
+                    () -> isCached.getAsBoolean() || sent.find(hash).isPresent(),
+                    cancellation);
+        }
+        Optional<SentTransaction.Outcome> outcome = Objects.requireNonNull(known.get());
+        ChainBlocks store = blocks.store();
+        boolean followsSuffix = !store.areFromParties() || store.isFollowed(latest, store.firstOfSuffix(latest));
+        if (outcome.isPresent() && !followsSuffix && sent.find(hash).isEmpty()) {
+            // The parties see the same search wherever a stranger's transaction lies.
+            store.parties().startSearch(latest, store.firstOfSuffix(latest));
+        }
+        return outcome.map(found -> wantsReceipt ? found.receipt() : found.transaction());
+    }
+
+    private Optional<SentTransaction.Outcome> findCached(Bytes32 hash, BlockInfo latest) {
+        BlockInfo head = blocks.names().head().last().orElse(latest);
+        Stream<BlockReceipts> withHash = blocks.store().cached().stream()
+                .filter(one -> one.isWhole()
+                        && one.block().transactions().publicHashes().indexOf(hash) >= 0)
+                .filter(one -> blocks.store()
+                        .isFollowed(latest, one.block().header().block().number()))
+                .filter(one -> blocks.names()
+                        .chain()
+                        .descendsFrom(head, one.block().header().block()));
+        return outcomeIn(withHash, hash);
     }
 
     /** Answers eth_getTransactionReceipt. */
     public JsonNode receipt(Bytes32 hash) throws InterruptedException {
         Optional<SentTransaction.Outcome> outcome = find(hash);
         if (outcome.isEmpty()) {
-            awaited.add(hash, true);
+            awaited.add(hash, clock.nanos());
             throw notFound();
         }
         blocks.own().noteAnswer(hash);
@@ -55,8 +111,11 @@ public final class TransactionQueries {
     public JsonNode transaction(Bytes32 hash) throws InterruptedException {
         Optional<SentTransaction.Outcome> outcome = find(hash);
         // An unknown hash is an error, since the transaction may be older than the searched blocks. But a caller that
-        // has already polled for the receipt is waiting for the transaction to be mined, and gets null.
-        if (outcome.isEmpty() && awaited.find(hash).isEmpty()) {
+        // has just polled for the receipt is waiting for the transaction to be mined, and gets null.
+        if (outcome.isEmpty()
+                && awaited.find(hash)
+                        .filter(at -> clock.nanos() - at < AWAITED.toNanos())
+                        .isEmpty()) {
             throw notFound();
         }
         blocks.own().noteAnswer(hash);
@@ -109,6 +168,11 @@ public final class TransactionQueries {
         }
         if (outcome.isPresent()) {
             return outcome;
+        }
+        if (own.filter(one -> one.submission().mayBeMined()).isPresent()
+                && !blocks.limits().nullReceipts()) {
+            throw RpcError.failed("The transaction's nonce is used, but not in a block since it was sent through this"
+                    + " gateway. It may have been mined earlier.");
         }
         if (own.isPresent() && sent.isPending(own.get(), latest)) {
             return Optional.of(

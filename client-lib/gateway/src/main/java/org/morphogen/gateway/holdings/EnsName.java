@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 
 /** A normalised ENS name (ENSIP-15). It says whom the user looks up, so never log it. */
@@ -30,6 +30,9 @@ public final class EnsName {
     private static final String RESOLVE = "0x9061b923";
     private static final String ADDR = "3b3b57de";
     private static final String OFFCHAIN_LOOKUP = "0x556f1830";
+    /** Without this option, the EVM puts a message that names it in place of that revert. */
+    private static final String WITHHELD_LOOKUP = "--ccip-read";
+
     private static final int REVERTED = 3;
     private static final int MAX_BYTES = 255;
     private static final int WORD = Bytes32.LENGTH;
@@ -72,7 +75,8 @@ public final class EnsName {
             if (e.code() != REVERTED) {
                 throw e;
             }
-            if (e.data().map(JsonNode::asText).orElse("").startsWith(OFFCHAIN_LOOKUP)) {
+            if (e.text().contains(WITHHELD_LOOKUP)
+                    || e.data().map(JsonNode::asText).orElse("").startsWith(OFFCHAIN_LOOKUP)) {
                 throw RpcError.failed(
                         "That name is resolved off chain, by a server that would see your lookup. Enter the address.");
             }

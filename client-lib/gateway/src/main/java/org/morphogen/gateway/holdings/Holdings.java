@@ -8,7 +8,7 @@ import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 /**
  * What an address holds. Holds private data.
@@ -33,9 +33,9 @@ public record Holdings(BigInteger wei, List<Balance> balances, int tokenCount) {
                 .put("tokenCount", Hex.of(tokenCount));
         ArrayNode tokens = json.putArray("tokens");
         balances.stream()
-                .sorted(Comparator.comparing(one -> Hex.of(one.token().contract())))
+                .sorted(Comparator.comparing(one -> one.token().contract().secretHex()))
                 .forEach(one -> tokens.addObject()
-                        .put("address", Hex.of(one.token().contract()))
+                        .put("address", one.token().contract().secretHex())
                         .put("symbol", one.token().symbol().orElse(null))
                         .put("decimals", one.token().decimals().map(Hex::of).orElse(null))
                         .put("balance", one.units().map(Hex::of).orElse(null)));

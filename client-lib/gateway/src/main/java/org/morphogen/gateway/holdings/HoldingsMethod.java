@@ -19,10 +19,10 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
+import org.morphogen.hash.Hex;
 
 /**
  * Reads the holdings of any address, for the dashboard and as morphogen_getHoldings. Every public contract is asked for its symbol and decimals once, and for a balance
@@ -70,9 +70,7 @@ public final class HoldingsMethod implements RpcMethods {
     /** Reads at the latest block, for one caller at a time. */
     public Holdings read(Address holder, Cancellation cancellation) throws InterruptedException {
         if (contracts.isEmpty()) {
-            JsonNode request = JsonNodeFactory.instance.arrayNode().add(Hex.of(holder));
-            JsonNode wei = wallet.answer("eth_getBalance", Parameters.oneOff(request, cancellation));
-            return new Holdings(Hex.number(wei), List.of(), 0);
+            return readEther(holder, cancellation);
         }
         turn.acquire();
         try {
@@ -83,6 +81,13 @@ public final class HoldingsMethod implements RpcMethods {
         } finally {
             turn.release();
         }
+    }
+
+    /** Reads no token, and so needs neither the EVM nor a header. */
+    public Holdings readEther(Address holder, Cancellation cancellation) throws InterruptedException {
+        JsonNode request = JsonNodeFactory.instance.arrayNode().add(holder.secretHex());
+        JsonNode wei = wallet.answer("eth_getBalance", Parameters.oneOff(request, cancellation));
+        return new Holdings(Hex.number(wei), List.of(), 0);
     }
 
     private List<Token> readTokens(Cancellation cancellation) throws InterruptedException {

@@ -80,7 +80,8 @@ public final class HttpHandler extends Handler.Wrapper {
         } else if (isUpgrade(request)) {
             return super.handle(request, response, callback);
         } else if (method.equals("GET")) {
-            send(response, callback, Reply.of(pages.get(path)));
+            boolean isAdmitted = access.afterSecret(wholePath).isPresent();
+            send(response, callback, Reply.of(isAdmitted ? pages.get(path) : pages.bareProbe(path)));
         } else if (method.equals("OPTIONS") && caller == Caller.ALLOWED_PAGE) {
             answerPreflight(response, callback);
         } else if (!method.equals("POST")) {
@@ -106,7 +107,7 @@ public final class HttpHandler extends Handler.Wrapper {
         if (caller == Caller.ALLOWED_PAGE && readsPage) {
             return Optional.of(CALLS_ONLY);
         }
-        if (access.afterSecret(path).isEmpty() && !(readsPage && pages.isProbe(path))) {
+        if (access.afterSecret(path).isEmpty() && !(readsPage && BrowserPages.isProbe(path))) {
             return Optional.of(NO_SECRET);
         }
         if (readsPage && AccessPolicy.isForeignFetch(request)) {

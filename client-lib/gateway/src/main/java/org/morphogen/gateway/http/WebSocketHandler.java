@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
@@ -18,10 +20,12 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
+import org.eclipse.jetty.websocket.api.StatusCode;
 import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.JsonRpc;
+import org.morphogen.gateway.rpc.RpcError;
 
 /**
  * Answers the JSON-RPC calls of one WebSocket connection, up to {@value #MAX_CONCURRENT} at a time. Responses may be
@@ -36,6 +40,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final long MAX_UNANSWERED_PINGS = IDLE_TIMEOUT.dividedBy(PING_INTERVAL);
     /** A reader that stalls must not keep the memory for answers from the others. */
     private static final Duration MAX_SEND_TIME = Duration.ofMinutes(1);
+    /** A failed connection stays open for its error only if at most this much waits before that. */
+    private static final int MAX_UNSENT_CHARS = 512 << 10;
     /** While this many subscriptions are sending, even small notifications are charged, since a connection may have hundreds. */
     private static final int MAX_UNCOUNTED_SENDERS = 4;
 
@@ -46,6 +52,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
     private final AtomicInteger senders = new AtomicInteger();
+    private final AtomicLong unsentChars = new AtomicLong();
     private final AtomicInteger unansweredPings = new AtomicInteger();
     private final AtomicReference<Optional<Arriving>> arriving = new AtomicReference<>(Optional.empty());
 
@@ -65,7 +72,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         this.scheduler = scheduler;
         this.rpc = rpc;
         this.memory = memory;
-        this.subscriptions = new Subscriptions(feeds, this::sendNext);
+        this.subscriptions = new Subscriptions(feeds, this::sendNext, this::fail);
     }
 
     /** Returns a handler that performs WebSocket upgrades, and passes all other requests on. */
@@ -95,7 +102,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         }
         if (subscriptions.areOpen()) {
             if (unansweredPings.getAndIncrement() >= MAX_UNANSWERED_PINGS) {
-                session.ifPresent(Session::disconnect);
+                fail(RpcError.skippedBlocks("Its client has answered no ping for ten minutes."));
                 return;
             }
             session.ifPresent(open -> open.sendPing(BufferUtil.EMPTY_BUFFER, Callback.NOOP));
@@ -219,14 +226,42 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         }
     }
 
+    /**
+     * Ends the connection's subscriptions so that client libraries report it. viem and web3j report a closed socket.
+     * ethers does not, but emits an error for a response without an id. Does not block, so a client that has stalled
+     * finds the error when it reads on, unless the connection has timed out by then.
+     */
+    private void fail(RpcError why) {
+        if (hasEnded) {
+            return;
+        }
+        // What has yet to be sent no longer counts against any bound.
+        boolean mayWait = unsentChars.get() <= MAX_UNSENT_CHARS;
+        end();
+        session.ifPresent(mayWait ? open -> closeWith(open, why) : Session::disconnect);
+    }
+
+    private static void closeWith(Session open, RpcError why) {
+        try {
+            open.sendText(new String(JsonRpc.error(why), StandardCharsets.UTF_8), Callback.NOOP);
+            open.close(StatusCode.NORMAL, "A subscription has skipped blocks.", Callback.NOOP);
+        } catch (JsonProcessingException e) {
+            open.disconnect();
+        }
+    }
+
     private void sendNext(Subscriptions.Changes messages) throws InterruptedException {
         try (RequestMemory.Reservation reservation = memory.open(0)) {
             List<JsonNode> next = messages.next(bytes -> reservation.tryReserveAnswer(
                     senders.get() < MAX_UNCOUNTED_SENDERS ? bytes : bytes + RequestMemory.SMALL_BYTES));
-            Scheduler.Task timer = scheduler.schedule(() -> session.ifPresent(Session::disconnect), MAX_SEND_TIME);
+            Scheduler.Task timer = scheduler.schedule(
+                    () -> fail(RpcError.skippedBlocks("Its client has not read its notifications for a minute.")),
+                    MAX_SEND_TIME);
             senders.incrementAndGet();
             try {
-                next.forEach(message -> send(message.toString().getBytes(StandardCharsets.UTF_8)));
+                for (JsonNode message : next) {
+                    sendInterruptibly(message.toString());
+                }
             } finally {
                 senders.decrementAndGet();
                 timer.cancel();
@@ -234,11 +269,25 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         }
     }
 
+    /** The end of a subscription interrupts the wait, which frees the memory of its other notifications. */
+    private void sendInterruptibly(String notification) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        CountDownLatch sent = new CountDownLatch(1);
+        var _ = beginSending(notification).thenRun(sent::countDown);
+        sent.await();
+    }
+
     private void send(byte[] answer) {
-        session.ifPresent(open -> {
-            Callback.Completable sent = new Callback.Completable();
-            open.sendText(new String(answer, StandardCharsets.UTF_8), sent);
-            sent.exceptionally(_ -> null).join();
-        });
+        var _ = beginSending(new String(answer, StandardCharsets.UTF_8)).join();
+    }
+
+    private CompletableFuture<?> beginSending(String text) {
+        int chars = text.length();
+        Callback.Completable sent = new Callback.Completable();
+        unsentChars.addAndGet(chars);
+        session.ifPresentOrElse(open -> open.sendText(text, sent), sent::succeed);
+        return sent.handle((_, _) -> unsentChars.addAndGet(-chars));
     }
 }

@@ -16,10 +16,11 @@ import org.morphogen.gateway.history.LogFilter;
 import org.morphogen.gateway.history.Mempool;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.rpc.BlockName;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -80,12 +81,14 @@ public final class ChainMethods implements RpcMethods {
                         .receipts(parameters.block(0))
                         .map(block -> list(block.receipts()))
                         .orElse(JSON.nullNode());
-            case "eth_getTransactionByHash" ->
-                mempool.unlessDropped(
-                        history.require(method).transactions().transaction(Parameters.hash("hash", parameters.at(0))),
-                        names.head().last());
-            case "eth_getTransactionReceipt" ->
-                history.require(method).transactions().receipt(Parameters.hash("hash", parameters.at(0)));
+            case "eth_getTransactionByHash" -> {
+                Bytes32 hash = Parameters.hash("hash", parameters.at(0));
+                yield mempool.transaction(hash, () -> history.transactions().transaction(hash), names.head()::last);
+            }
+            case "eth_getTransactionReceipt" -> {
+                Bytes32 hash = Parameters.hash("hash", parameters.at(0));
+                yield mempool.receipt(hash, () -> history.transactions().receipt(hash));
+            }
             case "eth_getLogs" -> list(history.require(method).blocks().logs(LogFilter.of(parameters.at(0))));
             case "eth_sendRawTransaction" ->
                 relay.orElseThrow(() -> RpcError.refused(

@@ -58,6 +58,7 @@ public final class DeadlineMethods implements RpcMethods {
         while (true) {
             Poll poll = openPoll(filter, begin);
             WaitingRequests.Outcome<JsonNode> outcome = upstream.requests().await(poll.work());
+            parameters.cancellation().requireCaller();
             if (!outcome.isInTime() || tryClaim(filter, poll)) {
                 return outcome.get();
             }

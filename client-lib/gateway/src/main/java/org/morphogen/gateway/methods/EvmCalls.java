@@ -19,12 +19,12 @@ import org.morphogen.gateway.blocks.BlobPrices;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.rpc.Cancellation;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.state.Leaf;
 import org.morphogen.gateway.state.Reading;
 import org.morphogen.gateway.state.Value;
 import org.morphogen.gateway.state.WarmUpRunner;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
@@ -64,8 +64,9 @@ public record EvmCalls(Evm evm, NamedBlocks names, BlobPrices blobPrices) implem
             List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read, ObjectNode traces)
             throws InterruptedException {
         ArrayNode addresses = JSON.arrayNode();
-        contracts.forEach(contract -> addresses.add(Hex.of(contract)));
-        JsonNode result = evm.answer("warmUp", addresses, List.of(names.header(block)), new WarmUpState(read, traces));
+        contracts.forEach(contract -> addresses.add(contract.secretHex()));
+        JsonNode result =
+                evm.answer(Evm.WARM_UP, addresses, List.of(names.header(block)), new WarmUpState(read, traces));
         Map<Address, List<Leaf>> byContract = new HashMap<>();
         result.forEachEntry((contract, leaves) -> byContract.put(Address.parse(contract), leaves(leaves)));
         return byContract;
@@ -84,6 +85,9 @@ public record EvmCalls(Evm evm, NamedBlocks names, BlobPrices blobPrices) implem
     }
 
     private static final class CallState implements Evm.State {
+        /** Offers, and asks for, the leaves for the EVM's shared cache, as {@code leaves.ts} explains. */
+        private static final String RECENT = "recent";
+
         private final Reading reading;
         private final List<JsonNode> earlier;
         private final Optional<JsonNode> blobs;
@@ -115,7 +119,7 @@ public record EvmCalls(Evm evm, NamedBlocks names, BlobPrices blobPrices) implem
             List<Leaf> remembered = reading.remembered();
             if (remembered.isEmpty()) {
                 likely.addAll(reading.named());
-                return json(reading.read(List.of(), List.copyOf(likely)));
+                return json(reading.read(List.of(), List.copyOf(likely))).putNull(RECENT);
             }
             return json(reading.read(
                     remembered.stream()
@@ -126,6 +130,9 @@ public record EvmCalls(Evm evm, NamedBlocks names, BlobPrices blobPrices) implem
 
         @Override
         public ObjectNode read(JsonNode missing, int needed) throws InterruptedException {
+            if (missing.path(0).asText().equals(RECENT)) {
+                return JSON.objectNode().set(RECENT, withWarmUps(reading.recent()));
+            }
             List<Leaf> leaves = leaves(missing);
             return json(reading.read(
                     leaves.subList(0, needed),
@@ -138,6 +145,10 @@ public record EvmCalls(Evm evm, NamedBlocks names, BlobPrices blobPrices) implem
          */
         private ObjectNode json(Map<Leaf, Value> found) {
             likely.removeAll(found.keySet());
+            return withWarmUps(found).put("last wave", Hex.of(reading.lastWave()));
+        }
+
+        private ObjectNode withWarmUps(Map<Leaf, Value> found) {
             ObjectNode json = EvmCalls.json(found);
             found.keySet().stream()
                     .filter(leaf -> leaf.kind() == Leaf.Kind.ACCOUNT)

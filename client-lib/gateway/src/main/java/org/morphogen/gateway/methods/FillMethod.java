@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.Transaction;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
+import org.morphogen.hash.Hex;
 
 /**
  * Answers eth_fillTransaction, which completes a transaction by geth's rules from the answers of other methods. Those go
@@ -86,7 +86,7 @@ public record FillMethod(RpcMethods others) implements RpcMethods {
                 .filter(given::hasNonNull)
                 .toList()) {
             if (name.equals("from") || name.equals("to")) {
-                known.put(name, Hex.of(Parameters.address(given.path(name))));
+                known.put(name, Parameters.address(given.path(name)).secretHex());
             } else if (NUMBERS.contains(name)) {
                 known.put(name, Hex.of(Parameters.number(name, given.path(name))));
             } else if (LISTS.contains(name)) {

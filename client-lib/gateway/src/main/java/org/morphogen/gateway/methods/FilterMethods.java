@@ -2,15 +2,11 @@ package org.morphogen.gateway.methods;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.google.common.base.Ticker;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-import java.time.Duration;
 import java.util.Optional;
 import org.morphogen.gateway.blocks.HeaderJson;
-import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.history.History;
+import org.morphogen.gateway.history.InstalledFilters;
 import org.morphogen.gateway.history.LogFilter;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
@@ -23,44 +19,33 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
  */
 public final class FilterMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final int MAX_FILTERS = 256;
-    /** A filter expires if it is not polled for this long, as in geth. */
-    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
-    private final NamedBlocks names;
     private final History history;
-    private final Cache<String, Filter> installed;
+    private final InstalledFilters installed;
+    private final MonotonicClock clock;
 
-    public FilterMethods(NamedBlocks names, History history, MonotonicClock clock) {
-        this.names = names;
+    /** @param installed the filters, perhaps from an earlier period of use */
+    public FilterMethods(History history, InstalledFilters installed, MonotonicClock clock) {
         this.history = history;
-        this.installed = CacheBuilder.newBuilder()
-                .expireAfterAccess(IDLE_TIMEOUT)
-                .ticker(new Ticker() {
-                    @Override
-                    public long read() {
-                        return clock.nanos();
-                    }
-                })
-                .build();
+        this.installed = installed;
+        this.clock = clock;
+        installed.forgetPlaces();
     }
 
     @Override
     public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
         JsonNode first = parameters.at(0);
         return switch (method) {
-            case "eth_newBlockFilter" ->
-                install(Filter.ofHeaders(
-                        history, header -> JSON.textNode(header.block().hash().toString())));
-            case "eth_newFilter" -> install(Filter.ofLogs(history.require(method), LogFilter.of(first)));
+            case "eth_newBlockFilter" -> JSON.textNode(installed.install(history, Optional.empty(), clock.nanos()));
+            case "eth_newFilter" ->
+                JSON.textNode(
+                        installed.install(history.require(method), Optional.of(LogFilter.of(first)), clock.nanos()));
             case "eth_getFilterChanges" ->
-                JSON.arrayNode().addAll(find(first).changes(names.head(), parameters.tryReserve()));
+                JSON.arrayNode().addAll(installed.changes(history, parameters, clock.nanos()));
             case "eth_getFilterLogs" ->
                 JSON.arrayNode()
-                        .addAll(history.require(method)
-                                .blocks()
-                                .logs(find(first).logs().orElseThrow(FilterMethods::notFound)));
-            case "eth_uninstallFilter" -> JSON.booleanNode(installed.asMap().remove(first.asText()) != null);
+                        .addAll(history.require(method).blocks().logs(installed.logs(first.asText(), clock.nanos())));
+            case "eth_uninstallFilter" -> JSON.booleanNode(installed.uninstall(first.asText()));
             case "eth_subscribe", "eth_unsubscribe" -> throw RpcError.refused(method, "it needs a WebSocket.");
             case "eth_sendTransaction", "eth_sign", "eth_signTransaction" ->
                 throw RpcError.refused(method, "the gateway has no keys. Sign in the wallet.");
@@ -78,22 +63,8 @@ public final class FilterMethods implements RpcMethods {
         };
     }
 
-    private synchronized JsonNode install(Filter filter) {
-        installed.cleanUp();
-        if (installed.size() >= MAX_FILTERS) {
-            throw RpcError.failed("There are " + MAX_FILTERS + " filters already. Uninstall some.");
-        }
-        String id = Filter.newId();
-        installed.put(id, filter);
-        return JSON.textNode(id);
-    }
-
-    private Filter find(JsonNode id) {
-        return Optional.ofNullable(installed.getIfPresent(id.asText())).orElseThrow(FilterMethods::notFound);
-    }
-
-    /** Client libraries match this exact message to reinstall an expired filter. */
-    private static RpcError notFound() {
-        return RpcError.failed("filter not found");
+    /** Returns a failure of eth_getFilterChanges with the code at which libraries keep their filter, if that still exists. */
+    public static RpcError asPollFailure(RpcError error) {
+        return error.text().equals(InstalledFilters.NOT_FOUND) ? error : error.asPollFailure();
     }
 }

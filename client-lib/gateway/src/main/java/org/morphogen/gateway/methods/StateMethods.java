@@ -21,7 +21,6 @@ import org.morphogen.gateway.head.ChosenBlock;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.history.Mempool;
 import org.morphogen.gateway.rpc.BlockName;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
@@ -30,6 +29,7 @@ import org.morphogen.gateway.state.PrivateState;
 import org.morphogen.gateway.state.Reading;
 import org.morphogen.gateway.state.Value;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -87,25 +87,28 @@ public final class StateMethods implements RpcMethods {
             case "eth_call", "eth_estimateGas", "eth_createAccessList", "eth_simulateV1" -> {
                 EvmCalls evm =
                         calls.orElseThrow(() -> RpcError.refused(method, "the gateway was started with --no-evm."));
-                yield at(
-                        parameters.block(1),
-                        state.openCalls(method, parameters),
-                        (block, reading) ->
-                                evm.answer(method, parameters, block, reading, earlier(method, parameters, block)));
+                Optional<String> sender = followedSender(method, parameters);
+                if (sender.isPresent()) {
+                    mempool.admit(sender.get(), parameters.cancellation());
+                }
+                yield at(parameters.block(1), state.openCalls(method, parameters), (block, reading) -> {
+                    List<JsonNode> earlier =
+                            sender.map(from -> mempool.missingFrom(block, from)).orElse(List.of());
+                    return evm.answer(method, parameters, block, reading, earlier);
+                });
             }
             default -> others.answer(method, parameters);
         };
     }
 
-    /** Returns those of its sender's own transactions that a request is to see, although its block may lack them. */
-    private List<JsonNode> earlier(String method, Parameters parameters, BlockInfo block) {
+    /** Returns a request's sender if the request is to see those of its transactions that {@code latest} lacks. */
+    private static Optional<String> followedSender(String method, Parameters parameters) {
         boolean followsOwn = method.equals("eth_estimateGas")
                 ? parameters.block(1) == BlockName.Tag.LATEST
                 : !method.equals("eth_simulateV1") && isPending(parameters.at(1));
         return followsOwn && parameters.at(0).hasNonNull("from")
-                ? mempool.missingFrom(
-                        block, Hex.of(Parameters.address(parameters.at(0).path("from"))))
-                : List.of();
+                ? Optional.of(Parameters.address(parameters.at(0).path("from")).secretHex())
+                : Optional.empty();
     }
 
     private static boolean isPending(JsonNode block) {
@@ -175,9 +178,12 @@ public final class StateMethods implements RpcMethods {
                 List.of(Leaf.account(address)), parameters, 1, false, (block, all) -> new Found(block, all.getFirst()));
         BigInteger nonce =
                 UnsignedLong.fromLongBits(found.value().account().nonce()).bigIntegerValue();
-        // Ask the relay only after the read: a burst waits for open reads, so the parties would see the delay.
-        boolean isPending = isPending(parameters.at(1));
-        return JSON.textNode(Hex.of(isPending ? mempool.nextNonce(Hex.of(address), nonce, found.block()) : nonce));
+        if (!isPending(parameters.at(1))) {
+            return JSON.textNode(Hex.of(nonce));
+        }
+        // Wait only after the read: a burst waits for open reads, so the parties would see the delay.
+        mempool.admit(address.secretHex(), parameters.cancellation());
+        return JSON.textNode(Hex.of(mempool.nextNonce(address.secretHex(), nonce, found.block())));
     }
 
     private static AccountSlots accountSlots(JsonNode address, JsonNode slots) {
@@ -206,7 +212,7 @@ public final class StateMethods implements RpcMethods {
             Iterator<Value> found = all.iterator();
             ObjectNode values = JSON.objectNode();
             for (AccountSlots one : wanted) {
-                ArrayNode words = values.putArray(Hex.of(one.account()));
+                ArrayNode words = values.putArray(one.account().secretHex());
                 one.slots().forEach(_ -> words.add(found.next().word().toString()));
             }
             return values;
@@ -224,7 +230,7 @@ public final class StateMethods implements RpcMethods {
     /** @param found the verified account first, then its requested storage slots */
     private static JsonNode proof(Parameters parameters, List<Value> found) {
         ObjectNode proof = EvmCalls.fields(found.getFirst().account());
-        proof.put("address", Hex.of(Parameters.address(parameters.at(0))));
+        proof.put("address", Parameters.address(parameters.at(0)).secretHex());
         proof.set("accountProof", nodes(found.getFirst().provenAccount().proof()));
         ArrayNode storage = proof.putArray("storageProof");
         JsonNode keys = parameters.at(1);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntPredicate;
-import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 
 /**
@@ -31,15 +30,12 @@ public final class SubscriptionFeed implements Subscriptions.Changes {
     @Override
     public List<JsonNode> next(IntPredicate tryReserve) throws InterruptedException {
         boolean drains = isDraining && clock.nanos() - polledNanos < MAX_DRAIN_TIME.toNanos();
+        // After a failure, the poll's wait keeps the caller from spinning.
         isDraining = false;
         try {
             List<JsonNode> results = (drains ? backlog : poll).next(tryReserve);
             isDraining = !results.isEmpty();
             return results;
-        } catch (RpcError e) {
-            // Skipped blocks are progress. After any other failure, the poll's wait keeps the caller from spinning.
-            isDraining = e.isTooLarge();
-            throw e;
         } finally {
             if (!drains) {
                 polledNanos = clock.nanos();

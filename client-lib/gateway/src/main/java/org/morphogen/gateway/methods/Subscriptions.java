@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.history.Filter;
@@ -26,6 +27,7 @@ public final class Subscriptions implements AutoCloseable {
 
     private final Source source;
     private final Sender sender;
+    private final Consumer<RpcError> fail;
     private final Map<String, Thread> running = new HashMap<>();
     private boolean isClosed;
 
@@ -46,7 +48,9 @@ public final class Subscriptions implements AutoCloseable {
         void sendNext(Changes messages) throws InterruptedException;
     }
 
-    public Subscriptions(Source source, Sender sender) {
+    /** @param fail ends the connection, which is the only way to tell client libraries that a subscription has ended */
+    public Subscriptions(Source source, Sender sender, Consumer<RpcError> fail) {
+        this.fail = fail;
         this.source = source;
         this.sender = sender;
     }
@@ -99,6 +103,19 @@ public final class Subscriptions implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             LOG.debug("A subscription has ended.");
+        } catch (RpcError e) {
+            end(id, e);
+        } catch (RuntimeException e) {
+            // Omit the exception's message, which could contain the user's private request.
+            LOG.error("A subscription failed with {} at {}", e.getClass().getName(), List.of(e.getStackTrace()));
+            end(id, RpcError.skippedBlocks("Internal error in the gateway; see its log."));
+        }
+    }
+
+    private void end(String id, RpcError why) {
+        if (isRunning(id)) {
+            LOG.warn("A subscription has skipped blocks, so its WebSocket is closed. Its client gets the cause.");
+            fail.accept(why);
         }
     }
 
@@ -108,13 +125,16 @@ public final class Subscriptions implements AutoCloseable {
         return message;
     }
 
-    /**
-     * Returns the next notifications, or none on failure. Blocks that the filter skips go unreported.
-     */
+    /** Returns the next notifications; none after a failure at which the filter has kept its place. */
     private static List<JsonNode> next(Changes changes, IntPredicate tryReserve) throws InterruptedException {
         try {
             return changes.next(tryReserve);
-        } catch (RpcError | MorphogenException e) {
+        } catch (RpcError e) {
+            if (e.hasSkippedBlocks()) {
+                throw e;
+            }
+            return List.of();
+        } catch (MorphogenException e) {
             return List.of();
         }
     }

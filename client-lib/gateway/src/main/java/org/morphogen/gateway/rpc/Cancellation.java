@@ -27,6 +27,13 @@ public final class Cancellation {
         return isCancelled;
     }
 
+    /** Throws if the client has disconnected, so that a call does not consume what the client's next one needs. */
+    public void requireCaller() {
+        if (isCancelled()) {
+            throw RpcError.failed("The caller that began this request has left. Try again.");
+        }
+    }
+
     public synchronized void forget(Runnable listener) {
         listeners.remove(listener);
     }

@@ -17,6 +17,9 @@ public final class RpcError extends RuntimeException {
     private static final int METHOD = -32601;
     private static final int PARAMETERS = -32602;
     private static final int SERVER = -32000;
+    /** For a failed poll of a filter that still exists. At -32000, viem and web3j would replace it, and lose its place. */
+    private static final int POLL_FAILED = -32002;
+
     private static final int NOT_MINED = 4;
 
     private final int code;
@@ -27,6 +30,7 @@ public final class RpcError extends RuntimeException {
     private enum Kind {
         OVERDUE,
         TOO_LARGE,
+        SKIPPED_BLOCKS,
         OTHER
     }
 
@@ -87,6 +91,20 @@ public final class RpcError extends RuntimeException {
         return new RpcError(SERVER, why, Optional.empty(), Kind.TOO_LARGE);
     }
 
+    /** Returns the error (-32002) of a filter or subscription that has lost results. */
+    public static RpcError skippedBlocks(String why) {
+        return new RpcError(
+                POLL_FAILED,
+                "A filter or subscription has skipped blocks. " + why,
+                Optional.empty(),
+                Kind.SKIPPED_BLOCKS);
+    }
+
+    /** Returns this error with the code (-32002) at which libraries keep their filter, if it is a server error. */
+    public RpcError asPollFailure() {
+        return code == SERVER ? new RpcError(POLL_FAILED, text, data, kind) : this;
+    }
+
     public static RpcError tooManyLargeAnswers() {
         return failed("Too many large answers are in memory. Try again, with fewer requests at a time.");
     }
@@ -103,6 +121,10 @@ public final class RpcError extends RuntimeException {
 
     public boolean isTooLarge() {
         return kind == Kind.TOO_LARGE;
+    }
+
+    public boolean hasSkippedBlocks() {
+        return kind == Kind.SKIPPED_BLOCKS;
     }
 
     /** Wraps the {@code error} object of another program's JSON-RPC response. */

@@ -108,10 +108,6 @@ public final class Schedule {
         portfolios.moveLatest(latest);
     }
 
-    public int size() {
-        return ordinary.size() + portfolios.size();
-    }
-
     public boolean isRunning() {
         return ordinary.burst().isPresent() || portfolios.burst().isPresent();
     }

@@ -15,6 +15,8 @@ import org.morphogen.snapshot.BlockInfo;
 public final class Track {
     /** Delay before the first wave, in milliseconds, so that RPC calls which arrive close together are batched. */
     private static final long BATCH_WINDOW_MILLIS = 20;
+    /** Finished calls beyond this many add nothing to a burst. A refusal would let a caller count those that were new. */
+    private static final int MAX_QUEUED = 4096;
 
     private final Kind kind;
     private final long roundPause;
@@ -24,6 +26,10 @@ public final class Track {
     private Optional<Burst> burst = Optional.empty();
     private int headStartGaps;
     private long headStartUntil = Long.MIN_VALUE;
+    /** The call whose block goes next, although older calls wait at other blocks. */
+    private Optional<ScheduledCall> overtaking = Optional.empty();
+
+    private boolean hasOvertaken;
 
     /**
      * The two queues of RPC calls. Portfolios (bulk reads, such as scans of token balances) have a separate queue, so
@@ -62,10 +68,6 @@ public final class Track {
         return burst;
     }
 
-    int size() {
-        return queue.size() + burst.map(running -> running.calls().size()).orElse(0);
-    }
-
     /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a wave. */
     void update(ScheduledCall call) {
         if (burst.isPresent() && burst.get().calls().contains(call)) {
@@ -90,7 +92,7 @@ public final class Track {
         call.setWaiting(false, false, 0, call.since);
         call.isOpen = false;
         burst.ifPresent(running -> running.remove(call));
-        if (call.requiredBurst == RequiredBurst.NONE) {
+        if (call.requiredBurst == RequiredBurst.NONE || queue.size() > MAX_QUEUED) {
             queue.remove(call);
         }
     }
@@ -136,8 +138,11 @@ public final class Track {
     /** Starts a burst for the queued RPC calls. If it is too early for that, returns when to try again. */
     Step tryStart(long now, long notBefore, Optional<Burst> beside) {
         List<ScheduledCall> eligible = eligible(beside);
-        Optional<ScheduledCall> first =
+        Optional<ScheduledCall> oldest =
                 eligible.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
+        Optional<ScheduledCall> first = overtaking
+                .filter(call -> call.wantsBurst() && eligible.contains(call))
+                .or(() -> oldest);
         if (first.isEmpty()) {
             headStartGaps = 0;
             return Step.Wait.UNTIL_CHANGE;
@@ -156,6 +161,7 @@ public final class Track {
             return new Step.Wait(headStartUntil);
         }
         headStartGaps = 0;
+        hasOvertaken = !first.get().block.equals(oldest.orElseThrow().block);
         Burst started = new Burst(first.get().block, demand, kind.maxLength, roundPause, now);
         assign(started, calls);
         burst = Optional.of(started);
@@ -232,6 +238,13 @@ public final class Track {
         burst = Optional.empty();
         ended.calls().reversed().forEach(queue::addFirst);
         ended.calls().forEach(this::update);
+        // Every second burst may go to the newest block, so that many long calls at older ones cannot hold up a
+        // payment.
+        overtaking = queue.stream()
+                .filter(call -> !hasOvertaken
+                        && call.wantsBurst()
+                        && call.block.number() > ended.block().number())
+                .max(Comparator.comparingLong(call -> call.block.number()));
         return ended;
     }
 }

@@ -136,11 +136,6 @@ public final class BurstStream extends WaveStream {
 
     @Override
     void onAdded(ScheduledCall call) {
-        // The limit on open RPC calls does not bound the schedule's size. A call answered from the cache can stay in
-        // the schedule, waiting for the dummy waves that hide the cache hit from the parties.
-        if (schedule.size() >= MAX_CALLS) {
-            throw tooManyReads();
-        }
         Optional<RuntimeException> backOff = backOffError();
         if (call.requiredBurst != RequiredBurst.NONE && backOff.isPresent()) {
             throw backOff.get();
@@ -166,8 +161,8 @@ public final class BurstStream extends WaveStream {
         if (read.isWaiting() && !read.call.isWaiting) {
             read.call.beginRound(read.needs.size());
         }
-        read.call.setWaiting(read.isWaiting(), read.isWaiting() && read.needsCode(cache), listedNeeds(read), now);
-        read.call.lack = read.lack(cache);
+        read.call.setWaiting(read.isWaiting(), read.isWaiting() && read.needsCode(), listedNeeds(read), now);
+        read.call.lack = read.lack();
         schedule.update(read.call);
     }
 
@@ -366,7 +361,7 @@ public final class BurstStream extends WaveStream {
             }
             burst.calls().stream()
                     .filter(ScheduledCall::isExecuting)
-                    .forEach(call -> call.lack = readOf(call).lack(cache));
+                    .forEach(call -> call.lack = readOf(call).lack());
         }
         wrongAnswers.note(outcome, now);
         // This comes last, since an exception above counts as a refusal, and a wave has only one outcome.

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.schedule.CallSize;
 import org.morphogen.gateway.state.CallData.Target;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 
 /**

@@ -3,7 +3,6 @@ package org.morphogen.gateway.state;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -48,7 +47,7 @@ public record Leaf(Kind kind, Address account, Bytes32 slot) {
 
     /** Returns the string that identifies this account, slot or code in messages to and from the EVM. */
     public String name() {
-        String address = Hex.of(account);
+        String address = account.secretHex();
         return switch (kind) {
             case ACCOUNT -> address;
             case SLOT -> address + slot;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.schedule.Demand;
 import org.morphogen.gateway.schedule.ScheduledCall;
 import org.morphogen.snapshot.BlockInfo;
@@ -18,6 +19,7 @@ import org.morphogen.snapshot.BlockInfo;
  */
 final class PendingRead {
     final ScheduledCall call;
+    final CacheView view;
     final Condition served;
     final long openedAt;
 
@@ -32,7 +34,13 @@ final class PendingRead {
     List<Leaf> guesses = List.of();
     boolean withProofs;
     Map<Leaf, Value> found = new HashMap<>();
+    /** When the RPC request last asked for state. */
+    long askedAt;
+
     long waitingSince;
+    /** How many waves have been filled since {@code waitingSince}. */
+    int wavesWithoutProgress;
+
     Optional<Failure> failure = Optional.empty();
     boolean isAbandoned;
 
@@ -52,8 +60,9 @@ final class PendingRead {
 
     record Failure(Origin origin, RuntimeException error) {}
 
-    PendingRead(ScheduledCall call, Condition served) {
+    PendingRead(ScheduledCall call, CacheView view, Condition served) {
         this.call = call;
+        this.view = view;
         this.block = call.block;
         this.served = served;
         this.openedAt = call.since;
@@ -69,30 +78,46 @@ final class PendingRead {
     }
 
     /**
-     * Moves the accounts, slots and code that are now cached from {@code needs} to {@code found}. Progress among the
-     * first of them resets the RPC request's timeout.
+     * Moves the leaves that the RPC request may see in the cache from {@code needs} to {@code found}. Progress resets its
+     * timeout.
      */
     void resolveFrom(StateCache cache, long now) {
+        // A request that fails at once must not close the gate. The next refresh's wave would tell the party that has
+        // spoilt a proof that the wallet reads that leaf.
+        for (Leaf leaf : needs) {
+            Optional<MorphogenException> why = cache.failure(block, leaf);
+            if (why.isPresent()) {
+                view.add(block, leaf);
+                if (view.look(block, leaf, withProofs).isEmpty()) {
+                    fail(Origin.LEAF, why.get());
+                    return;
+                }
+            }
+        }
         List<Leaf> missing = new ArrayList<>();
         for (Leaf leaf : needs) {
-            Optional<Value> value = withProofs ? cache.proof(block, leaf) : cache.find(block, leaf);
+            Optional<Value> value = view.look(block, leaf, withProofs);
             if (value.isPresent()) {
                 found.put(leaf, value.get());
-                waitingSince = missing.size() < Misses.MAX_COUNTED ? now : waitingSince;
+                noteProgress(now);
             } else {
                 missing.add(leaf);
-                cache.failure(block, leaf).ifPresent(why -> fail(Origin.LEAF, why));
             }
         }
         needs = missing;
     }
 
-    /** Counts the slots among the needs and guesses that are not cached, up to the number that makes waves wide. */
-    int lack(StateCache cache) {
+    void noteProgress(long now) {
+        waitingSince = now;
+        wavesWithoutProgress = 0;
+    }
+
+    /** Counts the slots among the needs and guesses that the RPC request lacks, up to the number that makes waves wide. */
+    int lack() {
         Predicate<Leaf> isSlot = leaf -> leaf.kind() == Leaf.Kind.SLOT;
         Stream<Leaf> guessed = guesses.stream()
                 .filter(isSlot)
-                .filter(leaf -> cache.find(block, leaf).isEmpty());
+                .filter(leaf -> view.find(block, leaf).isEmpty());
         return (int) Stream.concat(needs.stream().filter(isSlot), guessed)
                 .distinct()
                 .limit(Demand.MAX_NARROW_LACK + 1)
@@ -107,11 +132,9 @@ final class PendingRead {
      * Returns whether the RPC request is waiting for bytecode whose code hash is already known. Such a request needs
      * the kind of wave that includes bytecode lookups.
      */
-    boolean needsCode(StateCache cache) {
+    boolean needsCode() {
         return needs.stream()
                 .filter(leaf -> leaf.kind() == Leaf.Kind.CODE)
-                .limit(Misses.MAX_COUNTED)
-                .anyMatch(
-                        leaf -> cache.find(block, Leaf.account(leaf.account())).isPresent());
+                .anyMatch(leaf -> view.find(block, Leaf.account(leaf.account())).isPresent());
     }
 }

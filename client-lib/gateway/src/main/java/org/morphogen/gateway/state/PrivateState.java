@@ -63,9 +63,10 @@ public final class PrivateState implements AutoCloseable {
             Duration roundPause,
             Optional<Duration> cover,
             boolean trustsChangeLists,
+            boolean hasSingleCaller,
             MonotonicClock monotonic,
             InstantSource wallClock) {
-        if (!files.remembers()) {
+        if (files.remembered() == Remembered.NOTHING) {
             files.forget();
         }
         Leftovers.removeUnfinished(files.folder().resolve("private"));
@@ -88,7 +89,8 @@ public final class PrivateState implements AutoCloseable {
                 block -> head.isFresh() && head.last().equals(Optional.of(block)));
         WarmUpTraces traces = new WarmUpTraces(files.openWarmUps(), list.contracts());
         this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage, traces);
-        Waves waves = new Waves(parties, stateDiffs, cache, remembered, clock);
+        StateGates gates = new StateGates(clock, hasSingleCaller);
+        Waves waves = new Waves(parties, stateDiffs, cache, remembered, gates, clock);
         this.stream = cover.isPresent()
                 ? new CoverStream(
                         waves,
@@ -101,7 +103,7 @@ public final class PrivateState implements AutoCloseable {
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
         this.lag = new LagWatch(parties);
         suspects.forgetCache();
-        this.sources = new Reading.Sources(stream, contracts, cache, remembered, suspects);
+        this.sources = new Reading.Sources(stream, contracts, cache, remembered, gates, suspects);
         // Persist the back-off that follows a corrupt answer. The back-off limits how often a malicious party can probe
         // what the wallet reads, and so must survive a restart.
         this.backOffStore = files.backOff();
@@ -153,15 +155,15 @@ public final class PrivateState implements AutoCloseable {
             return new Reading(sources, profile, parameters.cancellation());
         }
         return new Reading(
-                new Reading.Sources(stream, contracts, sources.cache(), oneOffs, sources.suspects()),
+                new Reading.Sources(stream, contracts, sources.cache(), oneOffs, sources.gates(), sources.suspects()),
                 profile.newUnlessRepeated(),
                 parameters.cancellation());
     }
 
-    /** Returns an account's nonce if it is cached. Causes no traffic. */
-    public Optional<BigInteger> cachedNonce(Address account, BlockInfo block) {
+    /** Returns an account's nonce {@code depth} blocks before a block, if it is cached. Causes no traffic. */
+    public Optional<BigInteger> cachedNonce(Address account, BlockInfo block, long depth) {
         return sources.cache()
-                .find(block, Leaf.account(account))
+                .findBefore(block, depth, Leaf.account(account))
                 .map(value -> UnsignedLong.fromLongBits(value.account().nonce()).bigIntegerValue());
     }
 

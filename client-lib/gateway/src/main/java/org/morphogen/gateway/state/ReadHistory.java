@@ -7,10 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.morphogen.gateway.cache.Recent;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 
 /**
  * The user's read history: which contracts and selectors were called, and which state recent RPC requests read. Holds
@@ -52,8 +53,13 @@ final class ReadHistory {
     }
 
     /** Returns the accounts, slots and code that the same RPC request read last time. */
-    synchronized List<Leaf> of(CallProfile profile) {
-        return reads.getOrDefault(profile.key(), List.of());
+    List<Leaf> of(CallProfile profile) {
+        return find(profile).orElse(List.of());
+    }
+
+    /** Returns the same, or nothing for a request that has never ended. */
+    synchronized Optional<List<Leaf>> find(CallProfile profile) {
+        return Optional.ofNullable(reads.get(profile.key()));
     }
 
     /**

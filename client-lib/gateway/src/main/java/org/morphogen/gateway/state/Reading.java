@@ -3,6 +3,7 @@ package org.morphogen.gateway.state;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcError;
@@ -14,11 +15,18 @@ import org.morphogen.snapshot.BlockInfo;
  * Reads state for one RPC request, from the cache or in waves. A single thread uses and closes it. Holds private data.
  */
 public final class Reading implements AutoCloseable {
+    /**
+     * Bounds the work of handing the EVM's cache a new block's values. Duplicates count,
+     * or the cut would show a caller which of its guesses the user has read.
+     */
+    private static final int MAX_RECENT = 4096;
+
     private final Sources sources;
     private final CallProfile profile;
     private final Cancellation cancellation;
     private final Runnable abandon = this::abandon;
     private volatile Optional<PendingRead> pending = Optional.empty();
+    private List<Leaf> remembered = List.of();
 
     /** The components that all RPC requests share to read state: the sender of waves, caches and read history. */
     record Sources(
@@ -26,6 +34,7 @@ public final class Reading implements AutoCloseable {
             PublicContracts contracts,
             StateCache cache,
             ReadHistory remembered,
+            StateGates gates,
             SuspectContracts suspects) {}
 
     Reading(Sources sources, CallProfile profile, Cancellation cancellation) {
@@ -56,8 +65,17 @@ public final class Reading implements AutoCloseable {
                 sources.cache().publicLeaves(block).isEmpty() ? profile.size().withoutWarmUp() : profile.size();
         CallSize size = arePublicLoaded ? atBlock : atBlock.withoutPublicContracts();
         // Only a request that runs in the EVM has named accounts.
-        boolean isFirstRun = !profile.named().isEmpty() && remembered().isEmpty();
-        pending = Optional.of(sources.stream().open(block, followsLatest, requiredBurst, size, isFirstRun));
+        boolean isCall = !profile.named().isEmpty();
+        if (isCall) {
+            remembered = sources.gates()
+                    .history
+                    .look(() -> sources.remembered().find(profile))
+                    .orElse(List.of());
+        }
+        boolean isFirstRun = isCall && remembered.isEmpty();
+        CacheView view = new CacheView(sources.cache(), sources.gates().cache);
+        remembered.stream().filter(leaf -> leaf.kind() == Leaf.Kind.CODE).forEach(code -> view.add(block, code));
+        pending = Optional.of(sources.stream().open(block, followsLatest, requiredBurst, size, isFirstRun, view));
         cancellation.listen(abandon);
     }
 
@@ -68,7 +86,7 @@ public final class Reading implements AutoCloseable {
         if (profile.isListed()
                 && read.call.size.listed() > 0
                 && sources.stream().locked(() -> read.call.isInPortfolio)) {
-            done(remembered());
+            done(lastRead());
         }
         sources.stream().abandon(read);
     }
@@ -96,8 +114,18 @@ public final class Reading implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the accounts, slots and code that the same RPC request read last time. */
+    /** Returns the accounts, slots and code that the same call read last time, if the gate was open when it began. */
     public List<Leaf> remembered() {
+        return remembered;
+    }
+
+    /** Returns when the last wave was answered, in milliseconds. */
+    public long lastWave() {
+        return sources.gates().lastWave();
+    }
+
+    /** Returns what the same RPC request read last time. It must not reach the caller but through the gate. */
+    private List<Leaf> lastRead() {
         return sources.remembered().of(profile);
     }
 
@@ -111,6 +139,15 @@ public final class Reading implements AutoCloseable {
                 .publicLeaves(pending.orElseThrow().block)
                 .flatMap(leaves -> leaves.warmUpOf(contract))
                 .map(PublicLeaves.WarmUp::values);
+    }
+
+    /** Returns the cached values of what recent requests have read. Only the EVM's cache may get them, behind its gate. */
+    public Map<Leaf, Value> recent() {
+        BlockInfo block = pending.orElseThrow().block;
+        return sources.remembered().newest(MAX_RECENT).stream()
+                .distinct()
+                .flatMap(leaf -> sources.cache().find(block, leaf).map(value -> Map.entry(leaf, value)).stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /**
@@ -142,7 +179,7 @@ public final class Reading implements AutoCloseable {
         // A malicious party can corrupt the proof of a chosen account or slot. Traffic from a retry would tell that
         // party that the wallet reads the item. Record the RPC request as finished, so that a retry sends nothing.
         if (failure.get().origin() == PendingRead.Origin.LEAF) {
-            done(remembered());
+            done(lastRead());
         }
         throw failure.get().error();
     }
@@ -152,7 +189,7 @@ public final class Reading implements AutoCloseable {
      * triggers a burst even on a cache hit; a request in the history does not.
      */
     public void done(List<Leaf> read) {
-        sources.suspects().note(profile, remembered(), read);
+        sources.suspects().note(profile, lastRead(), read);
         sources.remembered().add(profile, read);
     }
 

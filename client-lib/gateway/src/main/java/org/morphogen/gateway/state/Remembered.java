@@ -1,8 +1,11 @@
 package org.morphogen.gateway.state;
 
-/** What a wallet keeps across restarts of all that it has read. Whatever else an earlier run has kept is deleted. */
+/** What a wallet keeps across restarts of all that it has read. */
 public enum Remembered {
+    /** Nothing, and what an earlier run has kept is deleted. */
     NOTHING,
+    /** Nothing of this run. What an earlier run has kept stays, but is not used: the parties could link the two by it. */
+    UNLINKED,
     /** Code, and which accounts and slots were read. */
     READS,
     /** Also the values of those accounts and slots. */

@@ -3,6 +3,7 @@ package org.morphogen.gateway.state;
 import com.google.common.collect.Sets;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
@@ -41,7 +42,7 @@ final class SpotChecks {
             checked.clear();
         }
         Set<Leaf> before = filler.leaves();
-        filler.offer(carried.stream().filter(leaf -> !checked.contains(leaf)).toList(), true);
+        filler.offer(carried.stream().filter(leaf -> !checked.contains(leaf)).toList(), true, Optional.empty());
         Set<Leaf> added = Set.copyOf(Sets.difference(filler.leaves(), before));
         checked.addAll(added);
         return added;

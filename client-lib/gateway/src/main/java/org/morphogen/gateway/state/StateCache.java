@@ -280,6 +280,15 @@ final class StateCache {
         return listedAccount(info, leaf).or(() -> known(info).flatMap(block -> find(block, leaf)));
     }
 
+    /** Returns a leaf's value {@code depth} blocks before a block, if it is cached. */
+    synchronized Optional<Value> findBefore(BlockInfo info, long depth, Leaf leaf) {
+        Optional<Block> at = known(info);
+        for (long i = 0; i < depth && at.isPresent(); i++) {
+            at = at.get().link.map(Link::parent);
+        }
+        return at.flatMap(block -> find(block.info, leaf));
+    }
+
     /**
      * Returns the account of a public contract. Never returns other preloaded state: a malicious contract can get any
      * address preloaded, and a skipped lookup would then tell the parties that the user reads that address.

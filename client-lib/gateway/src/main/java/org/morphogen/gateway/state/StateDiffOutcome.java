@@ -9,7 +9,7 @@ import org.morphogen.hash.Bytes32;
  */
 public enum StateDiffOutcome {
     FOLLOWED(""),
-    /** Neither party announces a change list for the block, for example because both run an older release. */
+    /** Neither party announces a change list for the block, for example because its list would be too long. */
     UNSTATED("Neither party states a change list"),
     UNSTATED_BY_PARTY_0("Party 0 states no change list"),
     UNSTATED_BY_PARTY_1("Party 1 states no change list"),

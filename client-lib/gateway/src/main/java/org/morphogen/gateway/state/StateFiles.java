@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 public record StateFiles(Path folder, long chainId, Remembered remembered, int strictness) {
     private static final Logger LOG = LoggerFactory.getLogger(StateFiles.class);
 
-    boolean remembers() {
-        return remembered != Remembered.NOTHING;
+    private boolean remembers() {
+        return remembered == Remembered.READS || remembered == Remembered.VALUES;
     }
 
     /** Opens the store for values; or deletes those of an earlier run, if they are not to be remembered. */
@@ -47,11 +47,10 @@ public record StateFiles(Path folder, long chainId, Remembered remembered, int s
     /** Returns the store for the traces of warm-ups; or deletes those of an earlier run, if nothing is remembered. */
     PersistedJson openWarmUps() {
         PersistedJson store = new PersistedJson(Optional.of(folder.resolve("private/warm-ups-" + chainId + ".json")));
-        if (!remembers()) {
+        if (remembered == Remembered.NOTHING) {
             store.erase();
-            return new PersistedJson(Optional.empty());
         }
-        return store;
+        return remembers() ? store : new PersistedJson(Optional.empty());
     }
 
     PersistedJson reads() {

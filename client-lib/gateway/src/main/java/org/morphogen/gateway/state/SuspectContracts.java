@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.cache.Recent;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.schedule.CallSize;
 
 /**
@@ -87,7 +86,7 @@ public final class SuspectContracts {
                 ? owners.stream().limit(1)
                 : owners.stream().filter(one -> owners.size() == 1 && called.contains(one));
         Stream.concat(called.stream().limit(1), readers)
-                .forEach(contract -> warn(contract, "One call of " + Hex.of(contract) + " kept"));
+                .forEach(contract -> warn(contract, "One call of " + contract.secretHex() + " kept"));
     }
 
     /** Call it when the cache is replaced, since all state causes traffic again then. */
@@ -99,7 +98,7 @@ public final class SuspectContracts {
         int sum = Math.min(MAX_POINTS, points.find(contract).orElse(0) + more);
         points.add(contract, sum);
         if (sum == MAX_POINTS) {
-            warn(contract, "Repeated calls of " + Hex.of(contract) + " keep");
+            warn(contract, "Repeated calls of " + contract.secretHex() + " keep");
         }
     }
 

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.gateway.rpc.Hex;
 
 /** Keeps the traces of warm-ups for the next start. The EVM checks each before it follows it. Thread-safe. */
 final class WarmUpTraces {
@@ -23,14 +22,14 @@ final class WarmUpTraces {
 
     WarmUpTraces(PersistedJson store, List<Address> listed) {
         this.store = store;
-        listed.forEach(contract -> awaited.add(Hex.of(contract)));
+        listed.forEach(contract -> awaited.add(contract.secretHex()));
         store.load(stored -> awaited.forEach(contract -> put(contract, stored.path(contract))));
     }
 
     synchronized ObjectNode of(List<Address> contracts) {
         ObjectNode found = traces.objectNode();
         for (Address contract : contracts) {
-            found.put(Hex.of(contract), traces.path(Hex.of(contract)).asText());
+            found.put(contract.secretHex(), traces.path(contract.secretHex()).asText());
         }
         return found;
     }

@@ -1,5 +1,8 @@
 package org.morphogen.gateway.state;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +25,13 @@ import org.morphogen.snapshot.BlockInfo;
 
 /** Builds one wave from accounts, slots and code, in the order offered, until it is full. Holds private data. */
 final class WaveFiller {
+    /**
+     * Requests share the place of a leaf that several of them lack. Once a wave is full, that would tell each waiting
+     * request whether the user reads its leaf. So sharing ends for a request at its first leaf without a place, and for
+     * all after this many different such leaves.
+     */
+    private static final int MAX_REFUSED = 16;
+
     private final WaveShape shape;
     private final BlockInfo block;
     private final StateCache cache;
@@ -30,11 +40,19 @@ final class WaveFiller {
     private final Map<Address, ProvenAccount> known = new HashMap<>();
     private final Set<Address> codes = new LinkedHashSet<>();
     private final Set<Leaf> awaitingRoot = new HashSet<>();
+    private final List<Place> places = new ArrayList<>();
+    /** The requests that have a place for each account, or for one of its leaves. */
+    private final SetMultimap<Address, CacheView> holders = HashMultimap.create();
+
+    private final Set<Leaf> refused = new HashSet<>();
     private final long begin = System.nanoTime();
     /** If present, a public contract's storage root counts as known only if its account is among these. */
     private Optional<Set<Leaf>> usableRoots = Optional.empty();
 
     private int slotCount;
+
+    /** A leaf in a wave, and a request that owns it once the wave is answered. */
+    record Place(CacheView view, Leaf leaf) {}
 
     WaveFiller(WaveShape shape, BlockInfo block, StateCache cache, Predicate<Leaf> excluded) {
         this.shape = shape;
@@ -59,32 +77,23 @@ final class WaveFiller {
     }
 
     /**
-     * Adds a lookup for each uncached account, slot or bytecode in {@code leaves}, while the wave has room. A slot or
-     * code that finds a place although the accounts' places are taken shows that its account is cached. So after some
-     * refusals, only public contracts are tried.
+     * Adds a lookup for each missing account, slot or bytecode in {@code leaves}, while the wave has room.
+     *
+     * @param view that of the request which wants the leaves. Each that is not its own takes a place, cached or not
      */
-    void offer(List<Leaf> leaves, boolean withProofs) {
-        int maxAwaiting = awaitingRoot.size() + Misses.MAX_COUNTED;
-        int refusals = 0;
+    void offer(List<Leaf> leaves, boolean withProofs, Optional<CacheView> view) {
+        boolean mayShare = view.isPresent() && refused.size() < MAX_REFUSED;
         for (Leaf wanted : leaves) {
             // If this wave has no room for bytecode, fetch the account instead: its code hash shows whether the code is
             // cached.
             Leaf leaf = wanted.kind() == Leaf.Kind.CODE && shape.codes() == 0 ? Leaf.account(wanted.account()) : wanted;
-            boolean fits = switch (leaf.kind()) {
-                case ACCOUNT -> hasRoomForAccount();
-                case SLOT -> hasRoomForSlotOf(leaf.account());
-                case CODE -> true;
-            };
-            boolean mayTry = fits && (refusals < Misses.MAX_COUNTED || isOfPublicContract(leaf));
-            if (!mayTry || excluded.test(leaf) || !isMissing(leaf, withProofs)) {
+            boolean fits = hasRoomFor(leaf, mayShare);
+            if ((!fits && !mayShare) || excluded.test(leaf) || !isMissing(leaf, withProofs, view)) {
                 continue;
             }
-            if (leaf.kind() == Leaf.Kind.SLOT && shape.slots() == 0) {
-                reserveRoot(leaf, maxAwaiting);
-            } else if (tryReserveAccount(leaf)) {
-                add(leaf);
-            } else {
-                refusals++;
+            if (!(fits && tryPlace(leaf, view, mayShare)) && mayShare && !isForOtherWave(leaf)) {
+                mayShare = false;
+                refused.add(leaf);
             }
         }
     }
@@ -93,47 +102,72 @@ final class WaveFiller {
         return slots.size() - known.size() < shape.accounts();
     }
 
-    /** In a wave without slots, a slot needs a place for its account alone. */
-    private boolean hasRoomForSlotOf(Address account) {
-        return shape.slots() > 0 ? slotCount < shape.slots() : hasRoomForAccount() || slots.containsKey(account);
+    /** Returns false for a leaf that surely has no place, without a look into the cache. */
+    private boolean hasRoomFor(Leaf leaf, boolean mayShare) {
+        return switch (leaf.kind()) {
+            case ACCOUNT -> hasRoomForAccount() || (mayShare && looksUp(leaf.account()));
+            case SLOT ->
+                shape.slots() == 0
+                        || slotCount < shape.slots()
+                        || (mayShare
+                                && slots.getOrDefault(leaf.account(), Set.of()).contains(leaf.slot()));
+            case CODE -> true;
+        };
     }
 
-    /** Looks up a slot's account if its storage root is unknown, so that the next wave can take the slot. */
-    private void reserveRoot(Leaf slot, int maxAwaiting) {
-        boolean isReserved =
-                cachedAccountWithRoot(slot.account()).isEmpty() && tryReserveAccount(Leaf.account(slot.account()));
-        if (isReserved && awaitingRoot.size() < maxAwaiting) {
-            awaitingRoot.add(slot);
+    /** Returns whether the wave's shape has no place for such a leaf, whatever the wave holds. */
+    private boolean isForOtherWave(Leaf leaf) {
+        return leaf.kind() != Leaf.Kind.SLOT && shape.accounts() == 0;
+    }
+
+    private boolean looksUp(Address account) {
+        return slots.containsKey(account) && !known.containsKey(account);
+    }
+
+    /** Returns false if there is no room for the leaf's account. */
+    private boolean tryPlace(Leaf leaf, Optional<CacheView> view, boolean mayShare) {
+        Address account = leaf.account();
+        // A slot or code is verified against its account, which needs a place too unless its storage root is cached.
+        boolean maySee = leaf.kind() != Leaf.Kind.ACCOUNT && owns(view, Leaf.account(account), false);
+        Optional<ProvenAccount> cached = maySee ? cachedAccountWithRoot(account) : Optional.empty();
+        boolean isForNextWave = leaf.kind() == Leaf.Kind.SLOT && shape.slots() == 0;
+        if (cached.isPresent() && isForNextWave) {
+            return true;
         }
+        if (cached.isEmpty()) {
+            boolean mayUseLookup = mayShare || view.isEmpty() || holders.containsEntry(account, view.get());
+            if (!hasRoomForAccount() && !(mayUseLookup && looksUp(account))) {
+                return false;
+            }
+            known.remove(account);
+        } else if (!slots.containsKey(account)) {
+            known.put(account, cached.get());
+        }
+        slots.putIfAbsent(account, new LinkedHashSet<>());
+        if (isForNextWave) {
+            awaitingRoot.add(leaf);
+        } else {
+            add(leaf);
+        }
+        view.ifPresent(holder -> {
+            places.add(new Place(holder, isForNextWave ? Leaf.account(account) : leaf));
+            holders.put(account, holder);
+        });
+        return true;
+    }
+
+    private boolean owns(Optional<CacheView> view, Leaf leaf, boolean withProof) {
+        return view.isEmpty() || view.get().owns(block, leaf, withProof);
     }
 
     private boolean isOfPublicContract(Leaf leaf) {
         return cache.listedAccount(block, Leaf.account(leaf.account())).isPresent();
     }
 
-    private boolean isMissing(Leaf leaf, boolean withProof) {
-        return (withProof ? cache.proof(block, leaf) : cache.find(block, leaf)).isEmpty()
-                && cache.failure(block, leaf).isEmpty();
-    }
-
-    /**
-     * Reserves a lookup of the leaf's account in the wave; returns false if there is no room. A slot or bytecode is
-     * verified against its account, so it needs the account lookup unless the account and storage root are cached at
-     * this block.
-     */
-    private boolean tryReserveAccount(Leaf leaf) {
-        Address account = leaf.account();
-        if (slots.containsKey(account) && (leaf.kind() != Leaf.Kind.ACCOUNT || !known.containsKey(account))) {
-            return true;
-        }
-        Optional<ProvenAccount> cached =
-                leaf.kind() == Leaf.Kind.ACCOUNT ? Optional.empty() : cachedAccountWithRoot(account);
-        if (cached.isEmpty() && !hasRoomForAccount()) {
-            return false;
-        }
-        cached.ifPresentOrElse(found -> known.put(account, found), () -> known.remove(account));
-        slots.putIfAbsent(account, new LinkedHashSet<>());
-        return true;
+    private boolean isMissing(Leaf leaf, boolean withProof, Optional<CacheView> view) {
+        boolean isCached = owns(view, leaf, withProof)
+                && (withProof ? cache.proof(block, leaf) : cache.find(block, leaf)).isPresent();
+        return !isCached && cache.failure(block, leaf).isEmpty();
     }
 
     /**
@@ -183,10 +217,20 @@ final class WaveFiller {
         return Set.copyOf(awaitingRoot);
     }
 
+    List<Place> places() {
+        return List.copyOf(places);
+    }
+
     Wave wave(int replica) {
         List<AccountSlots> leaves = slots.entrySet().stream()
                 .map(entry -> new AccountSlots(entry.getKey(), List.copyOf(entry.getValue())))
                 .toList();
-        return new Wave(shape, leaves, List.copyOf(codes), known, cache::hasCode, replica, begin);
+        List<CacheView> withCode = places.stream()
+                .filter(place -> place.leaf().kind() == Leaf.Kind.CODE)
+                .map(Place::view)
+                .toList();
+        Predicate<Bytes32> hasCode =
+                hash -> withCode.stream().allMatch(view -> view.ownsCode(hash)) && cache.hasCode(hash);
+        return new Wave(shape, leaves, List.copyOf(codes), known, hasCode, replica, begin);
     }
 }

@@ -1,11 +1,12 @@
 package org.morphogen.gateway.state;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -25,14 +26,14 @@ abstract class WaveStream implements AutoCloseable {
     static final long MAX_WAIT = 600_000;
     static final String TIMEOUT_MESSAGE = "The parties did not answer in time.";
     /** Maximum number of open RPC requests: enough for a few JSON-RPC batches of 1,000. */
-    static final int MAX_CALLS = 4096;
+    private static final int MAX_CALLS = 4096;
 
     final StateCache cache;
     /** A monotonic clock, in milliseconds. */
     final LongSupplier clock;
 
     final ReentrantLock lock = new ReentrantLock();
-    private final Map<ScheduledCall, PendingRead> reads = new LinkedHashMap<>();
+    private final SequencedMap<ScheduledCall, PendingRead> reads = new LinkedHashMap<>();
     private boolean isClosed;
 
     WaveStream(StateCache cache, LongSupplier clock) {
@@ -90,13 +91,19 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     PendingRead open(
-            BlockInfo block, boolean followsLatest, RequiredBurst requiredBurst, CallSize size, boolean isFirstRun) {
+            BlockInfo block,
+            boolean followsLatest,
+            RequiredBurst requiredBurst,
+            CallSize size,
+            boolean isFirstRun,
+            CacheView view) {
         ScheduledCall call = new ScheduledCall(block, followsLatest, requiredBurst, size, clock.getAsLong());
         call.isFirstRun = isFirstRun;
-        PendingRead read = new PendingRead(call, lock.newCondition());
+        PendingRead read = new PendingRead(call, view, lock.newCondition());
         change(() -> {
             if (reads.size() >= MAX_CALLS) {
-                throw tooManyReads();
+                throw RpcError.failed(
+                        "Too many reads are queued: a caller floods the wallet. Close the page that sends them.");
             }
             if (isClosed && requiredBurst != RequiredBurst.NONE) {
                 throw closing();
@@ -113,6 +120,7 @@ abstract class WaveStream implements AutoCloseable {
             read.block = block;
             read.call.block = block;
             read.guesses = List.of();
+            read.view.forgetValues();
             read.failure = Optional.empty();
         });
     }
@@ -139,8 +147,7 @@ abstract class WaveStream implements AutoCloseable {
     /**
      * Waits until {@code read.found} holds all accounts, slots and code in {@code needs}. Returns the failure, if any.
      *
-     * @param guesses state to prefetch. Those that are public contracts' accounts also go into {@code read.found}. So
-     *     do others that are cached, but only after a wave, and only up to a wave's worth of {@link Misses}
+     * @param guesses state to prefetch. Those that are the request's own also go into {@code read.found}
      */
     Optional<PendingRead.Failure> await(PendingRead read, List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
@@ -150,7 +157,8 @@ abstract class WaveStream implements AutoCloseable {
             read.guesses = guesses;
             read.withProofs = withProofs;
             read.found = new HashMap<>();
-            read.waitingSince = clock.getAsLong();
+            read.askedAt = clock.getAsLong();
+            read.noteProgress(read.askedAt);
             if (!read.isAbandoned) {
                 change(() -> serve(read));
             }
@@ -173,12 +181,12 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    private void addGuesses(PendingRead read, boolean hasWaited) {
-        Misses misses = new Misses();
+    private static void addGuesses(PendingRead read, boolean hasWaited) {
         for (Leaf leaf : read.guesses) {
-            cache.listedAccount(read.block, leaf)
-                    .or(() -> hasWaited ? misses.probe(leaf, one -> cache.find(read.block, one)) : Optional.empty())
-                    .ifPresent(value -> read.found.put(leaf, value));
+            // The EVM has the code of public contracts, and seldom lacks other code that no wave has brought.
+            if (hasWaited || leaf.kind() != Leaf.Kind.CODE) {
+                read.view.find(read.block, leaf).ifPresent(value -> read.found.put(leaf, value));
+            }
         }
     }
 
@@ -199,8 +207,11 @@ abstract class WaveStream implements AutoCloseable {
 
     /** Gives every RPC request the cached state that it is waiting for, and fails those that have timed out. */
     void serveAll() {
-        change(() -> reads.values().stream()
+        // The newest looks first, so that a refresh need not wait for a long first read, whose next miss closes the
+        // gate.
+        change(() -> reads.reversed().values().stream()
                 .filter(read -> read.call.isWaiting)
+                .sorted(Comparator.comparingLong(read -> -read.askedAt))
                 .toList()
                 .forEach(this::serve));
     }
@@ -212,10 +223,6 @@ abstract class WaveStream implements AutoCloseable {
 
     final PendingRead readOf(ScheduledCall call) {
         return Objects.requireNonNull(reads.get(call));
-    }
-
-    static RpcError tooManyReads() {
-        return RpcError.failed("Too many reads are queued.");
     }
 
     private static RpcError closing() {

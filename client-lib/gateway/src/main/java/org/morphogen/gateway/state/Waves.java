@@ -27,11 +27,16 @@ import org.slf4j.LoggerFactory;
 final class Waves {
     private static final Logger LOG = LoggerFactory.getLogger(Waves.class);
     private static final int MAX_PREFETCHED = 512;
+    /** A request that has got nothing from this many waves has its turn in the next, so that no caller can starve it. */
+    private static final int MAX_WAVES_WITHOUT_PROGRESS = 4;
+
+    private static final int LEAVES_OF_A_TURN = 2;
 
     private final Parties parties;
     private final StateDiffFollower stateDiffs;
     private final StateCache cache;
     private final ReadHistory remembered;
+    private final StateGates gates;
     private final SpotChecks spotChecks;
     private final OutageWatch outages;
     private final AtomicReference<UnfinishedCodes> unfinished = new AtomicReference<>(UnfinishedCodes.NONE);
@@ -42,13 +47,26 @@ final class Waves {
      * @param leaves all accounts and slots that it looks up, including those fetched only to audit the cache
      * @param awaitingRoot the slots that fail with their account's proof. A call that waited on would cause another burst
      */
-    record FilledWave(BlockInfo block, Wave wave, Set<Leaf> leaves, Set<Leaf> spotChecked, Set<Leaf> awaitingRoot) {}
+    record FilledWave(
+            BlockInfo block,
+            Wave wave,
+            Set<Leaf> leaves,
+            Set<Leaf> spotChecked,
+            Set<Leaf> awaitingRoot,
+            List<WaveFiller.Place> places) {}
 
-    Waves(Parties parties, StateDiffFollower stateDiffs, StateCache cache, ReadHistory remembered, LongSupplier clock) {
+    Waves(
+            Parties parties,
+            StateDiffFollower stateDiffs,
+            StateCache cache,
+            ReadHistory remembered,
+            StateGates gates,
+            LongSupplier clock) {
         this.parties = parties;
         this.stateDiffs = stateDiffs;
         this.cache = cache;
         this.remembered = remembered;
+        this.gates = gates;
         this.spotChecks = new SpotChecks(cache);
         this.outages = new OutageWatch(parties::withoutNode, clock);
     }
@@ -65,24 +83,32 @@ final class Waves {
 
     /**
      * Fills a wave in this order: state that RPC requests are waiting for, state that the requests may need later,
-     * recently read state, and cached state to audit. The request that lacks the fewest items goes first.
+     * recently read state, and cached state to audit. The request that lacks the fewest items goes first, after a few
+     * items of each that has waited long.
      *
      * @param prefetches whether to include the recently read state
      */
     FilledWave fill(WaveFiller filler, Stream<PendingRead> reads, boolean prefetches, int replica) {
-        List<PendingRead> served = reads.filter(read -> read.failure.isEmpty())
-                .sorted(Comparator.comparingInt(read -> Math.min(read.needs.size(), Misses.MAX_COUNTED)))
+        List<PendingRead> open = reads.filter(read -> read.failure.isEmpty()).toList();
+        open.stream().filter(PendingRead::isWaiting).forEach(read -> read.wavesWithoutProgress++);
+        open.stream()
+                .filter(read -> read.isWaiting() && read.wavesWithoutProgress > MAX_WAVES_WITHOUT_PROGRESS)
+                .sorted(Comparator.comparingInt(read -> -read.wavesWithoutProgress))
+                .forEach(read -> filler.offer(
+                        read.needs.stream().limit(LEAVES_OF_A_TURN).toList(), read.withProofs, Optional.of(read.view)));
+        List<PendingRead> served = open.stream()
+                .sorted(Comparator.comparingInt(read -> read.needs.size()))
                 .toList();
-        served.forEach(read -> filler.offer(read.needs, read.withProofs));
-        served.forEach(read -> filler.offer(read.guesses, false));
+        served.forEach(read -> filler.offer(read.needs, read.withProofs, Optional.of(read.view)));
+        served.forEach(read -> filler.offer(read.guesses, false, Optional.of(read.view)));
         List<Leaf> recent = remembered.newest(MAX_PREFETCHED);
         if (prefetches) {
-            filler.offer(recent, false);
+            filler.offer(recent, false, Optional.empty());
         }
         Set<Leaf> awaitingRoot = filler.slotsAwaitingRoot();
         Set<Leaf> spotChecked = spotChecks.fill(filler, filler.block(), recent);
         Wave wave = filler.wave(replica).withUnfinished(unfinished.get());
-        return new FilledWave(filler.block(), wave, filler.leaves(), spotChecked, awaitingRoot);
+        return new FilledWave(filler.block(), wave, filler.leaves(), spotChecked, awaitingRoot, filler.places());
     }
 
     /** Sends a wave to both parties. Throws MorphogenException if an answer is missing. */
@@ -110,6 +136,10 @@ final class Waves {
         }
         cache.add(filled.wave(), proven, filled.spotChecked());
         cache.failWithAccounts(filled.awaitingRoot(), proven);
+        filled.places()
+                .forEach(place -> place.view()
+                        .addPlaced(filled.block(), place.leaf(), proven.codes().keySet()));
+        gates.noteWave();
         unfinished.updateAndGet(now -> now.merge(filled.wave().unfinished().orElseThrow(), proven.unfinished()));
     }
 

@@ -15,7 +15,7 @@ import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.BalanceMapping.Language;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.blocks.Upstream;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 /**
  * Finds the storage slot of a token's balance mapping, by comparing {@code balanceOf} of some holders with candidate

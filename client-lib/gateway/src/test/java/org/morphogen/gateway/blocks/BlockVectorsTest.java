@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -22,13 +23,14 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.client.proof.BlobSchedule;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.StatedChain;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Hex;
 import org.morphogen.rlp.RlpException;
 
 /** Holds blocks, receipts and fees to the vectors that the provider's are held to. The vectors explain their form. */
@@ -97,6 +99,26 @@ class BlockVectorsTest {
                 .contains(Hex.number(vector.path("price")));
     }
 
+    @Test
+    void aPrivateChainsNextBlobFeeNeedsItsFork() {
+        ObjectNode fields = recording("osaka").withObjectProperty("block").deepCopy();
+        fields.put("excessBlobGas", "0x4000000").put("blobGasUsed", "0x0").put("baseFeePerGas", "0xffffffffffff");
+        BlockHeader header = HeaderJson.parse(fields).orElseThrow();
+        Optional<StatedChain.Blobs> blobs = Optional.of(new StatedChain.Blobs(0, new BlobSchedule(6, 9, 5_007_716)));
+
+        List<Optional<BigInteger>> fees = Stream.of("prague", "osaka", "unknown")
+                .map(name -> stating(blobs, Optional.of(new StatedChain.Fork(name, 0, Long.MAX_VALUE))))
+                .map(stated -> new BlobPrices(1337, () -> stated, true).after(header))
+                .toList();
+
+        assertThat(fees.get(0).orElseThrow()).isLessThan(fees.get(1).orElseThrow());
+        assertThat(fees.get(2)).isEmpty();
+    }
+
+    private static StatedChain stating(Optional<StatedChain.Blobs> blobs, Optional<StatedChain.Fork> fork) {
+        return new StatedChain(OptionalLong.empty(), OptionalLong.empty(), blobs, false, fork);
+    }
+
     @ParameterizedTest
     @MethodSource("forks")
     void computesFromAPartysBlocksWhatGethSent(String fork) throws InterruptedException {
@@ -110,7 +132,7 @@ class BlockVectorsTest {
                         blobs.path(0).asInt(),
                         blobs.path(1).asInt(),
                         blobs.path(2).asLong()));
-        BlobPrices prices = new BlobPrices(1, () -> Optional.of(stated), true);
+        BlobPrices prices = new BlobPrices(1, () -> stating(Optional.of(stated), Optional.empty()), true);
 
         BlockReceipts block = BlockReceipts.ofRlp(header, Hex.bytes(sent.at("/blocks/1")), prices);
 

@@ -38,9 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.ExecutionClientProxy;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.runtime.ethereum.ListTrie;
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import org.morphogen.client.proof.BlockHeader;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 /** An execution client that answers from a recording: its {@code block}, its {@code receipts}, and results by method. */
 record RecordedUpstream(JsonNode recording, long chainId) implements Upstream.Node {

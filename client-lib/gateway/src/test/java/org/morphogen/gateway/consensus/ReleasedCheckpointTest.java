@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.InputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.client.consensus.BeaconChain;
+import org.morphogen.client.consensus.CheckpointStore;
 import org.morphogen.client.consensus.LightClient;
 import org.morphogen.client.consensus.LightClientSettings;
 import org.morphogen.fixture.Waits;
@@ -29,14 +32,24 @@ class ReleasedCheckpointTest {
     /** The day after release 0.7.0 was recorded. */
     private static final Instant SOON_AFTER = Instant.parse("2027-01-03T00:00:00Z");
 
+    private static final BeaconChain MAINNET = BeaconChain.of(1);
     private static final List<URI> SERVERS =
             List.of(URI.create("http://127.0.0.1:1"), URI.create("http://127.0.0.1:2"));
 
-    private record Unavailable(List<String> asked) implements HttpTransport {
+    /** Consensus clients that serve nothing, or only this update of the head. */
+    private record Servers(Optional<JsonNode> head, List<String> asked) implements HttpTransport {
+        Servers(Optional<JsonNode> head) {
+            this(head, new CopyOnWriteArrayList<>());
+        }
+
         @Override
         public Response send(Request request) {
-            asked.add(request.target().toString());
-            return new Response(503, _ -> Optional.empty(), InputStream.nullInputStream());
+            String url = request.target().toString();
+            asked.add(url);
+            boolean isHead = head.isPresent() && url.endsWith("/optimistic_update");
+            byte[] body = isHead ? head.get().toString().getBytes(StandardCharsets.UTF_8) : new byte[0];
+            int otherwise = head.isPresent() ? 404 : 503;
+            return new Response(isHead ? 200 : otherwise, _ -> Optional.empty(), new ByteArrayInputStream(body));
         }
 
         @Override
@@ -46,23 +59,11 @@ class ReleasedCheckpointTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.6.0", "0.7.0"})
     void everyServerIsAskedForItsBootstrap(String release, @TempDir Path folder) throws Exception {
-        Map.Entry<String, JsonNode> file = new ObjectMapper()
-                .readTree(RELEASES.resolve(release + "-wallets.json").toFile())
-                .at("/gateway/files")
-                .propertyStream()
-                .filter(one -> one.getKey().contains("checkpoint"))
-                .findFirst()
-                .orElseThrow();
-        String text = file.getValue().asText();
-        PrivateFolder.write(folder.resolve(file.getKey()), text.getBytes(StandardCharsets.ISO_8859_1));
+        String text = Files.readString(unpackCheckpoint(read(release), folder));
         String root = text.substring(text.indexOf("0x")).substring(0, 66);
-        Unavailable servers = new Unavailable(new CopyOnWriteArrayList<>());
-        BeaconChain mainnet = BeaconChain.of(1);
+        Servers servers = new Servers(Optional.empty());
 
-        try (LightClient client = LightClient.withoutPolling(LightClientSettings.of(SERVERS, mainnet)
-                .withStore(CheckpointFile.in(folder, mainnet))
-                .withClock(() -> SOON_AFTER)
-                .withTransport(() -> servers, Waits.TIMEOUT))) {
+        try (LightClient client = open(CheckpointFile.in(folder, MAINNET), SOON_AFTER, servers)) {
             client.poll();
 
             assertThat(client.warnings()).isEmpty();
@@ -72,5 +73,51 @@ class ReleasedCheckpointTest {
                             .map(url -> url + "/eth/v1/beacon/light_client/bootstrap/" + root)
                             .toList());
         }
+    }
+
+    /** A program that uses the library stores the same text as the gateway. */
+    @ParameterizedTest
+    @ValueSource(strings = "0.8.0")
+    void theStoredCommitteeVerifiesAHeadWithoutABootstrap(String release, @TempDir Path folder) throws Exception {
+        JsonNode record = read(release);
+        Path file = unpackCheckpoint(record, folder);
+        JsonNode head = record.required("signedHead");
+        Instant then = Instant.ofEpochMilli(head.required("time").asLong());
+
+        for (CheckpointStore store : List.of(CheckpointFile.in(folder, MAINNET), CheckpointStore.inFile(file))) {
+            Servers servers = new Servers(Optional.of(head.required("update")));
+            try (LightClient client = open(store, then, servers)) {
+                client.poll();
+
+                assertThat(client.heads())
+                        .first()
+                        .hasToString(head.required("blockHash").asText());
+                assertThat(client.warnings()).isEmpty();
+                assertThat(servers.asked()).noneMatch(url -> url.contains("/bootstrap/"));
+            }
+        }
+    }
+
+    private static JsonNode read(String release) throws IOException {
+        return new ObjectMapper()
+                .readTree(RELEASES.resolve(release + "-wallets.json").toFile());
+    }
+
+    private static Path unpackCheckpoint(JsonNode record, Path folder) throws IOException {
+        Map.Entry<String, JsonNode> stored = record.at("/gateway/files")
+                .propertyStream()
+                .filter(one -> one.getKey().contains("checkpoint"))
+                .findFirst()
+                .orElseThrow();
+        Path file = folder.resolve(stored.getKey());
+        PrivateFolder.write(file, stored.getValue().asText().getBytes(StandardCharsets.ISO_8859_1));
+        return file;
+    }
+
+    private static LightClient open(CheckpointStore store, Instant now, Servers servers) {
+        return LightClient.withoutPolling(LightClientSettings.of(SERVERS, MAINNET)
+                .withStore(store)
+                .withClock(() -> now)
+                .withTransport(() -> servers, Waits.TIMEOUT));
     }
 }

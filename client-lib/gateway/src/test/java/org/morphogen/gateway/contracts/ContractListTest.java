@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.client.lookup.Address;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.gateway.rpc.Hex;
 
 class ContractListTest {
     private static final Path VECTORS = Path.of("../../proto/src/test/resources/vectors/wallet/contract-lists.json");
@@ -87,8 +87,8 @@ class ContractListTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void readsEveryUnicodeEncodingWithOrWithoutItsMark(String encoding) throws IOException {
-        for (String text : List.of(ONE, "\ufeff" + ONE, "[\"" + ONE + "\"]")) {
+    void readsEveryUnicodeEncodingWithItsMark(String encoding) throws IOException {
+        for (String text : List.of("\ufeff" + ONE, "\ufeff[\"" + ONE + "\"]")) {
             Path file = Files.writeString(folder.resolve("list"), text, Charset.forName(encoding));
             assertThat(hex(read(file.toString()))).containsExactly(ONE);
         }
@@ -98,7 +98,10 @@ class ContractListTest {
     void saysWhatWasGivenInPlaceOfAList() throws IOException {
         refusalOf(folder.toString()).withMessageContaining(folder + ": is a folder");
         refusalOf(folder.resolve("absent").toString()).withMessageContaining("absent: there is no such file");
-        refusalOf(file("book.xlsx", "PK\3\4")).withMessageContaining("book.xlsx: is a workbook");
+        refusalOf(file("book.xlsx", "PK\3\4\24\0")).withMessageContainingAll("book.xlsx: is not text", "workbook");
+        refusalOf(Files.writeString(folder.resolve("wide"), ONE, Charset.forName("UTF-16LE"))
+                        .toString())
+                .withMessageContaining("UTF-16 without a byte order mark");
         refusalOf("").withMessageContaining("is empty");
         refusalOf("https://tokens.example/?key=secret")
                 .withMessageContaining("not a URL")
@@ -144,6 +147,6 @@ class ContractListTest {
     }
 
     private static List<String> hex(ContractList list) {
-        return list.addresses().stream().map(Hex::of).toList();
+        return list.addresses().stream().map(Address::secretHex).toList();
     }
 }

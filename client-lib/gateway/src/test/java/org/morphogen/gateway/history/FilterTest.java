@@ -9,28 +9,56 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.StatedChain;
+import org.morphogen.gateway.blocks.BlobPrices;
+import org.morphogen.gateway.blocks.BlockMemory;
+import org.morphogen.gateway.blocks.BlockStore;
+import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.FakeChain;
 import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.PartyBlocks;
+import org.morphogen.gateway.blocks.PartyHistory;
 import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcError;
 
 class FilterTest {
     private final FakeChain node = new FakeChain(12);
-    private final HeaderChain chain =
-            new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO, 1)), _ -> Optional.empty());
+    private final Upstream upstream = new Upstream(node, Duration.ZERO, 1);
+    private final HeaderChain chain = new HeaderChain(Optional.of(upstream), _ -> Optional.empty());
+    private final BlockMemory memory = new BlockMemory(1 << 20, List::of);
+    private final Optional<BlockStore> older = Optional.of(new BlockStore(chain, upstream, 256, memory));
+    private final BlobPrices prices = new BlobPrices(1, () -> StatedChain.NOTHING, false);
+    private final ChainBlocks store =
+            new ChainBlocks(chain, new PartyBlocks(new NoHistory(), chain, prices, older, 256, memory, () -> 0), older);
     private final List<Long> fetched = new ArrayList<>();
+
+    private static final class NoHistory implements PartyHistory {
+        @Override
+        public StatedChain chain() {
+            return StatedChain.NOTHING;
+        }
+
+        @Override
+        public List<BlockHeader> ancestors(BlockHeader child, int count) {
+            return List.of();
+        }
+
+        @Override
+        public void fetchBlocks(List<BlockHeader> headers, boolean isApart, BiPredicate<BlockHeader, byte[]> accept) {}
+    }
 
     /** Returns a filter from block 9 on, in which each block has the given number of logs. */
     private Filter filter(int logs) {
         return new Filter(
-                chain,
+                store,
                 node.header(9).block(),
-                Optional.empty(),
-                (_, _) -> true,
                 (_, blocks) -> blocks.stream()
                         .peek(header -> fetched.add(header.block().number()))
-                        .<FilterBacklog.Items>map(header -> _ -> Collections.nCopies(
+                        .<FilterBacklog.Items>map(header -> (_, _, _) -> Collections.nCopies(
                                 logs,
                                 JsonNodeFactory.instance
                                         .objectNode()
@@ -40,7 +68,7 @@ class FilterTest {
     }
 
     private List<String> told(Filter filter, long latest) throws InterruptedException {
-        return filter.changes(node.header(latest).block(), _ -> true).stream()
+        return filter.changes(node.header(latest).block(), new Cancellation(), _ -> true).stream()
                 .map(log -> (log.path("removed").asBoolean() ? "-" : "+") + log.path("block"))
                 .toList();
     }
@@ -66,7 +94,7 @@ class FilterTest {
     void aPollWithoutMemoryForItsAnswerLosesNothing() throws InterruptedException {
         Filter filter = filter(1);
 
-        assertThatThrownBy(() -> filter.changes(node.header(11).block(), _ -> false))
+        assertThatThrownBy(() -> filter.changes(node.header(11).block(), new Cancellation(), _ -> false))
                 .isInstanceOfSatisfying(
                         RpcError.class, e -> assertThat(e.text()).contains("Too many large answers"));
 
@@ -78,7 +106,7 @@ class FilterTest {
         Filter filter = filter(1);
         assertThat(told(filter, 11)).containsExactly("+10", "+11");
 
-        assertThatThrownBy(() -> filter.changes(node.header(10).block(), _ -> false))
+        assertThatThrownBy(() -> filter.changes(node.header(10).block(), new Cancellation(), _ -> false))
                 .isInstanceOf(RpcError.class);
 
         assertThat(told(filter, 12)).containsExactly("-11", "+11", "+12");
@@ -88,7 +116,7 @@ class FilterTest {
     void neitherMatchesNorRefusalsChangeWhatIsFetched() throws InterruptedException {
         Filter filter = filter(10_000);
 
-        assertThatThrownBy(() -> filter.changes(node.header(11).block(), _ -> false))
+        assertThatThrownBy(() -> filter.changes(node.header(11).block(), new Cancellation(), _ -> false))
                 .isInstanceOf(RpcError.class);
         assertThat(told(filter, 12)).containsOnly("+10");
         assertThat(filter.backlog(_ -> true)).hasSize(10_000);

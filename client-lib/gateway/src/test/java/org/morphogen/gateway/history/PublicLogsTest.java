@@ -24,9 +24,9 @@ import org.morphogen.gateway.blocks.HeaderJson;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
 import org.morphogen.gateway.blocks.Waiting;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A chain as long as mainnet, on which a contract has a log in every thousandth block since its deployment. */

@@ -267,6 +267,32 @@ class RelayTest {
     }
 
     @Test
+    void replayedPublicTransactionsLeaveRoomForTheUsers() throws IOException {
+        SentStore store = new SentStore(folder, 4_000, true);
+        store.accept(Transaction.parse(RAW).orElseThrow(), OptionalLong.of(100), "");
+        JsonNode known = new ObjectMapper().readTree("{\"error\":{\"message\":\"already known\"}}");
+        Relay relay = new Relay((_, _) -> known, store, () -> Optional.of(block(100)), () -> true, RpcError::failed);
+
+        for (byte nonce = 10; nonce < 30; nonce++) {
+            byte[] raw = RAW.clone();
+            raw[2] = nonce;
+            assertThatThrownBy(() -> relay.send(raw)).isInstanceOf(RpcError.class);
+        }
+
+        assertThat(store.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
+        // One that stayed would count as accepted once it is mined.
+        assertThat(store.all()).hasSizeBetween(2, 6).allMatch(SentTransaction::accepted);
+
+        byte[] later = RAW.clone();
+        later[2] = 30;
+        Relay afterExpiry =
+                new Relay(relay.node(), store, () -> Optional.of(block(1125)), () -> true, RpcError::failed);
+        assertThatThrownBy(() -> afterExpiry.send(later)).isInstanceOf(RpcError.class);
+        assertThat(store.find(Keccak256.of(later)).map(SentTransaction::accepted))
+                .contains(true);
+    }
+
+    @Test
     void aPendingTransactionOutlastsAnotherSendersLargeOnes() {
         SentStore store = new SentStore(folder, 2_000, true);
         store.accept(Transaction.parse(RAW).orElseThrow(), OptionalLong.of(100), "");

@@ -98,7 +98,7 @@ class WebSocketHandlerTest {
     }
 
     @Test
-    void disconnectsASubscriberThatAnswersNoPingForTenMinutes() throws InterruptedException {
+    void failsASubscriberThatAnswersNoPingForTenMinutes() throws InterruptedException {
         subscribe();
         scheduler.fire(PING_INTERVAL);
         handler.onWebSocketPong(ByteBuffer.allocate(0));
@@ -109,6 +109,17 @@ class WebSocketHandlerTest {
         calls.clear();
 
         scheduler.fire(PING_INTERVAL);
+
+        assertThat(calls).containsExactly("sendText", "close");
+    }
+
+    @Test
+    void disconnectsAStalledReaderForWhomMuchWaits() throws InterruptedException {
+        subscribe();
+        notifications.add(List.of(TextNode.valueOf("0".repeat(1 << 20))));
+        assertThat(calls.take()).isEqualTo("sendText");
+
+        scheduler.fire(Duration.ofMinutes(1));
 
         assertThat(calls).containsExactly("disconnect");
     }
@@ -121,13 +132,13 @@ class WebSocketHandlerTest {
     }
 
     @Test
-    void disconnectsAReaderThatStallsForAMinute() throws InterruptedException {
+    void failsAReaderThatStallsForAMinute() throws InterruptedException {
         subscribe();
         notifications.add(List.of(TextNode.valueOf("log")));
         assertThat(calls.take()).isEqualTo("sendText");
 
         scheduler.fire(Duration.ofMinutes(1));
 
-        assertThat(calls).containsExactly("disconnect");
+        assertThat(calls).containsExactly("sendText", "close");
     }
 }

@@ -44,18 +44,6 @@ class SubscriptionFeedTest {
     }
 
     @Test
-    void goesOnWithTheBacklogAfterSkippedBlocks() throws InterruptedException {
-        assertThat(next()).isEqualTo("poll");
-
-        assertThatThrownBy(() -> feed.next(_ -> {
-                    throw RpcError.tooLarge("evicted");
-                }))
-                .isInstanceOf(RpcError.class);
-
-        assertThat(next()).isEqualTo("backlog");
-    }
-
-    @Test
     void pollsAfterARefusal() throws InterruptedException {
         assertThat(next()).isEqualTo("poll");
 

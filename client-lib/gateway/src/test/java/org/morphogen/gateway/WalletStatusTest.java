@@ -1,0 +1,106 @@
+package org.morphogen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.reflect.Reflection;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.lookup.PartyHead;
+import org.morphogen.fixture.Waits;
+import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.dashboard.Lookup;
+import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.head.Parties;
+import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.rpc.Cancellation;
+import org.morphogen.gateway.state.Remembered;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.transport.Endpoint;
+
+class WalletStatusTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Address HOLDER = Address.parse("a1".repeat(20));
+
+    private final StoryParties parties =
+            new StoryParties(new StoryChain(JSON.createObjectNode(), 23), () -> StoryChain.GENESIS, _ -> {});
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void onlyTheOwnerLearnsThatALookupWasAnsweredWrongly() throws InterruptedException {
+        parties.events = JSON.valueToTree(Map.of("each", Map.of("wrongSeal", true)));
+        try (Periods periods = start(parties)) {
+            WalletStatus status = new WalletStatus(periods, settings());
+            assertThatThrownBy(() -> status.holdings(HOLDER, new Cancellation()));
+
+            assertThat(status.problems(true)).singleElement().asString().doesNotContain("secret URL");
+            assertThat(status.problems(false)).singleElement().asString().contains("secret URL");
+            assertThat(status.overview(false).activity()).isEmpty();
+        }
+    }
+
+    @Test
+    void aNodeThatIsDownIsNotCalledAProblemWithDeltas() throws InterruptedException {
+        try (Periods periods = start(stalledBy("A block cannot be turned into a delta."))) {
+            WalletStatus status = new WalletStatus(periods, settings());
+            Lookup lookup = status.holdings(HOLDER, new Cancellation());
+
+            assertThat(lookup.withoutTokens()).contains("For tokens, remove --no-evm.");
+            assertThat(status.problems(false))
+                    .hasSize(2)
+                    .allSatisfy(problem -> assertThat(problem).contains("one of its nodes is down"));
+        }
+    }
+
+    private Parties stalledBy(String why) {
+        List<PartyHead> heads = parties.heads().stream()
+                .map(head -> new PartyHead(head.party(), head.epoch(), head.since(), Optional.of(why)))
+                .toList();
+        return Reflection.newProxy(Parties.class, (_, method, arguments) -> {
+            try {
+                return method.getName().equals("heads") ? heads : method.invoke(parties, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+        });
+    }
+
+    private Periods start(Parties connected) throws InterruptedException {
+        parties.behaviour = JSON.valueToTree(Map.of("chainIds", List.of(1, 1)));
+        PartyLink link = PartyLink.unconnected(ClientSettings.named("pir.a.example", "pir.b.example"));
+        Periods periods = new Periods(
+                () -> new Periods.Connection(connected, () -> link, () -> {}), settings(), MonotonicClock.SYSTEM);
+        periods.start();
+        return periods;
+    }
+
+    private GatewaySettings settings() {
+        return new GatewaySettings(
+                new Endpoint("127.0.0.1", 0),
+                Optional.empty(),
+                Set.of(),
+                OptionalLong.empty(),
+                GatewaySettings.Peers.NONE,
+                Optional.empty(),
+                folder,
+                Remembered.READS,
+                false,
+                Duration.ofMillis(1),
+                new HeadSettings(Duration.ZERO, Duration.ZERO, Waits.TIMEOUT, false, Optional.empty()),
+                HistoryLimits.USUAL,
+                _ -> ContractList.NONE);
+    }
+}
