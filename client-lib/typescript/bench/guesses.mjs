@@ -1,124 +1,167 @@
-// Measures how fast another caller can test guesses of what a wallet has read. The user reads two of 15,000 accounts. The
-// caller asks for many balances at once, takes those that come at once for cached, and gives the rest up. The baseline is
-// the same caller waiting for its answers. Calls that guess 15 accounts each are timed too, but not read out.
+// Counts the secrets that another caller of a wallet finds. The user reads or sends every tenth of some candidates, so ten
+// times that count estimates the guesses that were tested. The baseline is a wallet whose gates are open. Then the user
+// pays beside 20 hostile requests.
 //
-//   node bench/guesses.mjs GATEWAY_URL      or, for the provider:      node bench/guesses.mjs PARTY_URL PARTY_URL
-import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
-import { runInThisContext } from 'node:vm';
-import { build } from 'esbuild';
-import { WebSocket } from 'ws';
+//   node bench/guesses.mjs [--gateway] [--cover SECONDS] [--seconds 10] PARTY PARTY
+import { randomBytes, randomInt } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { encodeFunctionData, keccak256, multicall3Abi } from 'viem';
+import { generatePrivateKey, privateKeyToAccount } from 'viem/accounts';
+import { startGateway, startProvider, startRelay } from './guessed-wallets.mjs';
 
-const CANDIDATES = 15_000;
-const OWN_PLACES = [7000, 14_000];
-const BASELINE_READS = 96;
-/** A WebSocket of the gateway takes 100 calls at a time, and one of them is the caller's own account. */
-const AT_ONCE = 99;
-/** A request may miss 16 accounts, and one of them is its sender. */
-const GUESSES_OF_CALL = 15;
+const PLANTED = 40;
+const CANDIDATES = 10 * PLANTED;
+const HOSTILE = 20;
+/** A WebSocket of the gateway takes 100 calls at a time. */
+const AT_ONCE = 100;
+/** No wave is answered this soon. */
+const TIMEOUT_MILLIS = 25;
+const MULTICALL = '0xca11bde05977b3631167028862be2a173976ca11';
 
-/** @typedef {{ ask: (method: string, params: unknown[]) => Promise<unknown>, leave: () => void }} Caller */
+/** @typedef {import('./guessed-wallets.mjs').Caller} Caller */
+/** @typedef {import('./guessed-wallets.mjs').Wallet} Wallet */
+/** @typedef {[method: string, params: unknown[]]} Request */
 
-const newAddress = () => `0x${randomBytes(20).toString('hex')}`;
+/** @type {(bytes: number) => `0x${string}`} */
+const random = (bytes) => `0x${randomBytes(bytes).toString('hex')}`;
 
-/** @type {(caller: Caller, address: string) => Promise<unknown>} */
-const balanceOf = (caller, address) => caller.ask('eth_getBalance', [address, 'latest']);
+/** @type {(accounts: string[]) => Request} */
+const codeThatReads = (accounts) => [
+  'eth_call',
+  [{ data: `0x${accounts.map((account) => `73${account.slice(2)}3150`).join('')}00` }, 'latest'],
+];
 
-/** @type {(caller: Caller, to: string, accounts: string[]) => Promise<unknown>} */
-function callThatReads(caller, to, accounts) {
-  const code = `0x${accounts.map((account) => `73${account.slice(2)}3150`).join('')}00`;
-  return caller.ask('eth_call', [{ to }, 'latest', { [to]: { code } }]);
+/** @type {(account: string) => Request} */
+function multicall(account) {
+  const call = { target: MULTICALL, allowFailure: false, callData: `0x4d2301cc${account.slice(2).padStart(64, '0')}` };
+  const data = encodeFunctionData({ abi: multicall3Abi, functionName: 'aggregate3', args: [[call]] });
+  // The demo's chain has no Multicall3. This code reads the balance that the inner call names.
+  const offset = (data.indexOf(account.slice(2)) - 26) / 2;
+  const code = `0x61${offset.toString(16).padStart(4, '0')}353100`;
+  return ['eth_call', [{ to: MULTICALL, data }, 'latest', { [MULTICALL]: { code } }]];
 }
 
-/** @type {(url: string) => Promise<Caller>} */
-async function callerOfGateway(url) {
-  const socket = new WebSocket(url.replace(/^http/, 'ws'));
-  /** @type {((reply: unknown) => void)[]} */
-  const waiting = [];
-  socket.on('message', (/** @type {Buffer} */ text) => {
-    const { id, result } = JSON.parse(text.toString());
-    waiting[id](result);
-  });
-  await once(socket, 'open');
-  return {
-    ask: (method, params) =>
-      new Promise((resolve) => {
-        const id = waiting.push(resolve) - 1;
-        socket.send(JSON.stringify({ jsonrpc: '2.0', id, method, params }));
-      }),
-    leave: () => socket.terminate(),
+/** @type {(wallet: Wallet, user: Caller) => Promise<{ from: string, hash: string }>} */
+async function send({ chainId }, user, account = privateKeyToAccount(generatePrivateKey())) {
+  const raw = await account.signTransaction({ chainId, nonce: 0, to: random(20), gas: 21_000n, gasPrice: 1n });
+  await user.ask('eth_sendRawTransaction', [raw]);
+  return { from: account.address, hash: keccak256(raw) };
+}
+
+/** @type {(request: (secret: string) => Request, user: Caller) => Promise<string[]>} */
+async function plantByReading(request, user) {
+  const secrets = Array.from({ length: PLANTED }, () => random(20));
+  await Promise.all(secrets.map((secret) => user.ask(...request(secret))));
+  return secrets;
+}
+
+/**
+ * Sends guesses for some seconds. A guess counts as right if its answer comes in time and `isRight`.
+ *
+ * @type {(wallet: Wallet, secrets: string[], request: (guess: string) => Request, timeout: number,
+ *   isRight: (result: unknown) => boolean) => Promise<string>}
+ */
+async function flood(wallet, secrets, request, timeout, isRight) {
+  const found = new Set();
+  const [begin, waves] = [performance.now(), await wallet.waves()];
+  let sent = 0;
+  while (performance.now() - begin < 1000 * seconds) {
+    const caller = await wallet.newCaller();
+    for (let i = 0; i < AT_ONCE; i++, sent++) {
+      // Wrong guesses are new each time, as in a search of millions.
+      const guess = secrets[randomInt(CANDIDATES)] ?? random(secrets[0].length / 2 - 1);
+      caller.ask(...request(guess)).then(
+        (result) => secrets.includes(guess) && isRight(result) && found.add(guess),
+        () => {},
+      );
+    }
+    await sleep(timeout);
+    caller.leave();
+  }
+  const turns = (await wallet.waves()) - waves + Math.ceil((performance.now() - begin) / 1000);
+  return `${found.size} of ${PLANTED} (${sent} sent, ${turns} waves and seconds)`;
+}
+
+/** @type {(wallet: Wallet) => Promise<Record<string, string>>} */
+async function attack(wallet) {
+  const user = await wallet.newCaller();
+  /** @type {Record<string, (secret: string) => Request>} */
+  const reads = {
+    balances: (account) => ['eth_getBalance', [account, 'latest']],
+    nonces: (account) => ['eth_getTransactionCount', [account, 'latest']],
+    Multicalls: multicall,
+    'crafted code': (account) => codeThatReads([account]),
   };
+  /** @type {Record<string, string>} */
+  const found = {};
+  for (const [name, request] of Object.entries(reads)) {
+    found[name] = await flood(wallet, await plantByReading(request, user), request, TIMEOUT_MILLIS, () => true);
+  }
+  const payments = [];
+  while (payments.length < PLANTED) {
+    payments.push(await send(wallet, user));
+  }
+  const [hashes, senders] = [payments.map(({ hash }) => hash), payments.map(({ from }) => from)];
+  await Promise.all(senders.map((sender) => user.ask(...reads.balances(sender))));
+  /** @type {(hash: string) => Request} */
+  const byHash = (hash) => ['eth_getTransactionByHash', [hash]];
+  /** @type {(sender: string) => Request} */
+  const pendingNonce = (sender) => ['eth_getTransactionCount', [sender, 'pending']];
+  found['hashes, abandoned'] = await flood(wallet, hashes, byHash, TIMEOUT_MILLIS, Boolean);
+  found['hashes, awaited'] = await flood(wallet, hashes, byHash, 1000 * seconds, Boolean);
+  found['pending nonces, awaited'] = await flood(wallet, senders, pendingNonce, 1000 * seconds, (one) => one !== '0x0');
+  user.leave();
+  return found;
 }
 
-/** @type {(parties: string[]) => Promise<() => Promise<Caller>>} */
-async function callersOfProvider(parties) {
-  const entryPoints = [fileURLToPath(new URL('../src/wallet/index.ts', import.meta.url))];
-  const { outputFiles } = await build({ entryPoints, bundle: true, globalName: 'library', write: false });
-  const { connectProvider } = runInThisContext(`${outputFiles[0].text}; library`);
-  const ethereum = await connectProvider({ parties, maxAgeSeconds: 0, webSocket: WebSocket });
-  return async () => {
-    /** @type {AbortController[]} */
-    const open = [];
-    return {
-      ask(method, params) {
-        const { signal } = open[open.push(new AbortController()) - 1];
-        return ethereum.request({ method, params }, { signal }).catch(() => {});
-      },
-      leave: () => open.forEach((one) => one.abort()),
-    };
+/** @type {(wallet: Wallet, request: () => Request) => Promise<string>} */
+async function payBeside(wallet, request) {
+  const [hostile, user] = [await wallet.newCaller(), await wallet.newCaller()];
+  const end = new AbortController();
+  const keepOpen = async () => {
+    while (!end.signal.aborted) {
+      await hostile.ask(...request()).catch(() => sleep(1));
+    }
   };
+  void Promise.all(Array.from({ length: HOSTILE }, keepOpen));
+  await sleep(1000);
+  const [account, begin] = [privateKeyToAccount(generatePrivateKey()), performance.now()];
+  const elapsed = () => `${((performance.now() - begin) / 1000).toFixed(1)} s`;
+  await user.ask('eth_getBalance', [account.address, 'latest']);
+  const balance = elapsed();
+  await user.ask('eth_getTransactionCount', [account.address, 'pending']);
+  await user.ask('eth_estimateGas', [{ from: account.address, to: random(20) }]);
+  await send(wallet, user, account);
+  end.abort();
+  [hostile, user].forEach((caller) => caller.leave());
+  return `a balance after ${balance}, and a payment after ${elapsed()}`;
 }
 
-const urls = process.argv.slice(2);
-if (urls.length < 1 || urls.length > 2) {
-  console.error('Usage: node bench/guesses.mjs GATEWAY_URL | PARTY_URL PARTY_URL');
+const { values, positionals: parties } = parseArgs({
+  allowPositionals: true,
+  options: { gateway: { type: 'boolean' }, cover: { type: 'string' }, seconds: { type: 'string', default: '10' } },
+});
+const seconds = Number(values.seconds);
+if (parties.length !== 2 || !(seconds > 0)) {
+  console.error('Usage: node bench/guesses.mjs [--gateway] [--cover SECONDS] [--seconds 10] PARTY PARTY');
   process.exit(2);
 }
-const newCaller = urls.length === 1 ? () => callerOfGateway(urls[0]) : await callersOfProvider(urls);
-const candidates = Array.from({ length: CANDIDATES }, newAddress);
-const control = newAddress();
-const user = await newCaller();
-await Promise.all([control, ...OWN_PLACES.map((place) => candidates[place])].map((one) => balanceOf(user, one)));
-await callThatReads(user, control, []);
-
-let begin = performance.now();
-await Promise.all(Array.from({ length: BASELINE_READS }, newAddress).map((one) => balanceOf(user, one)));
-const baseline = (1000 * BASELINE_READS) / (performance.now() - begin);
-
-/** @type {number[]} */
-const found = [];
-begin = performance.now();
-for (let first = 0; first < CANDIDATES; first += AT_ONCE) {
-  const caller = await newCaller();
-  candidates.slice(first, first + AT_ONCE).forEach((address, i) => {
-    void balanceOf(caller, address).then((balance) => balance !== undefined && found.push(first + i));
-  });
-  // What is cached is answered before the control is answered twice.
-  await balanceOf(caller, control);
-  await balanceOf(caller, control);
-  caller.leave();
-  await new Promise((next) => setImmediate(next));
-}
-const guesses = (1000 * CANDIDATES) / (performance.now() - begin);
-
-const others = Array.from({ length: CANDIDATES }, newAddress);
-begin = performance.now();
-while (others.length > 0) {
-  const caller = await newCaller();
-  for (let calls = 0; calls < AT_ONCE && others.length > 0; calls++) {
-    void callThatReads(caller, control, others.splice(0, GUESSES_OF_CALL));
+const relay = await startRelay();
+const coverSeconds = values.cover === undefined ? undefined : Number(values.cover);
+for (const singleCaller of [false, true]) {
+  const wallet = await (values.gateway ? startGateway : startProvider)({ parties, relay, coverSeconds, singleCaller });
+  try {
+    console.log(singleCaller ? 'With open gates, the caller found:' : 'With default settings, the caller found:');
+    Object.entries(await attack(wallet)).forEach(([name, found]) => console.log(`  by ${name}: ${found}`));
+    if (!singleCaller && coverSeconds === undefined) {
+      const scan = () => codeThatReads(Array.from({ length: 200 }, () => random(20)));
+      console.log(`Beside ${HOSTILE} calls that read 200 accounts each, ${await payBeside(wallet, scan)}.`);
+      const receipt = await payBeside(wallet, () => ['eth_getTransactionReceipt', [random(32)]]);
+      console.log(`Beside ${HOSTILE} requests for unknown receipts, ${receipt}.`);
+    }
+  } finally {
+    await wallet.stop();
   }
-  await callThatReads(caller, control, []);
-  await callThatReads(caller, control, []);
-  caller.leave();
 }
-const byCalls = (1000 * CANDIDATES) / (performance.now() - begin);
-
-const hits = OWN_PLACES.filter((place) => found.includes(place)).length;
-console.log(
-  `${Math.round(guesses)} guesses a second, ${Math.round(guesses / baseline)} times the ${Math.round(baseline)} reads a second that wait.`,
-);
-console.log(`Found ${hits} of the user's ${OWN_PLACES.length} accounts, and ${found.length - hits} others.`);
-console.log(`By calls, at most ${Math.round(byCalls)} guesses a second.`);
 process.exit(0);

@@ -76,7 +76,7 @@ async function inBrowser() {
   try {
     const page = await browser.newPage();
     await page.addScriptTag({ content: library });
-    await page.evaluate(connect, { parties });
+    await page.evaluate(connect, { parties, maxAgeSeconds: 0 });
     const devtools = await page.context().newCDPSession(page);
     await devtools.send('Performance.enable');
     // The thread that runs the page's code.
@@ -93,7 +93,7 @@ async function inBrowser() {
 
 async function inNode() {
   runInThisContext(library);
-  await connect({ parties, webSocket: WebSocket });
+  await connect({ parties, maxAgeSeconds: 0, webSocket: WebSocket });
   const workedMillis = () => process.cpuUsage().user / 1000 + process.cpuUsage().system / 1000;
   const answers = await askAll(workedMillis, (task, argument) => task(argument));
   globalThis.client.close();

@@ -15,6 +15,6 @@ declare const chrome: {
   };
   readonly storage: {
     readonly local: StorageArea;
-    readonly session: StorageArea & { readonly onChanged: ChromeEvent<() => void> };
+    readonly session: StorageArea;
   };
 };

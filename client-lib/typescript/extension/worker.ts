@@ -2,11 +2,16 @@
 import { connectProvider, type ProviderError, type WalletProvider, type WalletSettings } from '@morphogen/client/evm';
 
 export type Settings = WalletSettings<string[]>;
-/** New settings, or an EIP-1193 request. */
-export type Message = { settings: Settings } | { method: string; params: unknown[] };
+/** New settings, an EIP-1193 request, or the question for the `Connection`. */
+export type Message = { settings: Settings } | { method: string; params: unknown[] } | { connection: true };
+export type Connection = { text: string; isLost: boolean };
 export type Reply = { result?: unknown; error?: { code: number | undefined; message: string } };
 
+const RESTING: Connection = { text: 'Not connected until the next request.', isLost: false };
+
 let provider: Promise<WalletProvider> | undefined;
+/** It is not stored, since the connections end with this worker. */
+let connection = RESTING;
 let openRequests = 0;
 
 async function start(): Promise<WalletProvider> {
@@ -15,17 +20,20 @@ async function start(): Promise<WalletProvider> {
     throw new Error('Save the settings first.');
   }
   const ethereum = await connectProvider({ ...settings, startOffline: true });
-  ethereum.on('connect', () => void chrome.storage.session.set({ connection: 'Connected to both parties.' }));
-  ethereum.on('disconnect', ({ message }: Error) => void chrome.storage.session.set({ connection: message }));
+  connection = { text: 'Connecting…', isLost: false };
+  ethereum.on('connect', () => (connection = { text: 'Connected to both parties.', isLost: false }));
+  ethereum.on('disconnect', ({ message }: Error) => (connection = { text: message, isLost: true }));
   for (const event of ['problem', 'suspectContract', 'droppedTransaction']) {
-    ethereum.on(event, ({ message }: { message: string }) => void chrome.storage.session.set({ warning: message }));
+    ethereum.on(event, ({ message }: { message: string }) => {
+      void chrome.storage.session.set({ warning: `${new Date().toLocaleString()}: ${message}` });
+    });
   }
   // Its pings would keep this worker alive, and show both parties that the browser is open.
   ethereum.on('idle', () => {
     if (openRequests === 0) {
       ethereum.close();
       provider = undefined;
-      void chrome.storage.session.set({ connection: 'Not connected until the next request.' });
+      connection = RESTING;
     }
   });
   return ethereum;
@@ -40,6 +48,9 @@ function running(): Promise<WalletProvider> {
 }
 
 async function answer(message: Message): Promise<unknown> {
+  if ('connection' in message) {
+    return connection;
+  }
   if ('method' in message) {
     openRequests++;
     try {
@@ -51,6 +62,7 @@ async function answer(message: Message): Promise<unknown> {
   await chrome.storage.local.set({ settings: message.settings });
   (await provider?.catch(() => undefined))?.close();
   provider = undefined;
+  connection = RESTING;
   await running();
   return null;
 }

@@ -8,7 +8,7 @@ export function picture(title: string, bytes: Uint8Array): HTMLElement {
   canvas.width = WIDTH;
   canvas.height = HEIGHT;
   canvas.setAttribute('role', 'img');
-  canvas.setAttribute('aria-label', `${title}: ${count(bytes)} that look random`);
+  canvas.setAttribute('aria-label', `${title}: a picture of ${count(bytes)}`);
   const context = canvas.getContext('2d')!;
   const image = context.createImageData(WIDTH, HEIGHT);
   for (let pixel = 0; pixel < WIDTH * HEIGHT; pixel++) {

@@ -7,9 +7,11 @@ export interface Message {
   readonly bytes: Uint8Array;
 }
 
-/** Notes what goes to the parties' nodes and comes back, so that the page can show it. */
+/** Notes what goes to the parties' nodes and comes back, and who owes an answer, so that the page can show it. */
 export class Traffic {
   private messages: Message[] = [];
+  /** For each party, since when the process at each host and port has been awaited. */
+  private readonly awaited = [new Map<string, number>(), new Map<string, number>()];
 
   /** Forgets all messages, before a question is asked. */
   clear(): void {
@@ -24,33 +26,38 @@ export class Traffic {
     return all;
   }
 
-  /** Returns a class of WebSockets whose questions are noted. */
-  watched(): WebSocketClass {
-    const messages = (message: Message) => this.messages.push(message);
-    return class extends WebSocket {
-      private party = -1;
+  /** Returns the parties of which a process has been awaited for so long. */
+  silentParties(millis: number): number[] {
+    return [0, 1].filter((party) =>
+      [...this.awaited[party].values()].some((since) => performance.now() - since >= millis),
+    );
+  }
 
+  /** Returns a class of WebSockets for the connections to a party. */
+  watched(party: number): WebSocketClass {
+    const awaited = this.awaited[party];
+    const expect = (host: string) => awaited.set(host, awaited.get(host) ?? performance.now());
+    const note = (url: string, direction: Message['direction'], bytes: Uint8Array) => {
+      if (url.endsWith('/morphogen.v1.QueryService/Query')) {
+        this.messages.push({ party, direction, bytes });
+      }
+    };
+    return class extends WebSocket {
       constructor(url: string, protocols: string[]) {
         super(url, protocols);
-        if (url.endsWith('/morphogen.v1.QueryService/Query')) {
-          this.addEventListener('message', ({ data }) => this.read(data));
-        }
+        expect(new URL(url).host);
+        this.addEventListener('message', ({ data }) => {
+          awaited.delete(new URL(url).host);
+          if (data instanceof ArrayBuffer) {
+            note(url, 'received', new Uint8Array(data));
+          }
+        });
       }
 
       override send(data: Uint8Array<ArrayBuffer>): void {
-        if (this.party >= 0) {
-          messages({ party: this.party, direction: 'sent', bytes: data.slice() });
-        }
+        expect(new URL(this.url).host);
+        note(this.url, 'sent', data.slice());
         super.send(data);
-      }
-
-      /** The first message is text and says which party this is. */
-      private read(data: unknown): void {
-        if (data instanceof ArrayBuffer) {
-          messages({ party: this.party, direction: 'received', bytes: new Uint8Array(data) });
-        } else if (this.party < 0) {
-          this.party = JSON.parse(`${data}`).party;
-        }
       }
     };
   }

@@ -1,10 +1,12 @@
 import type { Account, Block } from './read/account.js';
 import { type BlockChoice, epochOf } from './view/agreement.js';
+import { BlockAges, clientRule } from './view/block-ages.js';
 import type { BlockHeader } from './view/block-header.js';
 import type { Door, WebSocketClass } from './transport/call.js';
 import { CommonViews } from './view/common.js';
 import { CorruptionLimit, type Notes, usualNotes } from './read/corruption.js';
 import { MorphogenError } from './failure.js';
+import type { FreshnessRule } from './view/freshness-rule.js';
 import { contradicted, type Headers, Vouching } from './view/headers.js';
 import { digitsOf, type Hex } from './hex.js';
 import { type EpochLookups, Lookups } from './pir/lookup.js';
@@ -21,7 +23,6 @@ import { isExposed, requireSeparate } from './transport/separation.js';
 import { bypassesTor, requireReachable } from './transport/tor.js';
 import { invalidProof } from './trie/verifier.js';
 import type { BlockInfo } from './view/view.js';
-import { warnOnce } from './warning.js';
 import { type ProvenWave, type Wave, WaveRead } from './read/wave.js';
 
 export interface Settings<Parties extends PartyNames = PartyUrls, Storage extends AnyNotes = Notes> {
@@ -32,6 +33,8 @@ export interface Settings<Parties extends PartyNames = PartyUrls, Storage extend
   readonly parties: Parties;
   /** Which state roots to trust. Without this, both parties together could lie. */
   readonly headers?: Headers | undefined;
+  /** Refuses a newest block that is older: 120 unless you say otherwise. 0, no limit, is for test chains. */
+  readonly maxAgeSeconds?: number | undefined;
   /** What the operators have given to this client, if they want to know who asks; in the order of `parties`. */
   readonly tokens?: readonly [string, string] | undefined;
   /** For programs outside of browsers, e.g. the class of the package `ws`; or one class for each party. */
@@ -82,7 +85,7 @@ const MOST_ATTEMPTS = 3;
  *
  * Failures are `MorphogenError`s and never contain what was looked up. PROOF_INVALID means that one party lies or is
  * damaged: do not ask again because of it. After three such answers within a day lookups are blocked until the first
- * of them is a day old, or until `resume`.
+ * of them is a day old, or until `resume`. PARTY_LAGS means that the newest block is stale.
  */
 export class Client implements Reader {
   private readonly parties: readonly [Party, Party];
@@ -95,6 +98,9 @@ export class Client implements Reader {
   readonly vouching: Vouching;
   /** @internal */
   readonly blockParts: BlockPartFetcher;
+  private readonly ages: BlockAges;
+  /** @internal */
+  readonly freshness: FreshnessRule;
   private readonly corruption: CorruptionLimit;
   /** @internal */
   readonly maxCodeBytes: number;
@@ -114,11 +120,14 @@ export class Client implements Reader {
     const { tor = false } = settings;
     requireReachable(coordinators.flat(), tor);
     if (coordinators.flat().some((url) => isExposed(url, tor))) {
-      warnOnce(
-        'a party is reached in plain text. Anyone reading both connections learns what is looked up: use https://.',
+      throw new MorphogenError(
+        'REQUEST_INVALID',
+        'parties: use https://. Anyone reading both connections in plain text learns what is looked up.',
       );
     }
     this.vouching = new Vouching(settings.headers);
+    this.freshness = clientRule(settings.maxAgeSeconds);
+    this.ages = new BlockAges((blocks) => this.headers(blocks), this.vouching);
     this.maxCodeBytes = settings.maxCodeBytes ?? 24_576;
     if (!Number.isInteger(this.maxCodeBytes) || this.maxCodeBytes < 1 || this.maxCodeBytes > 131_072) {
       throw new MorphogenError('REQUEST_INVALID', 'maxCodeBytes: must be 1 to 131072.');
@@ -163,7 +172,7 @@ export class Client implements Reader {
     return first === 1;
   }
 
-  /** Returns the chain id if both parties state the same. Parties up to release 0.5.0 state none. */
+  /** Returns the chain id if both parties state the same. */
   chainId(): number | undefined {
     const [zero, one] = this.statedChainIds();
     return zero === one ? zero : undefined;
@@ -198,9 +207,15 @@ export class Client implements Reader {
     setTimeout(() => rehearse(view, this.asked.signal).catch(() => {}));
   }
 
-  /** Returns the newest block whose state both parties answer. */
+  /** Returns the newest block whose state both parties answer. Fails with PARTY_LAGS if that is stale. */
   newest(): Promise<Block> {
-    return this.reached('latest');
+    return this.newestBy(this.freshness);
+  }
+
+  /** @internal */
+  async newestBy(rule: FreshnessRule): Promise<Block> {
+    const view = await this.views.current();
+    return this.ages.fresh(view, blockOf(epochOf(view.agreement, 'latest').block), rule);
   }
 
   /**
@@ -265,6 +280,9 @@ export class Client implements Reader {
    * seconds.
    */
   async reached(block: number | Hex | 'latest'): Promise<Block> {
+    if (block === 'latest') {
+      return this.newest();
+    }
     for (let patience = 12; ; patience--) {
       const { agreement } = await this.views.current();
       try {
@@ -323,18 +341,20 @@ export class Client implements Reader {
     if (wanted.length === 0) {
       return [];
     }
-    return this.ask(block, async (at) => {
+    return this.ask(block, async (at, dated) => {
       const accounts = await askForAccounts(at, this.vouching, wanted);
-      return accounts ?? this.corrupted();
+      return accounts?.map((account) => ({ ...account, block: dated })) ?? this.corrupted();
     });
   }
 
   /** Asks for the code after the account, whatever the account's proof says. */
   private codeAt(block: BlockChoice, wanted: Wanted): Promise<Account & { readonly code: Hex }> {
-    return this.ask(block, async (at) => {
+    return this.ask(block, async (at, dated) => {
       const [account] = (await askForAccounts(at, this.vouching, [wanted])) ?? [];
       const code = await askForCode(at, account?.codeHash.slice(2) ?? '', this.maxCodeBytes);
-      return account === undefined || code === undefined ? this.corrupted() : { ...account, code: `0x${code}` };
+      return account === undefined || code === undefined
+        ? this.corrupted()
+        : { ...account, block: dated, code: `0x${code}` };
     });
   }
 
@@ -347,14 +367,18 @@ export class Client implements Reader {
    * Asks a question, and asks it anew with other keys if the parties have moved on meanwhile. That depends on the chain
    * alone.
    */
-  private async ask<T>(block: BlockChoice, question: (at: EpochLookups) => Promise<T>): Promise<T> {
+  private async ask<T>(block: BlockChoice, question: (at: EpochLookups, dated: Block) => Promise<T>): Promise<T> {
     this.asked.abort();
     for (let attempt = 1; ; attempt++) {
       this.corruption.check();
       const isLatest = block === 'latest' && this.vouching.root === 'header';
       const vouched = isLatest ? (await this.window()).blocks.at(-1)!.hash.slice(2) : block;
       try {
-        return await question(await this.lookups.at(vouched));
+        const at = await this.lookups.at(vouched);
+        const read = blockOf(at.epoch.block);
+        const dated =
+          block === 'latest' ? this.ages.fresh(at.view, read, this.freshness) : this.ages.dated(at.view, read);
+        return await question(at, await dated);
       } catch (error) {
         const hasMovedOn = error instanceof MorphogenError && /^EPOCH_(OUTSIDE_WINDOW|REPLACED)$/.test(error.reason);
         if (!hasMovedOn || block !== 'latest' || attempt === MOST_ATTEMPTS) {

@@ -3,8 +3,19 @@ import { MorphogenError } from './failure.js';
 import { type AnyNotes, openNotes } from './read/note-cache.js';
 import type { PartyNames } from './transport/party-name.js';
 
+const NOT_SETTINGS = {
+  proxy: "Use 'tor', as docs/provider.md shows.",
+  consensus: "Use 'headers', or the client of connectProvider().",
+};
+
 /** Returns a client that has found out what both parties serve. */
 export async function connect(settings: Settings<PartyNames, AnyNotes>): Promise<Client> {
+  // Ignoring one of these would silently leave the user without Tor or a light client.
+  for (const [name, instead] of Object.entries(NOT_SETTINGS)) {
+    if ((settings as unknown as Record<string, unknown>)[name] !== undefined) {
+      throw new MorphogenError('REQUEST_INVALID', `${name}: is not a setting of connect(). ${instead}`);
+    }
+  }
   const connector = new Connector({ ...settings, notes: await openNotes(settings.notes) });
   try {
     await connector.connect();

@@ -1,15 +1,17 @@
 import type { Client, Reader } from './client.js';
 import { asFailure } from './failure.js';
+import { clientRule } from './view/block-ages.js';
 import type { Events, Requests } from './view/headers.js';
 import { HeaderChain } from './wallet/blocks/header-chain.js';
 import { SYSTEM_CLOCK } from './wallet/clock.js';
+import { errorWithoutLookup, resultWithoutLookups } from './wallet/evm/offchain-lookup.js';
 import { ChainHead } from './wallet/head/chain-head.js';
 import { ChainId } from './wallet/head/chain-id.js';
 import { HeaderTrust } from './wallet/head/header-trust.js';
 import { partiesOf } from './wallet/head/party-connection.js';
 import { withFirstCause } from './wallet/head/first-cause.js';
 import { blockNameOf } from './wallet/rpc/block-name.js';
-import { asProviderError, CODE, failed, invalid, ProviderError } from './wallet/rpc/rpc-error.js';
+import { asProviderError, CODE, failed, invalid, ProviderError, refused } from './wallet/rpc/rpc-error.js';
 import { boundToChain, eventsOnChain } from './wallet/methods/chain-guard.js';
 import { isHarmless } from './wallet/methods/forwarding.js';
 import { accountMethods } from './wallet/methods/account-methods.js';
@@ -19,14 +21,18 @@ import { warnOnce } from './warning.js';
 const MAX_ATTEMPTS = 3;
 
 export interface ProviderSettings {
-  /** The chain id to report. Default: the one that both parties state, or else 1 (mainnet). */
+  /** The chain id to report. Default: the one that both parties state. Without either, it is refused. */
   readonly chainId?: number | undefined;
-  /** Refuses a latest block that is older: 120 unless you say otherwise. 0, no limit, is for test chains. */
+  /** Refuses a latest block that is older: by default, the client's limit. 0, no limit, is for test chains. */
   readonly maxAgeSeconds?: number | undefined;
   /** Runs contracts, for `eth_call` and `eth_estimateGas`: the light client Helios, for example. It learns which. */
   readonly contracts?: Requests | undefined;
-  /** Answers all methods that this provider does not know, e.g. a wallet. It learns what they ask for. */
+  /** Whether a contract's request for an off-chain lookup (EIP-3668) reaches your library. Default: false. */
+  readonly ccipRead?: boolean | undefined;
+  /** Answers the methods for accounts, signing, sending, fees and blocks: a wallet, for example. */
   readonly fallback?: (Requests & Partial<Events>) | undefined;
+  /** Further methods to hand to `fallback`, such as `eth_getLogs`. It learns what they ask for, and is not verified. */
+  readonly forward?: readonly string[] | undefined;
 }
 
 export type { Events };
@@ -51,13 +57,22 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
       const [call, block, ...overrides] = params;
       return contracts
         .request({ method, params: [call, (block ?? 'pending') === 'pending' ? 'latest' : block, ...overrides] })
-        .catch((error) => {
-          throw ofContracts(error);
-        });
+        .then(
+          (result) => (settings.ccipRead === true ? result : resultWithoutLookups(method, result)),
+          (error) => {
+            throw settings.ccipRead === true ? ofContracts(error) : errorWithoutLookup(ofContracts(error));
+          },
+        );
     };
   const trust = new HeaderTrust(client.vouching.source);
-  const limits = { maxAgeSeconds: settings.maxAgeSeconds, timeoutMillis: 0 };
+  const freshness = clientRule(settings.maxAgeSeconds ?? client.freshness.maxAgeSeconds);
+  const limits = { maxAgeSeconds: freshness.maxAgeSeconds, timeoutMillis: 0 };
   const head = new ChainHead(parties, trust, new HeaderChain(undefined, trust), limits, SYSTEM_CLOCK);
+  const latest = async () => {
+    // The client names the party that is behind, and the head is what the source of headers has confirmed.
+    await client.newestBy(freshness);
+    return head.latest();
+  };
   const at = async <T>(given: unknown, read: (reader: Reader) => Promise<T>): Promise<T> => {
     chainId.requireSameChain();
     const block = blockNameOf(given);
@@ -77,7 +92,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     // By its hash, or the parties could put another block in the place of the one whose age was checked.
     for (let attempt = 1; ; attempt++) {
       try {
-        return await read(client.atBlock((await head.latest()).hash));
+        return await read(client.atBlock((await latest()).hash));
       } catch (error) {
         if (!/^EPOCH_(OUTSIDE_WINDOW|REPLACED)$/.test(asFailure(error).reason) || attempt === MAX_ATTEMPTS) {
           throw error;
@@ -102,12 +117,10 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     net_version: async () => `${chainId.stated()}`,
     eth_blockNumber: async () => {
       chainId.requireSameChain();
-      return quantity((await head.latest()).number);
+      return quantity((await latest()).number);
     },
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),
-    // Helios asks for this before it runs a contract. It then reads one by one what is not in the list.
-    eth_createAccessList: async () => ({ gasUsed: '0x0', accessList: [] }),
   };
   const events = eventsOnChain(chainId, fallback, () => true);
   const ethereum: Requests & Events = {
@@ -123,10 +136,11 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
       if (fallback === undefined) {
         throw new ProviderError(CODE.unsupported, `${method} is not supported, and no 'fallback' is set.`);
       }
-      if (!isHarmless(method)) {
-        warnOnce(
-          "provider() hands requests that name the user's accounts or transactions to 'fallback'. " +
-            "connectProvider() of '@morphogen/client/evm' does not.",
+      if (!isHarmless(method) && !settings.forward?.includes(method)) {
+        throw refused(
+          method,
+          "it could tell 'fallback' the user's accounts or transactions. Use connectProvider() of " +
+            "'@morphogen/client/evm', or list the method in 'forward'.",
         );
       }
       return fallback.request({ method, params: await boundToChain(chainId, fallback, method, params) });

@@ -14,7 +14,7 @@ function epoch(number: number, branch = 'a'): Epoch {
 }
 
 function generation(number: number, snapshot: string, window: Epoch[], endpoint = ''): Generation {
-  const replicas = endpoint === '' ? [] : [{ endpoint, web: '', isReady: true, hasLanes: false, hasFolds: false }];
+  const replicas = endpoint === '' ? [] : [{ endpoint, web: '', isReady: true, hasFolds: false }];
   return {
     number,
     snapshot,

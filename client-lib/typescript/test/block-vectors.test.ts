@@ -79,11 +79,28 @@ const answersOf = (block: BlockReceipts) => ({
   receipts: block.block.transactions.all().map((_, i) => block.receipt(i)),
 });
 
+test("a private chain's next blob fee needs its fork", () => {
+  const crowded = { excessBlobGas: '0x4000000', blobGasUsed: '0x0', baseFeePerGas: '0xffffffffffff' };
+  const header = HeaderJson.parse({ ...recordingOf('osaka').block, ...crowded })!;
+  const blobs = { since: 0, schedule: { target: 6n, max: 9n, baseFeeUpdateFraction: 5007716n } };
+
+  const [prague, osaka, unknown] = ['prague', 'osaka', 'unknown'].map((name) =>
+    new BlobPrices(1337, () => ({ blobs, fork: { name, since: 0, until: Infinity } }), true).after(header),
+  );
+
+  assert.ok(prague! < osaka!);
+  assert.equal(unknown, undefined);
+});
+
 for (const [fork, { blocks, blobSchedule }] of Object.entries<any>(VECTORS.fromParties)) {
   const recording = recordingOf(fork);
   const header = HeaderJson.parse(recording.block)!;
   const [target, max, baseFeeUpdateFraction] = blobSchedule.map(BigInt);
-  const prices = new BlobPrices(1, () => ({ since: 0, schedule: { target, max, baseFeeUpdateFraction } }), true);
+  const prices = new BlobPrices(
+    1,
+    () => ({ blobs: { since: 0, schedule: { target, max, baseFeeUpdateFraction } } }),
+    true,
+  );
   const right = hexToBytes(blocks[1]);
 
   test(`${fork}: computes from a party's blocks what geth sent`, async () => {

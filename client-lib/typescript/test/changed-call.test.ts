@@ -4,7 +4,7 @@ import { word } from '../src/wallet/rpc/parameters.js';
 import { changedCall } from './changed-call.js';
 import { addressOf, RETURN_WORD } from './token-chain.js';
 
-test('a cached call whose text has changed takes two runs and no wave', async () => {
+test('a cached call whose text has changed takes one run and no wave', async () => {
   // Each slot names the next, so a placeholder would lead to slot 0, which is not cached.
   const slots = Object.fromEntries(Array.from({ length: 4 }, (_, i) => [i + 1, i + 2]));
   const reserves = Array.from({ length: 24 }, (_, i) => addressOf(`reserve ${i}`));
@@ -17,5 +17,5 @@ test('a cached call whose text has changed takes two runs and no wave', async ()
 
   const { result, runs, waves } = await changedCall(state, 'eth_call', { to, data: '0x12345678' });
 
-  assert.deepEqual({ result, runs, waves }, { result: word(24n * 5n), runs: 2, waves: 0 });
+  assert.deepEqual({ result, runs, waves }, { result: word(24n * 5n), runs: 1, waves: 0 });
 });

@@ -1,15 +1,15 @@
 // Repeats a call one block later with one more byte, in a whole wallet at a story's parties.
 import type { Hex } from '../src/hex.js';
 import { Evm } from '../src/wallet/evm/evm.js';
+import { isLeaf } from '../src/wallet/state/leaf.js';
 import { Story } from './story/story.js';
 import { blockOf } from './token-chain.js';
 
-export interface ChangedCall {
+interface ChangedCall {
   readonly result: unknown;
   /** How often the EVM has started the call. */
   readonly runs: number;
   readonly waves: number;
-  readonly cpuMillis: number;
 }
 
 /** Returns what the second call takes. The state is given as in a story. */
@@ -24,7 +24,7 @@ export async function changedCall(state: object, method: string, call: { to: Hex
       // A story's headers lack fields that the EVM needs.
       result = await evm.answer(name, parameters, blockOf(header.number), {
         ...reader,
-        read: (missing, needed) => (runs++, reader.read(missing, needed)),
+        read: (missing, needed) => ((runs += Number(isLeaf(missing[0]))), reader.read(missing, needed)),
       });
       return result;
     },
@@ -32,8 +32,6 @@ export async function changedCall(state: object, method: string, call: { to: Hex
   for (const step of [{ wait: 0 }, { call: [method, call] }, { mine: 1 }]) {
     await story.play(step);
   }
-  const before = process.cpuUsage();
   await story.playAll([{ call: [method, { ...call, data: `${call.data}00` }] }]);
-  const { user, system } = process.cpuUsage(before);
-  return { result, runs, waves: story.parties.waves.length, cpuMillis: Math.round((user + system) / 1000) };
+  return { result, runs, waves: story.parties.waves.length };
 }

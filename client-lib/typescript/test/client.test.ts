@@ -228,6 +228,8 @@ test('a coordinator that is behind the others does not take a client back', asyn
 
 test('a process that speaks for another party gets nothing', async () => {
   const client = await connected();
+  // Fetches the block's header, over the connection on which the coordinator has stated the right party.
+  await client.newest();
   parties[1].behaviour.stated = 0;
   parties[1].behaviour.received = () => assert.fail('something was sent');
 

@@ -33,7 +33,7 @@ async function ask(method: EvmMethod, parameters: unknown[], earlier: Fields[], 
   chain.put(from, '');
   const sender = { [from]: { ...FUNDS, codeHash: chain.codeHashOf(from)! } };
   const wallet = Object.assign(new Wallet(chain, { accounts: 8, slots: 8, codes: 8 }, sender), { earlier });
-  const evm = new Evm({ chainId: 1, fork: 'osaka' });
+  const evm = new Evm({ chainId: 1, fork: 'osaka', now: () => 0 });
   const result = await evm.answer(method, parameters, blockOf(1), wallet).catch(({ message }) => message);
   return { result, read: wallet.lastRead };
 }

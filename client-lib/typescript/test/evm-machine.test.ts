@@ -8,6 +8,7 @@ import { Meter } from '../src/wallet/evm/meter.js';
 import { Reads } from '../src/wallet/evm/reads.js';
 import { RequestText } from '../src/wallet/evm/request-text.js';
 import { readRequest } from '../src/wallet/evm/request.js';
+import { Gate } from '../src/wallet/gate/gate.js';
 import { addressOf, blockOf } from './token-chain.js';
 
 test('logs do not pile up in a run that has no use for them', async () => {
@@ -15,7 +16,7 @@ test('logs do not pile up in a run that has no use for them', async () => {
   const request = readRequest([{ to }, 'latest', { [to]: { code: `0x${'5f5fa0'.repeat(100)}00` } }], 1n);
   const attempt = {
     engine: Engine.of('osaka', 1),
-    reads: new Reads(new Leaves(new LeafCache(), block.header.hash), new RequestText([])),
+    reads: new Reads(new Leaves(new LeafCache(new Gate(() => 0, false)), block.header.hash), new RequestText([])),
     meter: new Meter(() => undefined),
   };
   const machine = new Machine(attempt, new Environment('osaka', block, request.block), request.accounts);

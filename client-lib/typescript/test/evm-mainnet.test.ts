@@ -10,8 +10,8 @@ import { ProviderError } from '../src/wallet/rpc/rpc-error.js';
 import { callBlockOf, readerOf, readRecord, type RecordedBlock, skip } from './mainnet-calls.js';
 
 const BLOCK_WITH_RECEIPTS = 22244135;
-/** The SHA-256 of all estimates and errors, as a JSON list, from the EVM of 0.6.0, which forces no jumps. */
-const RELEASED_OUTCOMES = 'dc78c8116dadb30a4146afb76295c5626d3ff300b9f9f146498b0b98cd377253';
+/** The SHA-256 of all estimates and errors, as a JSON list, from an EVM that forces no jumps. */
+const RECORDED_OUTCOMES = 'dc78c8116dadb30a4146afb76295c5626d3ff300b9f9f146498b0b98cd377253';
 
 interface Receipt {
   readonly status: Hex;
@@ -37,7 +37,7 @@ function outcomeOf({ status, gasUsed, logs }: Receipt): Receipt {
   return { status, gasUsed, logs: logs.map(({ address, topics, data }) => ({ address, topics, data })) };
 }
 
-test('every estimate is the same after forced jumps, with all state known, and in 0.6.0', { skip }, async (t) => {
+test('every estimate is the same after forced jumps, with all state known, and as recorded', { skip }, async (t) => {
   const outcomes: unknown[] = [];
   for (const { fields, state, calls } of readRecord<RecordedBlock[]>('calls')) {
     for (const { index, call, own } of calls) {
@@ -57,7 +57,7 @@ test('every estimate is the same after forced jumps, with all state known, and i
   const estimates = outcomes.filter((outcome) => typeof outcome === 'string').length;
   t.diagnostic(`${estimates} estimates and ${outcomes.length - estimates} errors`);
   assert.ok(estimates > outcomes.length / 2);
-  assert.equal(createHash('sha256').update(JSON.stringify(outcomes)).digest('hex'), RELEASED_OUTCOMES);
+  assert.equal(createHash('sha256').update(JSON.stringify(outcomes)).digest('hex'), RECORDED_OUTCOMES);
 });
 
 test("a block's transactions have the status, gas and logs of their receipts", { skip }, async (t) => {

@@ -30,14 +30,14 @@ const SCRIPT = `import('${SERVER}').then(({ serveEvm }) => serveEvm(require('nod
 
 const nodeWorker = (script = SCRIPT) => new Worker(script, { eval: true });
 
-function start(t: TestContext, newWorker: () => EvmWorker) {
+function start(t: TestContext, newWorker: (() => EvmWorker) | false | undefined, sendsCover = true) {
   const timers: (() => void)[] = [];
   const clock = {
     now: () => 0,
     wallTime: () => 0,
     after: (_: number, task: () => void) => (timers.push(task), () => {}),
   };
-  const evm = new ProviderEvm({ chainId: 1, sendsCover: true }, newWorker, clock);
+  const evm = new ProviderEvm({ chainId: 1, sendsCover }, newWorker, clock);
   evm.start();
   t.after(() => evm.close());
   const call = (params: unknown[], state = {}) => evm.answer('eth_call', params, BLOCK, { ...NO_ACCOUNTS, ...state });
@@ -69,16 +69,27 @@ test('a Worker passes on results, reads and errors, and is replaced after a cras
   assert.deepEqual(Object.keys(traces), [TO]);
 });
 
-test('calls run on this thread, with its limit and a warning, if a Worker cannot be made, fails or is silent', async (t) => {
-  const warn = t.mock.method(console, 'warn', () => {});
-  const silent = start(t, () => ({ on: () => {}, postMessage: () => {}, terminate: () => {} }));
-  silent.timers[0]();
+for (const sendsCover of [true, false]) {
+  test(`if a Worker cannot be made, fails or is silent, calls ${sendsCover ? 'under cover are refused' : 'run on this thread'}`, async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    const silent = start(t, () => ({ on: () => {}, postMessage: () => {}, terminate: () => {} }), sendsCover);
+    silent.timers[0]();
+    const others = [() => assert.fail(), () => nodeWorker('throw new Error()'), undefined];
 
-  for (const { call } of [start(t, () => assert.fail()), start(t, () => nodeWorker('throw new Error()')), silent]) {
-    assert.equal(await call([{ to: TO }]), '0x');
-    await assert.rejects(call(PAIRING), /at most 10000 gas/);
-  }
-  assert.match(warn.mock.calls[0].arguments.join(), /evmWorker/);
+    for (const { call } of [silent, ...others.map((newWorker) => start(t, newWorker, sendsCover))]) {
+      const answer = await call([{ to: TO }]).catch(({ message }) => message);
+      assert.match(String(answer), sendsCover ? /Set 'evmWorker'/ : /^0x$/);
+    }
+    // A warning is given once.
+    assert.equal(warn.mock.callCount(), Number(sendsCover));
+  });
+}
+
+test('with evmWorker false, calls under cover run on this thread, with its limit', async (t) => {
+  const { call } = start(t, false);
+
+  assert.equal(await call([{ to: TO }]), '0x');
+  await assert.rejects(call(PAIRING), /at most 10000 gas/);
 });
 
 slowTest('a provider with a Worker executes nothing on its own thread', async (t) => {

@@ -5,7 +5,7 @@ import { readHeader } from '../src/view/block-header.js';
 import { TimeSlices, Turns } from '../src/wallet/evm/time-slices.js';
 import { Evm, type EvmSettings } from '../src/wallet/evm/evm.js';
 import { forkOf } from '../src/wallet/evm/forks.js';
-import type { Found, Leaf } from '../src/wallet/evm/leaves.js';
+import { type Found, LAST_WAVE, type Leaf } from '../src/wallet/evm/leaves.js';
 import { accountOf, isCode, slotOf } from '../src/wallet/state/leaf.js';
 import type { Hex } from '../src/index.js';
 import { quantity, word } from '../src/wallet/rpc/parameters.js';
@@ -22,6 +22,8 @@ const INDIRECT = `60015454${RETURN_WORD}`;
 /** Walks through the slots until one is not zero, and returns the next number. */
 const WALK = `5f5b8054906001019015600157${RETURN_WORD}`;
 const LOOP = '5b5f56';
+
+let waves = 0n;
 
 /** One contract, and a list of what was read of it. */
 class State {
@@ -41,7 +43,8 @@ class State {
     const leaf = { nonce: '0x1', balance: '0x0', storageHash: word(2n), codeHash: `0x${keccak(this.code)}` } as const;
     const valueOf = (name: Leaf) =>
       isCode(name) ? (`0x${this.code}` as const) : slotOf(name) ? word(this.slots[Number(slotOf(name))] ?? 0n) : leaf;
-    return Object.fromEntries(lacks.map((name) => [name, accountOf(name) === this.address ? valueOf(name) : null]));
+    const found = lacks.map((name) => [name, accountOf(name) === this.address ? valueOf(name) : null]);
+    return Object.fromEntries([...found, [LAST_WAVE, word(++waves)]]);
   };
 
   /** Returns the slots of each read that had any, and forgets them. */
@@ -67,8 +70,8 @@ test('a call names all slots at once that do not depend on each other', async ()
   assert.deepEqual(state.slotsAsked(), [[1, 2, 3]]);
 });
 
-test('a wrong guess gives no result, and the values of an earlier block make better guesses', async () => {
-  const [evm, state] = [evmWith(), new State(INDIRECT, { 0: 1n, 1: 7n, 7: 42n })];
+test('a wrong guess gives no result, and the values of an earlier block make better guesses for a single caller', async () => {
+  const [evm, state] = [evmWith({ singleCaller: true }), new State(INDIRECT, { 0: 1n, 1: 7n, 7: 42n })];
 
   assert.equal(await call(evm, state), 42n);
   assert.deepEqual(state.slotsAsked(), [[1, 0], [7]]);

@@ -13,6 +13,7 @@ import { consensusOn, skip as lacksConsensus } from './party/consensus.js';
 import { TwoParties } from './party/parties.js';
 import { PAYMENT } from './party/payment.js';
 import { Random } from './party/random.js';
+import { Switch } from './party/switch.js';
 import { BALANCE_CALL, LIST, SUM_OF_BALANCES, tokenState } from './party/tokens.js';
 
 const BROWSER = process.env.BROWSER_PATH ?? '/usr/bin/chromium';
@@ -157,6 +158,29 @@ test('an idle extension closes its connections, so that its worker can sleep', {
 
   await page.getByText('Not connected until the next request').waitFor();
   assert.deepEqual(await ask(page, { method: 'eth_getBalance', params: [`0x${'01'.repeat(20)}`] }), ['0x0']);
+  await page.getByText('Connected to both parties').waitFor();
+});
+
+test('the popup shows no balance and no connection that have ended', { skip }, async (t) => {
+  const page = await openPopup(t);
+  const party = await Switch.before(t, parties[1].url);
+  const settings = { parties: [parties[0].url, party.url], chainId: 1, maxAgeSeconds: 0, publicContracts: 'none' };
+  assert.equal(await submit(page, '#settings', JSON.stringify(settings), 'Save'), 'Saved.');
+  const holder = STATE.addressWith(0);
+  assert.match((await submit(page, '#address', `0x${holder}`, 'Read'))!, / wei$/);
+  await page.getByText('Connected to both parties').waitFor();
+
+  await stopWorker(page);
+  await page.getByText('Not connected until the next request').waitFor();
+
+  party.state = 'stopped';
+  await page.evaluate(() => void chrome.runtime.sendMessage({ method: 'eth_blockNumber' }));
+  await page.locator('#connection', { hasText: /party/i }).waitFor();
+  await page.locator('#age', { hasText: 'It may be out of date' }).waitFor();
+  await page.fill('#address', '0x');
+  assert.deepEqual(await page.locator('#answer, #age').allTextContents(), ['', '']);
+
+  party.state = 'running';
   await page.getByText('Connected to both parties').waitFor();
 });
 

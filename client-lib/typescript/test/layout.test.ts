@@ -7,7 +7,7 @@ const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
 
 /** What one half has from a library or its platform, or keeps inside another file. */
 const ONLY_JAVA =
-  'head-changes head-settings signed-heads trusted-source state-files code-folder hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file pending-transaction sent-folder block-values remembered misses subscription-feed'.split(
+  'head-changes head-settings signed-heads trusted-source state-files code-folder hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file pending-transaction sent-folder block-values remembered subscription-feed installed-filters'.split(
     ' ',
   );
 const ONLY_TYPESCRIPT = [
@@ -19,9 +19,10 @@ const ONLY_TYPESCRIPT = [
   'forwarding',
   'chain-guard',
   'node-requests',
+  'json-copy',
 ];
 
-for (const folder of ['blocks', 'contracts', 'head', 'history', 'methods', 'rpc', 'schedule', 'state']) {
+for (const folder of ['blocks', 'contracts', 'gate', 'head', 'history', 'methods', 'rpc', 'schedule', 'state']) {
   test(`${folder} has the same files in the gateway and the provider`, () => {
     const java = readdirSync(`${GATEWAY}/${folder}`)
       .map((name) =>

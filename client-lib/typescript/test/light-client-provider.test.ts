@@ -53,18 +53,20 @@ test('a stale checkpoint rejects the start, and is a problem after an offline on
   t.mock.method(console, 'warn', () => {});
   const consensus = (await beaconOf(15)).settings;
 
-  await assert.rejects(both.provider({ consensus }), /more than two weeks old\. Set 'consensus.checkpoint'/);
+  await assert.rejects(both.provider({ consensus }), /more than 7 days old\. Set 'consensus.checkpoint'/);
   const { facts } = await nextProblem(await both.provider({ consensus, startOffline: true, chainId: 1 }));
   assert.equal(facts.consensus, 'STALE_CHECKPOINT');
 });
 
-test('a checkpoint of ten days is a warning, unless the setting refuses it', { skip }, async (t) => {
+test('a checkpoint of ten days is refused, and a warning if the setting allows it', { skip }, async (t) => {
   t.mock.method(console, 'warn', () => {});
   const consensus = (await beaconOf(10)).settings;
 
-  const { facts } = await nextProblem(await both.provider({ consensus, maxAgeSeconds: 0 }));
+  const { facts } = await nextProblem(
+    await both.provider({ consensus: { ...consensus, maxCheckpointDays: 14 }, maxAgeSeconds: 0 }),
+  );
   assert.equal(facts.consensus, 'OLD_CHECKPOINT');
-  await assert.rejects(both.provider({ consensus: { ...consensus, maxCheckpointDays: 7 } }), /more than 7 days old/);
+  await assert.rejects(both.provider({ consensus }), /more than 7 days old.*maxCheckpointDays/);
 });
 
 test('each server is asked by its own fetch, and one that fails is a warning', { skip }, async (t) => {

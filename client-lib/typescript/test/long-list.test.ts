@@ -7,6 +7,7 @@ import type { PlainReader } from '../src/read/plain-reader.js';
 import { MAINNET_CONTRACTS } from '../src/wallet/contracts/contract-list.js';
 import { MAX_CONTRACTS } from '../src/wallet/contracts/list-entries.js';
 import { CODE_OF, LeafCache } from '../src/wallet/evm/leaves.js';
+import { Gate } from '../src/wallet/gate/gate.js';
 import { word } from '../src/wallet/rpc/parameters.js';
 import { profileOf } from '../src/wallet/state/call-profile.js';
 import { CodeStore } from '../src/wallet/state/code-store.js';
@@ -29,7 +30,7 @@ test('the wallet keeps all its code', () => {
 });
 
 test('the EVM keeps all its code', () => {
-  const [{ publicCodes }, code] = [new LeafCache(), new Uint8Array(CODE_BYTES)];
+  const [{ publicCodes }, code] = [new LeafCache(new Gate(() => 0, false)), new Uint8Array(CODE_BYTES)];
   HASHES.forEach((hash) => publicCodes.set(hash, code));
 
   assert.equal(publicCodes.size, HASHES.length);

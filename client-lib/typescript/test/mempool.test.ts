@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
+import { SYSTEM_CLOCK } from '../src/wallet/clock.js';
+import { WaitingGate } from '../src/wallet/gate/waiting-gate.js';
 import { ChainId } from '../src/wallet/head/chain-id.js';
 import { Mempool } from '../src/wallet/history/mempool.js';
 import { PendingTransactions } from '../src/wallet/history/pending-transactions.js';
@@ -12,6 +14,9 @@ import { PAYMENT } from './party/payment.js';
 import { vectors } from './vectors.js';
 
 const SENDER = '0x9d8a62f656a8d1615c1294fd71e9cfb3e4855a4f';
+/** The rest of EIP-155's example. */
+const AFTER_NONCE =
+  '8504a817c800825208943535353535353535353535353535353535353535880de0b6b3a76400008025a028ef61340bd939bc2195fe537567866003e1a15d3c71ff63e1590620aa636276a067cbe9d8997f761aecb703304b3800ccf555c9f3dc64214b297fb1966a3b6d83';
 const blockAt = (number: number) => ({ number, hash: word(BigInt(number)), stateRoot: word(0n) });
 
 /** Sends nonce 9 at block 0, and returns the wallet's answers for the test to change. */
@@ -33,10 +38,11 @@ async function sentThroughWallet() {
     relay,
     () => head.last,
     () => undefined,
+    new WaitingGate(SYSTEM_CLOCK, true),
   );
   await relay.send('eth_sendTransaction', []);
   await settled();
-  return { answers, relay, sent, nonceAt: (number: number) => mempool.nextNonce(SENDER, 9, blockAt(number)) };
+  return { answers, relay, sent, head, nonceAt: (number: number) => mempool.nextNonce(SENDER, 9, blockAt(number)) };
 }
 
 test('only the wallet that has signed a transaction can drop it', async () => {
@@ -78,3 +84,22 @@ for (const [name, get] of Object.entries(NO_ANSWERS)) {
     assert.equal(sent.find(PAYMENT.hash)?.isAccepted, false);
   });
 }
+
+test("replayed public transactions leave room for the user's", async () => {
+  const { answers, relay, sent, head } = await sentThroughWallet();
+  const [own] = sent.all();
+  Object.defineProperty(answers, 'eth_sendRawTransaction', { get: () => Promise.reject(new Error('already known')) });
+
+  for (let nonce = 0x100; nonce < 0x100 + 300; nonce++) {
+    // Another nonce under the same signature makes another sender.
+    await assert.rejects(relay.sendRaw(`0xf86e820${nonce.toString(16)}${AFTER_NONCE}`), /already known/);
+  }
+
+  assert.equal(sent.find(own.hash)?.isAccepted, true);
+  // One that stayed would count as accepted once it is mined.
+  assert.equal(sent.all().length, 128);
+
+  head.last = blockAt(1025);
+  await assert.rejects(relay.sendRaw(`0xf86e820fff${AFTER_NONCE}`), /already known/);
+  assert.equal(sent.all().filter(({ isAccepted }) => isAccepted).length, 129);
+});

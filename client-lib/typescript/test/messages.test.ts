@@ -88,8 +88,8 @@ test('a cluster view is read', () => {
         },
       ],
       replicas: [
-        { endpoint: '10.0.0.1:7101', web: 'a.example:443', isReady: true, hasLanes: false, hasFolds: false },
-        { endpoint: '10.0.0.2:7101', web: '', isReady: false, hasLanes: false, hasFolds: false },
+        { endpoint: '10.0.0.1:7101', web: 'a.example:443', isReady: true, hasFolds: false },
+        { endpoint: '10.0.0.2:7101', web: '', isReady: false, hasFolds: false },
       ],
     },
   ]);

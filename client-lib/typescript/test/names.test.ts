@@ -81,8 +81,9 @@ test('the chain id counts if both state it, and parties of two chains are refuse
   await assert.rejects(both.provider({ chainId: 5 }), { reason: 'PARTIES_DISAGREE', message: /ids, 5 and 7/ });
 });
 
-test("the EVM and the list of contracts get the parties' chain id", async () => {
+test("the EVM and the list of contracts get the parties' chain id and fork", async () => {
   state(5n, 5n);
+  both.parties.forEach(({ behaviour }) => (behaviour.fork = 'osaka'));
   const listOf = (chainId: number) => [{ chainId, address: `0x${HOLDER}` }];
   const ethereum = await both.provider({ parties: names(), publicContracts: listOf(5) });
   const returnsChainId = { data: '0x4660005260206000f3' };
@@ -106,11 +107,12 @@ test('neither provider sends through a wallet that is on another chain', async (
   }
 });
 
-test('an assumed chain id is warned of once', async (t) => {
+test('a missing chain id is warned of once', async (t) => {
+  state(0n, 0n);
   const warn = t.mock.method(console, 'warn', () => {});
   await both.provider();
   await both.provider();
 
   assert.equal(warn.mock.callCount(), 1);
-  assert.match(warn.mock.calls[0].arguments[0], /1 \(mainnet\) is assumed/);
+  assert.match(warn.mock.calls[0].arguments[0], /Set 'chainId'/);
 });

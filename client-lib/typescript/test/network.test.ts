@@ -25,8 +25,7 @@ interface Scene {
   readonly queryConnections: () => number;
 }
 
-async function connected(t: TestContext, withoutSharing: boolean, tor = false): Promise<Scene> {
-  parties[0].behaviour.withoutSharing = withoutSharing;
+async function connected(t: TestContext, tor = false): Promise<Scene> {
   const network = new VirtualNetwork(t);
   const door = { party: 0, token: '', webSocket: network.socketsTo(parties[0]), tor };
   const party = new Party(door, ['wss://a', 'wss://b', 'wss://c']);
@@ -40,69 +39,64 @@ async function connected(t: TestContext, withoutSharing: boolean, tor = false): 
   return { network, party, parts: new BlockPartFetcher([party]), read, queryConnections };
 }
 
-for (const [servers, isOld] of [
-  ["today's servers", false],
-  ['servers of 0.5.0', true],
-] as const) {
-  test(`${servers}: a read after a silent change of network takes 11 s at most`, async (t) => {
-    const { network, read } = await connected(t, isOld);
-    for (let phase = 0; phase < 5000; phase += 450) {
-      await network.pass(phase);
-      network.change();
-      assert.ok((await network.time(read())) <= 11_000, `${phase}`);
-    }
-  });
-
-  for (const state of ['refusing', 'silent'] as const) {
-    test(`${servers}: a ${state} network gets 20 connections a minute at most`, async (t) => {
-      const { network, party, parts, read } = await connected(t, isOld);
-      await network.pass(7000);
-      network.tried.length = 0;
-      network.state = state;
-      network[state === 'silent' ? 'change' : 'reset']();
-      setInterval(() => party.refresh(), 250);
-      const failures = new Set<string>();
-      setInterval(() => void read().catch(({ message }: Error) => failures.add(message)), 1000);
-      await network.pass(35_000);
-      assert.ok(party.isCutOff);
-      setInterval(() => void parts.headers([HEADER]), 1000);
-      await network.pass(25_000);
-
-      assert.ok(network.tried.length <= 20, network.tried.join());
-      assert.match([...failures].join(), state === 'silent' ? /fell silent/ : /was lost \(ECONNRESET\)/);
-      network.state = 'online';
-      // Unlike TCP, this network never repeats a handshake, so a silent one takes its whole timeout.
-      await network.pass(state === 'silent' ? 11_000 : 7500);
-      assert.ok(!party.isCutOff && (await network.time(read())) < 1000);
-    });
-  }
-
-  for (const [line, tor, delayMillis, scanMillis] of [
-    ['a long scan', false, 50, 28_000],
-    ['a line with a full buffer', false, 3000, 15_000],
-    ['a slow circuit', true, 7000, 60_000],
-  ] as const) {
-    test(`${servers}: ${line} loses no query`, async (t) => {
-      const { network, read, queryConnections } = await connected(t, isOld, tor);
-      Object.assign(network, { delayMillis, scanMillis });
-
-      await network.time(read());
-
-      assert.equal(queryConnections(), SHARDS);
-    });
-  }
-
-  test(`${servers}: after sleep, no read waits on the old connections`, async (t) => {
-    const { network, read } = await connected(t, isOld);
+test('a read after a silent change of network takes 11 s at most', async (t) => {
+  const { network, read } = await connected(t);
+  for (let phase = 0; phase < 5000; phase += 450) {
+    await network.pass(phase);
     network.change();
-    network.wallOffset = 3_600_000;
+    assert.ok((await network.time(read())) <= 11_000, `${phase}`);
+  }
+});
 
-    assert.ok((await network.time(read())) < 1000);
+for (const state of ['refusing', 'silent'] as const) {
+  test(`a ${state} network gets 20 connections a minute at most`, async (t) => {
+    const { network, party, parts, read } = await connected(t);
+    await network.pass(7000);
+    network.tried.length = 0;
+    network.state = state;
+    network[state === 'silent' ? 'change' : 'reset']();
+    setInterval(() => party.refresh(), 250);
+    const failures = new Set<string>();
+    setInterval(() => void read().catch(({ message }: Error) => failures.add(message)), 1000);
+    await network.pass(35_000);
+    assert.ok(party.isCutOff);
+    setInterval(() => void parts.headers([HEADER]), 1000);
+    await network.pass(25_000);
+
+    assert.ok(network.tried.length <= 20, network.tried.join());
+    assert.match([...failures].join(), state === 'silent' ? /fell silent/ : /was lost \(ECONNRESET\)/);
+    network.state = 'online';
+    // Unlike TCP, this network never repeats a handshake, so a silent one takes its whole timeout.
+    await network.pass(state === 'silent' ? 11_000 : 7500);
+    assert.ok(!party.isCutOff && (await network.time(read())) < 1000);
   });
 }
 
+for (const [line, tor, delayMillis, scanMillis] of [
+  ['a long scan', false, 50, 28_000],
+  ['a line with a full buffer', false, 3000, 15_000],
+  ['a slow circuit', true, 7000, 60_000],
+] as const) {
+  test(`${line} loses no query`, async (t) => {
+    const { network, read, queryConnections } = await connected(t, tor);
+    Object.assign(network, { delayMillis, scanMillis });
+
+    await network.time(read());
+
+    assert.equal(queryConnections(), SHARDS);
+  });
+}
+
+test('after sleep, no read waits on the old connections', async (t) => {
+  const { network, read } = await connected(t);
+  network.change();
+  network.wallOffset = 3_600_000;
+
+  assert.ok((await network.time(read())) < 1000);
+});
+
 test('a read beyond the allowance of connections says why the last one failed', async (t) => {
-  const { network, read } = await connected(t, false);
+  const { network, read } = await connected(t);
   network.state = 'refusing';
   network.reset();
   await assert.rejects(network.time(read()));
@@ -112,7 +106,7 @@ test('a read beyond the allowance of connections says why the last one failed', 
 });
 
 test('headers come at the first request after an outage', async (t) => {
-  const { network, party, parts } = await connected(t, false);
+  const { network, party, parts } = await connected(t);
   network.state = 'refusing';
   network.reset();
   await network.pass(7000);
@@ -125,7 +119,7 @@ test('headers come at the first request after an outage', async (t) => {
 });
 
 test('a clock that is set back does not keep a lost view', async (t) => {
-  const { network, party } = await connected(t, false);
+  const { network, party } = await connected(t);
   network.wallOffset = -3_600_000;
   network.reset();
   parties[0].behaviour.version = 8;
@@ -135,7 +129,7 @@ test('a clock that is set back does not keep a lost view', async (t) => {
 });
 
 test('a thread that computes for long opens no connection', async (t) => {
-  const { network } = await connected(t, false);
+  const { network } = await connected(t);
   network.tried.length = 0;
   for (let i = 0; i < 200; i++) {
     network.now += i % 7 === 0 ? 20_000 : 0;
@@ -146,7 +140,7 @@ test('a thread that computes for long opens no connection', async (t) => {
 });
 
 test("calls share the watch's connection, 32 at most, and a search has its own", async (t) => {
-  const { network, parts } = await connected(t, false);
+  const { network, parts } = await connected(t);
   const connectionsOf = async (work: () => Promise<unknown>): Promise<number> => {
     network.tried.length = 0;
     await network.time(work());
@@ -162,4 +156,10 @@ test("calls share the watch's connection, 32 at most, and a search has its own",
     assert.equal(await connectionsOf(() => parts.ancestors(HEADER, 1)), 1);
   }
   assert.equal(await connectionsOf(headers(32)), 1);
+});
+
+test('a coordinator that declines to share its connection is not watched', async (t) => {
+  parties[0].behaviour.withoutSharing = true;
+
+  await assert.rejects(connected(t), { reason: 'PARTY_MISBEHAVES', message: /does not let calls share a connection/ });
 });

@@ -138,6 +138,7 @@ test('an IndexedDB that never opens is passed over', async (t) => {
 test('waiting for a receipt ends when the provider is closed', async () => {
   const ethereum = await both.provider({
     fallback: relay(() => queueMicrotask(() => ethereum.close())),
+    upstream: relay(() => {}),
     roundPause: 1,
   });
 

@@ -105,10 +105,13 @@ test("a wallet's open prompt does not keep its period", async (t) => {
 });
 
 test('a transaction that is only in memory is known in the next period', async (t) => {
-  const fallback = {
-    request: async ({ method }: { method: string }) => (method === 'eth_chainId' ? '0x1' : PAYMENT.hash),
+  let isFull = false;
+  const request = async ({ method }: { method: string }) => {
+    isFull ||= method === 'eth_sendRawTransaction';
+    return method === 'eth_chainId' ? '0x1' : PAYMENT.hash;
   };
-  const notes = { getItem: () => null, setItem: () => assert.fail('full') };
+  const fallback = { request };
+  const notes = { getItem: () => null, setItem: () => assert.ok(!isFull) };
   const { ethereum, skip, idle } = await start(t, { fallback, notes });
   await ethereum.request(PAYMENT.send);
 
@@ -126,6 +129,19 @@ test('a subscription keeps its period', async (t) => {
   await read();
 
   assert.equal(circuits.length, 1);
+});
+
+test('a filter reports the end of its period once, and goes on', async (t) => {
+  const { ethereum, skip, idle } = await start(t, {});
+  const poll = { method: 'eth_getFilterChanges', params: [await ethereum.request({ method: 'eth_newBlockFilter' })] };
+  const problem = new Promise<any>((come) => ethereum.on('problem', come));
+
+  skip(11);
+  await idle();
+
+  await assert.rejects(ethereum.request(poll), { code: -32002, message: /has skipped blocks/ });
+  assert.deepEqual((await problem).facts, { skipped: 'filter' });
+  assert.deepEqual(await ethereum.request(poll), []);
 });
 
 test('under cover traffic, connections do not depend on use', async (t) => {

@@ -93,12 +93,11 @@ test("a group's top node that is presented as a branch does not keep the other p
   }
 });
 
-test('a party of an earlier release is passed over, and two fail the call', async () => {
-  both.parties.forEach(({ behaviour }) => (behaviour.withoutSharing = true));
+test('a party that refuses plain reads is passed over, and two fail the call', async () => {
   const client = await both.connect();
-  parties[0].behaviour.withoutPlainReads = true;
+  parties[0].behaviour.refusesPlainReads = true;
   await assertReadsAll(await readerOf(client));
-  parties[1].behaviour.withoutPlainReads = true;
+  parties[1].behaviour.refusesPlainReads = true;
   await assert.rejects((await readerOf(client)).accounts(WANTED), { reason: 'UNAVAILABLE' });
 });
 

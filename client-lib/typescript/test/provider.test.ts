@@ -66,7 +66,7 @@ test('other methods go where the application says', async () => {
   assert.equal(await full.request({ method: 'eth_gasPrice' }), '0x2a');
   full.on('accountsChanged', () => {});
   assert.deepEqual(asked, ['helios eth_call', 'wallet eth_gasPrice', 'wallet on accountsChanged']);
-  for (const method of ['eth_call', 'eth_gasPrice', 'constructor']) {
+  for (const method of ['eth_call', 'eth_createAccessList', 'eth_gasPrice', 'constructor']) {
     await assert.rejects(bare.request({ method }), (error) => error instanceof ProviderError && error.code === 4200);
   }
 });
@@ -83,5 +83,25 @@ test('wrong parameters are refused', async () => {
   for (const [method, params] of wrong) {
     const isRefused = (error: unknown) => error instanceof ProviderError && error.code === -32602;
     await assert.rejects(from.request({ method, params }), isRefused, `${method} ${params}`);
+  }
+});
+
+test('an off-chain lookup is withheld also where a viem client has it in the cause of its error', async () => {
+  const error = Object.assign(new Error('reverted', { cause: { cause: { data: '0x556f183000' } } }), { code: 3 });
+  const ethereum = provider(await both.connect(), { contracts: { request: () => Promise.reject(error) } });
+
+  await assert.rejects(ethereum.request({ method: 'eth_call', params: [{}, 'latest'] }), { message: /'ccipRead'/ });
+});
+
+test("a contract's request for an off-chain lookup is passed on only with ccipRead", async () => {
+  const client = await both.connect();
+  const call = { method: 'eth_call', params: [{}, 'latest'] };
+  for (const error of [new Error('execution reverted: 556f183000'), { code: -32603, data: { data: '0x556f183000' } }]) {
+    const contracts = { request: () => Promise.reject(error) };
+
+    await assert.rejects(provider(client, { contracts }).request(call), { data: undefined, message: /'ccipRead'/ });
+    await assert.rejects(provider(client, { contracts, ccipRead: true }).request(call), ({ data }: any) =>
+      JSON.stringify(data).includes('0x556f183000'),
+    );
   }
 });

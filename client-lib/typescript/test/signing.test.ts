@@ -49,7 +49,8 @@ class FakeWallet extends EventEmitter {
 }
 
 const PROVIDERS = {
-  provider: async (fallback: FakeWallet) => provider(await both.connect(), { fallback, chainId: 1 }),
+  provider: async (fallback: FakeWallet) =>
+    provider(await both.connect(), { fallback, chainId: 1, forward: ['vendor_batch'] }),
   connectProvider: (fallback: FakeWallet) => both.provider({ fallback, chainId: 1, forward: ['vendor_batch'] }),
 };
 

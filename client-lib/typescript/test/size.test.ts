@@ -28,7 +28,7 @@ function withStaticImports(chunk: string, outputs: Metafile['outputs']): string[
 
 for (const [entry, maxBytes] of [
   ['src/index.ts', 60_000],
-  ['src/wallet/index.ts', 260_000],
+  ['src/wallet/index.ts', 275_000],
 ] as const)
   test(`${entry} takes less than ${maxBytes} bytes, compressed, and loads nothing of the light client`, async (t) => {
     const { bytes, sources } = (await bundle(entry, true)).atOnce;

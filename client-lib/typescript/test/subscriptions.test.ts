@@ -17,21 +17,27 @@ async function subscribed(send: (result: unknown) => void) {
       .flatMap((block) => [evicted, () => Array.from({ length: 10_000 }, () => block)])
       .map((make) => ({ make })),
   );
+  let losses = 0;
   const take = () => backlog.take();
   const filters: any = { ofSubscription: async () => ({ changes: async () => take(), takeBacklog: take }) };
-  const subscriptions = new Subscriptions(filters, ({ result }) => send(result));
+  const subscriptions = new Subscriptions(
+    filters,
+    ({ result }) => send(result),
+    () => losses++,
+  );
   const methods: any = subscriptions.methods();
   const id = await methods.eth_subscribe(['logs']);
-  return { subscriptions, unsubscribe: () => methods.eth_unsubscribe([id]) };
+  return { subscriptions, losses: () => losses, unsubscribe: () => methods.eth_unsubscribe([id]) };
 }
 
 test('a subscription gets all that a poll has fetched before the next poll', async () => {
   const sent: unknown[] = [];
-  const { subscriptions } = await subscribed((result) => sent.push(result));
+  const { subscriptions, losses } = await subscribed((result) => sent.push(result));
 
   await subscriptions.notify();
 
   assert.deepEqual([sent.length, ...new Set(sent)], [30_000, 1, 2, 3]);
+  assert.equal(losses(), 3);
 });
 
 test('a cancelled subscription gets no more of its backlog', async () => {

@@ -4,7 +4,7 @@ import { keccak } from '../src/trie/keccak.js';
 import { readHeader } from '../src/view/block-header.js';
 import type { CallBlock } from '../src/wallet/evm/environment.js';
 import type { CallState } from '../src/wallet/evm/evm.js';
-import { type Found, type Leaf, WARM_UP_OF } from '../src/wallet/evm/leaves.js';
+import { type Found, LAST_WAVE, type Leaf, WARM_UP_OF } from '../src/wallet/evm/leaves.js';
 import { word } from '../src/wallet/rpc/parameters.js';
 import { accountOf, isCode, slotOf } from '../src/wallet/state/leaf.js';
 import { headerOf } from './party/state.js';
@@ -96,6 +96,9 @@ export class TokenChain {
   }
 }
 
+/** Stands for the time of the last wave of any wallet. */
+let allWaves = 0n;
+
 /** Gives the places of waves to lacks in their order, until the needed ones are known. */
 export class Wallet implements CallState {
   readonly asked: { lacks: readonly Leaf[]; needed: number }[] = [];
@@ -111,12 +114,12 @@ export class Wallet implements CallState {
     this.known = new Set(Object.keys(first));
   }
 
-  read(lacks: readonly Leaf[], needed: number): Promise<Found> {
+  async read(lacks: readonly Leaf[], needed: number): Promise<Found> {
     this.asked.push({ lacks, needed });
     while (!lacks.slice(0, needed).every((leaf) => this.has(leaf))) {
       this.wave(lacks);
     }
-    return this.chain.read(lacks.filter((leaf) => this.has(leaf)));
+    return { ...(await this.chain.read(lacks.filter((leaf) => this.has(leaf)))), [LAST_WAVE]: word(allWaves) };
   }
 
   done(read: readonly Leaf[]): void {
@@ -141,5 +144,6 @@ export class Wallet implements CallState {
       }
     }
     this.waves++;
+    allWaves++;
   }
 }

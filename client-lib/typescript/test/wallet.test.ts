@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Hex, provider } from '../src/index.js';
+import { urlIn } from '../src/transport/separation.js';
 import { quantity } from '../src/wallet/rpc/parameters.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
@@ -40,18 +41,33 @@ test('plain text beyond loopback is refused before anything is sent', async () =
   const parties = [['http://party-0.invalid'], ['https://party-1.invalid']];
 
   await assert.rejects(both.provider({ parties }), /use https/);
+  await assert.rejects(both.connect({ parties }), /use https/);
   assert.equal(both.calls.length, before);
 });
 
-test('the provider without an EVM warns once of what its fallback learns', async (t) => {
-  const warn = t.mock.method(console, 'warn', () => {});
-  const ethereum = provider(await both.connect(), { fallback: wallet([]) });
+test('the provider without an EVM hands its fallback nothing that names the user, unless that is listed', async () => {
+  const asked: string[] = [];
+  const ethereum = provider(await both.connect(), { fallback: wallet(asked), forward: ['txpool_status'] });
+  const passed = ['eth_gasPrice', 'eth_accounts', 'txpool_status'];
 
-  await ethereum.request({ method: 'eth_gasPrice' });
-  assert.equal(warn.mock.callCount(), 0);
-  await ethereum.request({ method: 'eth_getLogs' });
-  await ethereum.request({ method: 'eth_getTransactionReceipt' });
-  assert.equal(warn.mock.callCount(), 1);
+  for (const method of passed) {
+    await ethereum.request({ method });
+  }
+  for (const method of ['eth_getLogs', 'eth_getTransactionReceipt', 'eth_getBlockReceipts', 'eth_newFilter']) {
+    await assert.rejects(ethereum.request({ method }), { code: -32601, message: /'forward'/ });
+  }
+  assert.deepEqual(asked, passed);
+});
+
+test('the client refuses the settings of a provider, which it would ignore', async () => {
+  for (const name of ['proxy', 'consensus']) {
+    await assert.rejects(both.connect({ [name]: 'http://127.0.0.1:1' }), { message: new RegExp(`^${name}: `) });
+  }
+});
+
+test('a process beyond loopback that a view names is reached by TLS', () => {
+  assert.equal(urlIn('ws', 'node.invalid:1'), 'wss://node.invalid:1');
+  assert.equal(urlIn('ws', '127.0.0.1:1'), 'ws://127.0.0.1:1');
 });
 
 slowTest("a header that is not the block's is ignored, and one party's right one is enough", async () => {

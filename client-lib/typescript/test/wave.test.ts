@@ -109,16 +109,10 @@ test('a wrong seal spoils all of a wave, and silences nothing', async () => {
   }
 });
 
-slowTest('lanes are used only if all nodes of a table have them', async () => {
+slowTest('lanes are used whatever the views say', async () => {
   const client = await withLanes(24);
   assertWhole(await client.wave(BLOCK, FULL));
   assert.ok((await traffic(client, FULL)).every((line) => line.endsWith(' 24 lanes')));
-
-  parties[1].behaviour.withoutLanes = 'node 3';
-  // That node holds a part of every table but the code.
-  for (const line of await traffic(await withLanes(24), FULL)) {
-    assert.match(line, line.includes(' code ') ? / 24 lanes$/ : / 0 lanes$/);
-  }
 });
 
 async function withFolds(): Promise<Client> {
@@ -134,7 +128,7 @@ slowTest('folds are used only if all nodes have them, and a node that skips them
   parties[1].behaviour.skipsLanes = 'node 0';
   assertWhole(await (await withFolds()).wave(BLOCK, FULL));
 
-  parties[1].behaviour.withoutLanes = 'node 1';
+  parties[1].behaviour.withoutFolds = 'node 1';
   assert.ok((await traffic(await withFolds(), FULL)).every((line) => line.includes(' 0 folds')));
 });
 

@@ -18,6 +18,12 @@ const VERSIONS: readonly string[] = [...EARLIER_FORKS.slice(1), ...FORKS];
 /** The standard `fetch`, or a stand-in such as that of the package node-fetch. */
 export type Fetch = (url: string, init: any) => Promise<{ readonly status: number; readonly body?: unknown }>;
 
+/** The roots of the checkpoints that a server calls finalized and justified. */
+export interface Finality {
+  readonly finalized: Hex;
+  readonly justified: readonly Hex[];
+}
+
 /** Asks a consensus client by the Beacon API. Nothing that it returns is verified. Failures are `Problem`s. */
 export class BeaconApi {
   private running: AbortController | undefined;
@@ -59,9 +65,12 @@ export class BeaconApi {
     served(await this.get(`${LIGHT_CLIENT}/optimistic_update`));
   }
 
-  async finalizedRoot(): Promise<Hex> {
+  async finality(): Promise<Finality> {
     const reply = served(await this.get('/eth/v1/beacon/states/head/finality_checkpoints'));
-    return toHex(new Fields(reply, 'reply').object('data').object('finalized').bytes('root', 32));
+    const data = new Fields(reply, 'reply').object('data');
+    const rootOf = (name: string): Hex => toHex(data.object(name).bytes('root', 32));
+    const justified = ['previous_justified', 'current_justified'].filter((name) => data.has(name));
+    return { finalized: rootOf('finalized'), justified: justified.map(rootOf) };
   }
 
   async spec(): Promise<ConfigKeys> {

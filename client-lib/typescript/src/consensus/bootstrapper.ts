@@ -2,6 +2,7 @@ import type { Hex } from '../hex.js';
 import type { BeaconApi } from './beacon-api.js';
 import type { ChainConfig } from './chain-config.js';
 import type { Checkpoint, Checkpoints } from './checkpoints.js';
+import type { FirstCheckpoint } from './first-checkpoint.js';
 import { type Bootstrap, readBootstrap } from './messages.js';
 import { NAME_A_CHECKPOINT, Problem } from './problem.js';
 import { Verifier } from './verifier.js';
@@ -25,10 +26,10 @@ export class Bootstrapper {
   ) {}
 
   /** Asks the consensus client only if the chosen checkpoint was not stored with its committee. */
-  start(api: BeaconApi): Promise<Verifier> {
+  start(api: BeaconApi, first: FirstCheckpoint): Promise<Verifier> {
     const stored = this.checkpoints.load();
     return this.given === undefined
-      ? this.withoutGiven(api, stored)
+      ? this.withoutGiven(api, stored, first)
       : this.withGiven(api, this.given, stored?.origin === this.given ? stored : undefined);
   }
 
@@ -50,12 +51,16 @@ export class Bootstrapper {
     throw descendant && !usable ? this.stale(first) : notServed(given);
   }
 
-  private async withoutGiven(api: BeaconApi, stored: Checkpoint | undefined): Promise<Verifier> {
+  private async withoutGiven(
+    api: BeaconApi,
+    stored: Checkpoint | undefined,
+    first: FirstCheckpoint,
+  ): Promise<Verifier> {
     const isUsable = stored !== undefined && !this.age.isTooOld(stored.slot);
     if (!isUsable && stored?.isOriginTrusted === false) {
       throw this.stale(stored);
     }
-    const root = isUsable ? stored.root : await api.finalizedRoot();
+    const root = isUsable ? stored.root : await first.root(api);
     const candidate = isUsable ? stored : { root, origin: root, isOriginTrusted: true };
     const verifier = await this.open(api, candidate);
     if (verifier !== undefined) {
@@ -109,7 +114,8 @@ export class Bootstrapper {
       isOriginTrusted
         ? `The consensus client's finalized checkpoint is more than ${this.age.limit} old, so that client is out of ` +
             "sync. Wait for it, or give 'consensus' another URL."
-        : `The light client's checkpoint is more than ${this.age.limit} old. ${NAME_A_CHECKPOINT}`,
+        : `The light client's checkpoint is more than ${this.age.limit} old. ${NAME_A_CHECKPOINT} ` +
+            "'consensus.maxCheckpointDays' sets the limit.",
     );
   }
 }

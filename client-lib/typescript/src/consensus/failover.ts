@@ -111,7 +111,15 @@ export class Failover {
       return problems[0];
     }
     const { code } = problems.find((one) => one.code === 'STALE_CHECKPOINT') ?? problems[0];
-    return new Problem(code, problems.map(({ message }, i) => this.servers[i].label + message).join(' '));
+    // Each line has a server's first sentence, which is the cause, and such advice as no line before has.
+    const said = new Set<string>();
+    const lines = problems.map(({ message }, i) => {
+      const [cause, ...advice] = message.split(/(?<=\.) /);
+      const news = advice.filter((sentence) => !said.has(sentence));
+      news.forEach((sentence) => said.add(sentence));
+      return this.servers[i].label + [cause, ...news].join(' ');
+    });
+    return new Problem(code, lines.join('\n'));
   }
 }
 

@@ -6,6 +6,7 @@ import type { ChainConfig } from './chain-config.js';
 import { Checkpoints } from './checkpoints.js';
 import type { ConsensusServer } from './consensus-server.js';
 import { Failover, type Outcome } from './failover.js';
+import { FirstCheckpoint } from './first-checkpoint.js';
 import { claimedSlot, hasSupermajority, readUpdate, type Update } from './messages.js';
 import { Problem, sinceFork, unknownFork, type Warning } from './problem.js';
 import { toHex } from './ssz.js';
@@ -22,7 +23,7 @@ export interface LightClientSettings {
   readonly config: ChainConfig;
   /** The user's checkpoint root, in lower case. */
   readonly checkpoint: Hex | undefined;
-  /** The age beyond which a checkpoint is refused. Default: 14. */
+  /** The age beyond which a checkpoint is refused. Default: the age that is safe today. */
   readonly maxCheckpointDays?: number | undefined;
   /** The age of the newest head beyond which the chain counts as stalled; 0 for no limit. */
   readonly maxAgeSeconds: number;
@@ -44,7 +45,7 @@ export class LightClient {
   private ageWarning: Warning | undefined;
 
   constructor(
-    apis: readonly BeaconApi[],
+    private readonly apis: readonly BeaconApi[],
     private readonly settings: LightClientSettings,
     notes: Notes,
     private readonly wallTime: () => number,
@@ -81,9 +82,10 @@ export class LightClient {
     if (this.isStopped) {
       return;
     }
+    const first = new FirstCheckpoint(this.apis);
     try {
       await this.servers.poll(
-        (server, shouldYield) => this.takeTurn(server, shouldYield),
+        (server, shouldYield) => this.takeTurn(server, first, shouldYield),
         () => this.verifier !== undefined && this.isFresh(this.verifier),
       );
       this.problem = this.verifier && !this.isFresh(this.verifier) ? this.stall(this.verifier) : undefined;
@@ -100,13 +102,17 @@ export class LightClient {
     return this.config.slotAt(this.wallTime());
   }
 
-  private async takeTurn(server: ConsensusServer, shouldYield: () => boolean): Promise<Outcome> {
+  private async takeTurn(
+    server: ConsensusServer,
+    first: FirstCheckpoint,
+    shouldYield: () => boolean,
+  ): Promise<Outcome> {
     await server.compareSpecIfDue(this.wallTime());
     if (shouldYield()) {
       return 'yielded';
     }
     this.requireKnownFork();
-    const verifier = await this.bootstrapIfNeeded(server.api);
+    const verifier = await this.bootstrapIfNeeded(server.api, first);
     this.ageWarning ??= this.age.warningFor(verifier.newest.slot);
     try {
       return await this.follow(verifier, server, shouldYield);
@@ -122,11 +128,11 @@ export class LightClient {
     }
   }
 
-  private async bootstrapIfNeeded(api: BeaconApi): Promise<Verifier> {
+  private async bootstrapIfNeeded(api: BeaconApi, first: FirstCheckpoint): Promise<Verifier> {
     if (this.verifier !== undefined && this.age.isTooOld(this.verifier.newest.slot)) {
       this.verifier = this.ageWarning = undefined;
     }
-    return (this.verifier ??= await this.bootstrapper.start(api));
+    return (this.verifier ??= await this.bootstrapper.start(api, first));
   }
 
   private async follow(verifier: Verifier, server: ConsensusServer, shouldYield: () => boolean): Promise<Outcome> {

@@ -133,13 +133,13 @@ export class Lookups {
     return allHaveFolds ? this.chooseFolds(lookups, table.rowsPerWay, table.schema.rowBytes, isCover) : 0;
   }
 
-  /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */
-  private lanesOf({ table, shards, keysPerMessage }: TablePlan, lookups: number): Lanes | undefined {
+  /** Returns the lanes for so many lookups in one message, if they pay. */
+  private lanesOf({ table, keysPerMessage }: TablePlan, lookups: number): Lanes | undefined {
     const lanes = this.chooseLanes(lookups, table.rowsPerWay, table.schema.rowBytes);
     // With three ways, a message has room for a quarter more keys than it may have without lanes.
     const fit =
       lanes !== undefined && table.seeds.ways.length <= 3 && lanes.lanes * lanes.keysPerLane <= 1.25 * keysPerMessage;
-    return fit && shards.every(({ replicas }) => replicas.every(({ hasLanes }) => hasLanes)) ? lanes : undefined;
+    return fit ? lanes : undefined;
   }
 
   /** Sends keys to all shards of both parties, and returns the sum of their answers. */
@@ -194,7 +194,7 @@ function add(rows: Uint8Array, sum: Uint32Array): void {
 export class EpochLookups {
   constructor(
     private readonly lookups: Lookups,
-    private readonly view: CommonView,
+    readonly view: CommonView,
     readonly epoch: Epoch,
     private readonly waveReplica: number | undefined,
   ) {}

@@ -5,6 +5,8 @@ export interface Block {
   readonly number: number;
   readonly hash: Hex;
   readonly stateRoot: Hex;
+  /** In seconds since 1970. A read's result and `newest` have it, unless no party serves the block's header. */
+  readonly timestamp?: number;
 }
 
 /** A storage slot with its Merkle proof. */

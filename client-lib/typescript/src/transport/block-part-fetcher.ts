@@ -49,7 +49,7 @@ export class BlockPartFetcher {
 
   constructor(private readonly parties: readonly Party[]) {}
 
-  /** Returns the headers of these blocks by their hashes, as far as coordinators have them. Earlier releases have none. */
+  /** Returns the headers of these blocks by their hashes, as far as coordinators have them. */
   async headers(blocks: readonly Block[]): Promise<Map<Hex, BlockHeader>> {
     const lacking = new Map(blocks.map(({ hash, number }) => [hash, number]));
     const found = new Map<Hex, BlockHeader>();

@@ -34,11 +34,9 @@ export interface Listener {
   ended(failure?: MorphogenError): void;
 }
 
-/** A call with one request. */
+/** A call with one request, on a connection that calls share. */
 export interface Call {
-  /** Whether other calls may use its connection. That is known once the process has stated its party. */
-  isShared(): boolean;
-  /** Resolves when the process shows that the connection lives. That ends a call whose connection is not shared. */
+  /** Resolves when the process shows that the connection lives. */
   ping(): Promise<void>;
   /** Ends the call. The listener hears nothing more. */
   close(): void;

@@ -9,11 +9,11 @@ import { stretched } from './tor.js';
 const MAX_SHARED_REQUEST_BYTES = 16_000;
 
 /**
- * Makes calls with one request to the processes of a party. They share a connection where the process allows it, since
- * browsers open connections to a host one after another. Otherwise each has its own.
+ * Makes calls with one request to the processes of a party. They share a connection, since browsers open connections to a
+ * host one after another. A request that is too long for that gets its own.
  */
 export class ConnectionPool {
-  private readonly connections = new Map<Connection, { readonly url: string; shared?: Multiplexer }>();
+  private readonly connections = new Map<Connection, { readonly url: string; readonly shared?: Multiplexer }>();
   private readonly children = new Set<ConnectionPool>();
   private isClosed = false;
 
@@ -23,15 +23,10 @@ export class ConnectionPool {
     private readonly reachability?: Reachability,
   ) {}
 
-  /** Begins a call. The listener is never called before this returns. */
+  /** Begins a call whose request is short. The listener is never called before this returns. */
   start(url: string, method: string, request: Uint8Array, listener: Listener): Call {
-    if (this.isClosed) {
-      throw clientClosed();
-    }
     const known = [...this.connections.values()].find((one) => one.url === url && one.shared?.hasRoom);
-    return known !== undefined && request.length <= MAX_SHARED_REQUEST_BYTES
-      ? known.shared!.start(method, request, listener)
-      : this.connect(url, method, request, listener);
+    return (known?.shared ?? this.connectShared(url, method)).start(method, request, listener);
   }
 
   /**
@@ -50,6 +45,7 @@ export class ConnectionPool {
     return new Promise((resolve, reject) => {
       let result: T | undefined;
       const name = nameOf(this.door, url);
+      const isShared = request.length <= MAX_SHARED_REQUEST_BYTES;
       const finish = (failure?: MorphogenError): void => {
         clearTimeout(timer);
         call.close();
@@ -66,11 +62,14 @@ export class ConnectionPool {
           return finish(asFailure(error));
         }
         // On a shared connection the call's end follows at once, and servers limit how many calls are cancelled.
-        if (result !== undefined && !call.isShared()) {
+        if (result !== undefined && !isShared) {
           finish();
         }
       };
-      const call = this.start(url, method, request, { received, ended: finish });
+      const listener = { received, ended: finish };
+      const call = isShared
+        ? this.start(url, method, request, listener)
+        : this.startAlone(url, method, request, listener);
       const limit = stretched(millis, this.door);
       const late = (): MorphogenError =>
         new MorphogenError('DEADLINE_PASSED', `${name}: no answer within ${limit} ms.`);
@@ -101,41 +100,42 @@ export class ConnectionPool {
     this.children.forEach((own) => own.close());
   }
 
-  private connect(url: string, method: string, request: Uint8Array, listener: Listener): Call {
-    const entry: { url: string; shared?: Multiplexer } = { url };
-    let call: Call | undefined;
-    const negotiated = (isShared: boolean): void => {
-      if (isShared) {
-        entry.shared = new Multiplexer(connection);
-        call = entry.shared.start(method, request, listener);
-      } else {
-        connection.send(request);
-      }
+  private connectShared(url: string, method: string): Multiplexer {
+    const listener: Listener = {
+      received: (message) => shared.received(message),
+      ended: (failure) => shared.ended(failure),
     };
-    const events: Listener = {
-      received: (message) => (entry.shared ?? listener).received(message),
-      ended: (failure) => {
+    const connection = this.connect(url, method, listener, true);
+    const shared = new Multiplexer(connection);
+    this.connections.set(connection, { url, shared });
+    return shared;
+  }
+
+  private startAlone(url: string, method: string, request: Uint8Array, listener: Listener): Pick<Call, 'close'> {
+    const connection = this.connect(url, method, listener, false);
+    this.connections.set(connection, { url });
+    connection.send(request);
+    return {
+      close: () => {
         this.connections.delete(connection);
-        (entry.shared ?? listener).ended(failure);
+        connection.close();
       },
     };
-    const close = (confirmed?: () => void): void => {
-      this.connections.delete(connection);
-      connection.close(confirmed);
-    };
-    const mayShare = request.length <= MAX_SHARED_REQUEST_BYTES;
-    const options = { reachability: this.reachability, negotiated: mayShare ? negotiated : undefined };
-    const connection = new Connection(this.door, url, method, events, options);
-    this.connections.set(connection, entry);
-    if (!mayShare) {
-      connection.send(request);
+  }
+
+  private connect(url: string, method: string, listener: Listener, isShared: boolean): Connection {
+    if (this.isClosed) {
+      throw clientClosed();
     }
-    return {
-      isShared: () => call !== undefined,
-      // Browsers send no ping frames. The closing handshake is the one thing that a server of release 0.5.0 answers.
-      ping: () => call?.ping() ?? new Promise((resolve) => close(() => resolve())),
-      close: () => (call === undefined ? close() : call.close()),
+    const events: Listener = {
+      received: (message) => listener.received(message),
+      ended: (failure) => {
+        this.connections.delete(connection);
+        listener.ended(failure);
+      },
     };
+    const connection = new Connection(this.door, url, method, events, { reachability: this.reachability, isShared });
+    return connection;
   }
 }
 

@@ -10,8 +10,8 @@ export const MAX_MESSAGE_BYTES = 4 << 20;
 interface Options {
   /** Decides when a connection to a node may be tried. */
   readonly reachability?: Reachability | undefined;
-  /** Offers to share the connection among calls, and is told whether the process accepts. */
-  readonly negotiated?: ((isShared: boolean) => void) | undefined;
+  /** Whether calls share the connection. */
+  readonly isShared?: boolean;
 }
 
 /**
@@ -20,7 +20,6 @@ interface Options {
  */
 export class Connection implements NodeConnection {
   readonly name: string;
-  isAwaited = false;
   private socket: InstanceType<WebSocketClass> | undefined;
   private waiting: Uint8Array[] = [];
   private state: 'opening' | 'open' | 'ended' = 'opening';
@@ -48,8 +47,12 @@ export class Connection implements NodeConnection {
     }
   }
 
+  get isOpen(): boolean {
+    return this.state === 'open';
+  }
+
   start(): void {
-    const protocols = [...protocolsOf(this.door.token), ...(this.options.negotiated ? [SHARED_PROTOCOL] : [])];
+    const protocols = [...protocolsOf(this.door.token), ...(this.options.isShared ? [SHARED_PROTOCOL] : [])];
     try {
       this.socket = new this.door.webSocket(`${this.url}/${this.method}`, protocols);
     } catch (error) {
@@ -71,17 +74,10 @@ export class Connection implements NodeConnection {
     }
   }
 
-  /**
-   * Closes the connection. The listener hears nothing more.
-   *
-   * @param confirmed called when the process has closed its side too
-   */
-  close(confirmed?: () => void): void {
+  /** Closes the connection. The listener hears nothing more. */
+  close(): void {
     this.state = 'ended';
     this.waiting = [];
-    if (confirmed !== undefined) {
-      this.socket!.onclose = confirmed;
-    }
     this.socket?.close();
     this.options.reachability?.remove(this);
   }
@@ -125,8 +121,10 @@ export class Connection implements NodeConnection {
         found: party === 0 || party === 1 ? `${party}` : 'none',
       });
     }
+    if (this.options.isShared && shared !== true) {
+      throw misbehaves(this.door.party, `${this.url} does not let calls share a connection`);
+    }
     this.state = 'open';
-    this.options.negotiated?.(shared === true);
     this.waiting.splice(0).forEach((message) => this.send(message));
   }
 

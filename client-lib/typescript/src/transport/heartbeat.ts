@@ -1,14 +1,10 @@
 import type { Call, Door } from './call.js';
-import type { Reachability } from './reachability.js';
 import { stretched } from './tor.js';
 
 const STEP_MILLIS = 1_000;
 const INTERVAL_STEPS = 4;
 const PING_TIMEOUT_STEPS = 3;
 const GRACE_STEPS = 1;
-/** Where a ping costs the connection, it waits until a block's view or a query's answer is late. */
-const LATE_VIEW_STEPS = 14;
-const LATE_ANSWER_STEPS = 4;
 
 export interface HeartbeatEvents {
   /** Settles when a new connection to the same process has answered or failed. */
@@ -28,19 +24,13 @@ export interface HeartbeatEvents {
 export class Heartbeat {
   private readonly timer = setInterval(() => this.step(), STEP_MILLIS);
   private steps = 0;
-  private viewStep = 0;
   private ping: { readonly step: number; deadAt: number; silentSince: number } | undefined;
 
   constructor(
     private readonly door: Door,
     private readonly watch: Call,
-    private readonly nodes: Reachability,
     private readonly events: HeartbeatEvents,
   ) {}
-
-  viewArrived(): void {
-    this.viewStep = this.steps;
-  }
 
   stop(): void {
     clearInterval(this.timer);
@@ -49,10 +39,9 @@ export class Heartbeat {
 
   private step(): void {
     const { ping, door } = this;
-    const awaitedSteps = this.nodes.step();
     this.steps++;
     if (ping === undefined) {
-      if (this.isDue(awaitedSteps)) {
+      if (this.steps % INTERVAL_STEPS === 0) {
         void this.sendPing();
       }
     } else if (this.steps === ping.step + stretched(PING_TIMEOUT_STEPS, door)) {
@@ -62,14 +51,6 @@ export class Heartbeat {
     } else if (this.steps >= ping.deadAt) {
       this.events.dead(ping.silentSince);
     }
-  }
-
-  private isDue(awaitedSteps: number): boolean {
-    const silentSteps = this.steps - this.viewStep;
-    return this.watch.isShared()
-      ? this.steps % INTERVAL_STEPS === 0
-      : silentSteps >= stretched(LATE_VIEW_STEPS, this.door) ||
-          Math.min(silentSteps, awaitedSteps) >= stretched(LATE_ANSWER_STEPS, this.door);
   }
 
   private async sendPing(): Promise<void> {

@@ -18,8 +18,9 @@ export class Multiplexer implements Listener {
 
   constructor(private readonly connection: Connection) {}
 
+  /** No further call waits for a handshake, which may hang. */
   get hasRoom(): boolean {
-    return this.calls.size < MAX_CALLS;
+    return this.connection.isOpen && this.calls.size < MAX_CALLS;
   }
 
   start(method: string, request: Uint8Array, listener: Listener): Call {
@@ -28,7 +29,6 @@ export class Multiplexer implements Listener {
     this.calls.set(callId, { listener, pieces: [], length: 0 });
     this.send({ callId, method, request });
     return {
-      isShared: () => true,
       ping: () =>
         new Promise((resolve) => {
           this.pings.push(resolve);

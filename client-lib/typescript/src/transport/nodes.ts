@@ -116,7 +116,7 @@ export class Nodes {
     const { process, answer, millis, overtaken } = await firstAnswer(nodes, {
       ask: async (node, isOver, left) => {
         const rows = await this.stream(node).ask(query.message, Math.max(0, end - performance.now()) / left, isOver);
-        // A node of an earlier release scans as if there were no lanes or folds.
+        // Rows in other lanes or folds would spoil the sum, and another replica may do better.
         if (rows.some((way) => way.lanes !== query.lanes || way.folds !== query.folds)) {
           throw new MorphogenError('UNAVAILABLE', `${node}: answered with the wrong lanes or folds.`);
         }
@@ -215,7 +215,6 @@ class NodeStream implements Listener {
   /** A query that is over is cancelled. The node still answers it, or else counts as dead. */
   ask(query: Uint8Array, millis: number, isOver: AbortSignal): Promise<readonly WayRows[]> {
     const id = ++this.lastId;
-    this.connection.isAwaited = true;
     clearTimeout(this.idle);
     const late = () => new MorphogenError('DEADLINE_PASSED', `${this.connection.name}: no answer in time.`);
     const timer = setTimeout(() => this.end(late()), millis);
@@ -260,7 +259,6 @@ class NodeStream implements Listener {
   }
 
   private waitForQueries(): void {
-    this.connection.isAwaited = false;
     clearTimeout(this.idle);
     this.idle = setTimeout(() => this.end(new MorphogenError('UNAVAILABLE', 'idle')), IDLE_MILLIS);
   }

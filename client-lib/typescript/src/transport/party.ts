@@ -267,7 +267,7 @@ export class Party {
         view = readView(this.door.party, message, view);
         const isNewest = this.accept(view);
         if (this.watch?.call === call && !this.prefersAnother(view)) {
-          return this.watch.heartbeat.viewArrived();
+          return;
         }
         if (!isNewest || this.isClosed) {
           return end(this.isBehind(url));
@@ -286,16 +286,9 @@ export class Party {
 
   private startWatching(url: string, call: Call): void {
     this.stopWatching();
-    const heartbeat = new Heartbeat(this.door, call, this.reachability, {
+    const heartbeat = new Heartbeat(this.door, call, {
       tryNewConnection: () => this.pool.apart((own) => this.get(url, own)),
-      alive: () => {
-        this.aliveAt = Date.now();
-        if (!call.isShared()) {
-          this.stopWatching();
-          this.dueAt = 0;
-          this.refresh();
-        }
-      },
+      alive: () => (this.aliveAt = Date.now()),
       dead: (since) => {
         this.dropConnections(url, since);
         this.refresh();

@@ -6,8 +6,6 @@ const MILLIS_PER_ATTEMPT = 30_000;
 const OLD_HANDSHAKE_MILLIS = 3_000;
 
 export interface NodeConnection {
-  /** Whether a query waits for an answer from it. */
-  readonly isAwaited: boolean;
   start(): void;
   end(why: MorphogenError): void;
 }
@@ -20,7 +18,7 @@ export interface NodeConnection {
 export class Reachability {
   private readonly waiting = new Set<NodeConnection>();
   /** `at` is the time of the last message, or else of the handshake's start. */
-  private readonly started = new Map<NodeConnection, { isOpen: boolean; at: number; awaitedSteps: number }>();
+  private readonly started = new Map<NodeConnection, { isOpen: boolean; at: number }>();
   /** When the allowance of attempts is whole again. */
   private refilledAt = 0;
   private firstCause: string | undefined;
@@ -49,16 +47,6 @@ export class Reachability {
     this.drop(since, true);
   }
 
-  /** Counts a step of time, and returns for how many a query has been waiting on a silent connection. */
-  step(): number {
-    let longest = 0;
-    this.started.forEach((state, { isAwaited }) => {
-      state.awaitedSteps = isAwaited ? state.awaitedSteps + 1 : 0;
-      longest = Math.max(longest, state.awaitedSteps);
-    });
-    return longest;
-  }
-
   /** Starts a connection now or when another one has succeeded, or else ends it. */
   add(connection: NodeConnection): void {
     this.waiting.add(connection);
@@ -66,7 +54,7 @@ export class Reachability {
   }
 
   heard(connection: NodeConnection): void {
-    this.started.set(connection, { isOpen: true, at: performance.now(), awaitedSteps: 0 });
+    this.started.set(connection, { isOpen: true, at: performance.now() });
     this.refilledAt = 0;
     this.admit();
   }
@@ -81,7 +69,7 @@ export class Reachability {
     const { firstCause, started } = this;
     for (const next of this.waiting) {
       if (firstCause === undefined || [...started.values()].some(({ isOpen }) => isOpen) || this.takeAttempt()) {
-        started.set(next, { isOpen: false, at: performance.now(), awaitedSteps: 0 });
+        started.set(next, { isOpen: false, at: performance.now() });
         next.start();
       } else if (started.size === 0) {
         queueMicrotask(() => next.end(new MorphogenError('UNAVAILABLE', firstCause + this.lastAttempt)));

@@ -35,10 +35,10 @@ function placesOf(urls: string[], view?: PartyView, more: readonly string[] = []
   return new Set([...urls, ...[...named, ...more].map((name) => `http://${name}`)].map(placeOf));
 }
 
-/** Returns the URL of a host:port in a view. An onion service needs no TLS, but may name a process beyond an exit relay. */
+/** Returns the URL of a host:port in a view. A coordinator that needs no TLS may name a process that does. */
 export function urlIn(scheme: string, name: string, tor?: boolean): string {
   const url = `${scheme}://${name}`;
-  return tor && isExposed(url, true) ? `wss://${name}` : url;
+  return isExposed(url, tor) ? `wss://${name}` : url;
 }
 
 /** Returns whether others on the network could read what is sent to this URL. */

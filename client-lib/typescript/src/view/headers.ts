@@ -68,12 +68,13 @@ export class Vouching {
     return (ifCurrent === undefined ? this : new Vouching(ifCurrent)).find(blocks);
   }
 
+  /** Returns the number of the source's newest block; 0 if it cannot tell. */
+  async newestNumber(): Promise<number> {
+    return (await unlessSilent(this.block('latest')))?.number ?? 0;
+  }
+
   private async find(blocks: readonly BlockInfo[]): Promise<BlockInfo> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const silence = new Promise<undefined>(
-      (resolve) => (timer = setTimeout(() => resolve(undefined), PATIENCE_MILLIS)),
-    );
-    const found = await Promise.race([this.search(blocks), silence]).finally(() => clearTimeout(timer));
+    const found = await unlessSilent(this.search(blocks));
     if (found === undefined) {
       const { number } = blocks[blocks.length - 1];
       throw new MorphogenError(
@@ -136,6 +137,13 @@ export class Vouching {
     this.vouched.set(key, true);
     return true;
   }
+}
+
+/** Returns the source's answer, or nothing if that takes too long. */
+function unlessSilent<T>(answer: Promise<T>): Promise<T | undefined> {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const silence = new Promise<undefined>((resolve) => (timer = setTimeout(() => resolve(undefined), PATIENCE_MILLIS)));
+  return Promise.race([answer, silence]).finally(() => clearTimeout(timer));
 }
 
 /** Returns the failure of parties whose block does not have their number or state root. */

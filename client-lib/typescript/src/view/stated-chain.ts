@@ -7,20 +7,31 @@ export interface BlobSchedule {
   readonly baseFeeUpdateFraction: bigint;
 }
 
-/** What views say of the chain, beside its blocks. No header proves it. Parties before release 0.5.0 state nothing. */
+/** The fork whose rules the execution layer follows, for blocks from `since` to before `until`, in seconds since 1970. */
+export interface StatedFork {
+  readonly name: string;
+  readonly since: number;
+  readonly until: number;
+}
+
+const NEVER = Number.MAX_SAFE_INTEGER;
+
+/** A fork after Amsterdam, whose headers may look like Amsterdam's. */
+export const UNKNOWN_FORK: StatedFork = { name: 'unknown', since: 0, until: NEVER };
+
+/** What views say of the chain, beside its blocks. No header proves it. */
 export interface StatedChain {
   readonly safe?: number | undefined;
   readonly finalized?: number | undefined;
   /** The current fork's, and when that began, in seconds since 1970. */
   readonly blobs?: { readonly since: number; readonly schedule: BlobSchedule } | undefined;
   readonly servesBlocks?: boolean;
-  /** Whether the chain has had a fork after Amsterdam, which headers may not show. */
-  readonly isPastAmsterdam?: boolean;
+  readonly fork?: StatedFork | undefined;
 }
 
 /** Returns what one party states. */
 export function statedBy(view: ClusterView): StatedChain {
-  const { safeBlock, finalizedBlock, blobSchedule: blobs, servesBlocks, pastAmsterdam } = view;
+  const { safeBlock, finalizedBlock, blobSchedule: blobs, servesBlocks, fork, pastAmsterdam } = view;
   return {
     safe: safeBlock === undefined ? undefined : Number(safeBlock),
     finalized: finalizedBlock === undefined ? undefined : Number(finalizedBlock),
@@ -33,7 +44,9 @@ export function statedBy(view: ClusterView): StatedChain {
       },
     },
     servesBlocks,
-    isPastAmsterdam: pastAmsterdam,
+    fork: pastAmsterdam
+      ? UNKNOWN_FORK
+      : fork && { name: fork.name, since: Number(fork.since), until: Number(fork.until) || NEVER },
   };
 }
 
@@ -48,8 +61,18 @@ export function statedByBoth(one: StatedChain, other: StatedChain): StatedChain 
     finalized: older('finalized'),
     blobs: agrees ? blobs : undefined,
     servesBlocks: one.servesBlocks === true || other.servesBlocks === true,
-    isPastAmsterdam: one.isPastAmsterdam === true && other.isPastAmsterdam === true,
+    fork: commonFork(one.fork, other.fork),
   };
+}
+
+/** One party's word for an unknown fork counts, since it only makes a wallet refuse. */
+function commonFork(one: StatedFork | undefined, other: StatedFork | undefined): StatedFork | undefined {
+  if (one === UNKNOWN_FORK || other === UNKNOWN_FORK) {
+    return UNKNOWN_FORK;
+  }
+  return one && one.name === other?.name
+    ? { name: one.name, since: Math.max(one.since, other.since), until: Math.min(one.until, other.until) }
+    : undefined;
 }
 
 export function isSameSchedule(one: BlobSchedule, other: BlobSchedule): boolean {

@@ -34,7 +34,6 @@ export interface Replica {
   /** host:port for WebSockets; empty if the node has none. */
   readonly web: string;
   readonly isReady: boolean;
-  readonly hasLanes: boolean;
   readonly hasFolds: boolean;
 }
 
@@ -175,7 +174,6 @@ function readShard(shard: wire.Shard): Shard {
     endpoint: endpointOf(replica.endpoint),
     web: endpointOf(replica.webEndpoint),
     isReady: replica.ready,
-    hasLanes: replica.lanes,
     hasFolds: replica.folds,
   }));
   require(replicas.length <= MOST_REPLICAS, 'a shard has too many replicas');

@@ -11,6 +11,7 @@ import { ChainId } from './head/chain-id.js';
 import type { DroppedTransaction, PendingTransaction } from './history/pending-transactions.js';
 import type { Consensus } from './light-client/consensus.js';
 import { eventsOnChain } from './methods/chain-guard.js';
+import { onStatedChain } from './methods/evm-calls.js';
 import { PartyLink } from './party-link.js';
 import { requestsOf } from './rpc/node-requests.js';
 import { quantity } from './rpc/parameters.js';
@@ -145,17 +146,16 @@ class Provider implements WalletProvider {
     this.endsWhenIdle = Boolean(settings.tor);
     const fallback: (Requests & Partial<Events>) | undefined = requestsOf(settings.fallback);
     this.walletEvents = eventsOnChain(chainId, fallback, () => this.link.isConnected);
-    const rules = { chainId: chainId.value, fork: settings.fork, sendsCover: settings.coverSeconds !== undefined };
+    const { fork, ccipRead, singleCaller, coverSeconds } = settings;
+    const rules = { chainId: chainId.value, fork, ccipRead, singleCaller, sendsCover: coverSeconds !== undefined };
     this.evm = new ProviderEvm(rules, settings.evmWorker, SYSTEM_CLOCK);
     this.peers = {
       chainId,
       headers: settings.headers,
       consensus,
-      // Cover traffic hides when the wallet is active. An upstream would learn those times from requests for old
-      // blocks, so cover traffic disables the upstream.
-      upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? fallback),
+      upstream: requestsOf(settings.upstream),
       fallback: fallback && kept.storingBefore(fallback),
-      evm: this.evm,
+      evm: onStatedChain(this.evm, chainId),
       notes: kept.notes,
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
       tell: (progress) => this.emit('publicContracts', progress),
@@ -312,7 +312,7 @@ class Provider implements WalletProvider {
     const { outage, isConnected } = this.link;
     if (outage !== undefined && this.announced !== 'disconnect') {
       this.emit((this.announced = 'disconnect'), new ProviderError(TRY_AGAIN_LATER, outage));
-    } else if (isConnected && this.announced !== 'connect') {
+    } else if (isConnected && this.chainId.isKnown && this.announced !== 'connect') {
       this.emit((this.announced = 'connect'), { chainId: quantity(this.chainId.value) });
     }
   }

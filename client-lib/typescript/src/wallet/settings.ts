@@ -4,9 +4,8 @@ import { MorphogenError } from '../failure.js';
 import type { Events } from '../provider.js';
 import type { Notes } from '../read/corruption.js';
 import type { AnyNotes } from '../read/note-cache.js';
-import { urlsOf } from '../transport/party-name.js';
 import { isExposed } from '../transport/separation.js';
-import { bypassesTor, requireReachable } from '../transport/tor.js';
+import { bypassesTor } from '../transport/tor.js';
 import type { Requests } from '../view/headers.js';
 import { contractListOf, type PublicContracts } from './contracts/contract-list.js';
 import { UNKNOWN_CHAIN } from './contracts/list-entries.js';
@@ -23,7 +22,7 @@ export interface WalletSettings<
 > extends Settings<Parties, Storage> {
   /**
    * The chain id to report. Nothing is sent while a party or `fallback` states another. Default: the one that both
-   * parties state, or else 1 (mainnet).
+   * parties state. Without either, `eth_chainId`, calls and sending are refused.
    */
   readonly chainId?: number | undefined;
   /**
@@ -42,7 +41,7 @@ export interface WalletSettings<
    * execution client's URL.
    */
   readonly fallback?: (Requests & Partial<Events>) | string | undefined;
-  /** An untrusted RPC provider for the blocks and receipts that the parties do not serve. Default: `fallback`. */
+  /** An untrusted RPC provider for the blocks and receipts that the parties do not serve. Default: none. */
   readonly upstream?: Requests | string | undefined;
   /**
    * Whether to update cached state from the parties' change lists even when `consensus` or `headers` is set. They save
@@ -51,8 +50,6 @@ export interface WalletSettings<
   readonly trustChangeLists?: boolean | undefined;
   /** Additional JSON-RPC methods to forward to the `fallback` provider. That provider sees the calls' parameters. */
   readonly forward?: readonly string[] | undefined;
-  /** Maximum age of the latest block before requests fail. Default: 120. Use 0 (no limit) for test chains. */
-  readonly maxAgeSeconds?: number | undefined;
   /**
    * Maximum number of blocks that a search for logs or for a transaction covers. The limit does not apply to
    * transactions sent through this provider. Default: 256.
@@ -82,8 +79,9 @@ export interface WalletSettings<
   readonly publicContracts?: PublicContracts | undefined;
   /**
    * Whether to save contract code and a list of the accounts and slots that the wallet read. The saved data speeds up
-   * the next page load. The `notes` setting says where to save. Default: true. If false, sent transactions are saved
-   * only until they are settled.
+   * the next page load. The `notes` setting says where to save. If false, sent transactions are saved only until they
+   * are settled. Default: true; but with `tor`, code and reads are neither saved nor loaded unless this is set, since
+   * the parties could link visits by them.
    */
   readonly remember?: boolean | undefined;
   /**
@@ -100,15 +98,28 @@ export interface WalletSettings<
   readonly coverSeconds?: number | undefined;
   /**
    * Makes a Worker whose script calls `serveEvm`. Calls then run there, and do not delay the connections or cover
-   * traffic. If the Worker does not start, they run on this thread, with a warning.
+   * traffic. With `coverSeconds`, calls are refused without a Worker, unless this is false.
    */
-  readonly evmWorker?: (() => EvmWorker) | undefined;
-  /** The hard fork whose rules the EVM applies. Default: the newest that matches a block's header and timestamp. */
+  readonly evmWorker?: (() => EvmWorker) | false | undefined;
+  /**
+   * Whether your program is the provider's only caller, and passes on nobody else's requests. Cached reads and the
+   * user's own transactions are then never held back, so whoever can call could search them. Default: false.
+   */
+  readonly singleCaller?: boolean | undefined;
+  /**
+   * The hard fork whose rules the EVM applies. Default: the one that a block's header, a public chain's schedule or both
+   * parties tell. Without any, calls are refused.
+   */
   readonly fork?: Fork | undefined;
+  /**
+   * Whether a contract's request for an off-chain lookup (CCIP-Read, EIP-3668) reaches your library, as some ENS names
+   * need. The library then fetches a URL of the contract's choice, which can hold the user's address. Default: false.
+   */
+  readonly ccipRead?: boolean | undefined;
 }
 
 export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): void {
-  const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1, blockMemory = 1 } = settings;
+  const { tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1, blockMemory = 1 } = settings;
   requireNoFlagNames(settings);
   requireValidCover(settings);
   requireValidRemembering(settings);
@@ -116,10 +127,13 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
   if (settings.startOffline && settings.chainId === undefined) {
     throw new MorphogenError('REQUEST_INVALID', "startOffline: needs 'chainId', which cannot be fetched offline.");
   }
-  if (settings.evmWorker !== undefined && typeof settings.evmWorker !== 'function') {
-    throw new MorphogenError('REQUEST_INVALID', 'evmWorker: must be a function, such as () => new Worker(url).');
+  if (settings.evmWorker && typeof settings.evmWorker !== 'function') {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      'evmWorker: must be a function, such as () => new Worker(url), or false.',
+    );
   }
-  if (logContractsOf(settings.publicLogs).length > 0 && (settings.upstream ?? settings.fallback) === undefined) {
+  if (logContractsOf(settings.publicLogs).length > 0 && settings.upstream === undefined) {
     throw new MorphogenError('REQUEST_INVALID', "publicLogs: needs 'upstream', which has these logs.");
   }
   for (const name of ['fallback', 'upstream'] as const) {
@@ -127,14 +141,6 @@ export function requireValid(settings: WalletSettings<PartyNames, AnyNotes>): vo
     if (tor && typeof node === 'string') {
       requireUsableThroughTor(name, node);
     }
-  }
-  const urls = urlsOf(parties).flat();
-  requireReachable(urls, tor);
-  if (urls.some((url) => isExposed(url, tor))) {
-    throw new MorphogenError(
-      'REQUEST_INVALID',
-      'parties: use https://. Anyone reading both connections in plain text learns what is looked up.',
-    );
   }
   for (const [name, value] of Object.entries({ chainId, searchBlocks, historyBlocks, blockMemory })) {
     if (!Number.isSafeInteger(value) || value < 1) {

@@ -1,4 +1,4 @@
-import type { MorphogenError } from '../failure.js';
+import { MorphogenError } from '../failure.js';
 import type { Notes } from '../read/corruption.js';
 import { PAUSE_MILLIS } from '../read/pause.js';
 import type { Headers, Requests } from '../view/headers.js';
@@ -8,6 +8,7 @@ import { Upstream } from './blocks/upstream.js';
 import type { Clock } from './clock.js';
 import { contractListOf } from './contracts/contract-list.js';
 import type { Evm } from './evm/evm.js';
+import { WaitingGate } from './gate/waiting-gate.js';
 import { ChainHead, type HeadSettings } from './head/chain-head.js';
 import type { ChainId } from './head/chain-id.js';
 import { HeaderTrust } from './head/header-trust.js';
@@ -30,14 +31,16 @@ import { chainMethods } from './methods/chain-methods.js';
 import { deadlineMethods } from './methods/deadline-methods.js';
 import { EvmCalls } from './methods/evm-calls.js';
 import { fillMethod } from './methods/fill-method.js';
-import { FilterMethods } from './methods/filter-methods.js';
+import { asPollFailure, FilterMethods, type InstalledFilter } from './methods/filter-methods.js';
 import { isWalletMethod } from './methods/forwarding.js';
+import { gatedMethods } from './methods/gated-methods.js';
 import { nodeMethods } from './methods/node-methods.js';
 import { stateMethods } from './methods/state-methods.js';
 import { type Notification, Subscriptions } from './methods/subscriptions.js';
 import { syncSendMethod } from './methods/sync-send-method.js';
+import { copyOf } from './rpc/json-copy.js';
 import { bytesOf, listOf, type Method } from './rpc/parameters.js';
-import { asProviderError, refused } from './rpc/rpc-error.js';
+import { asProviderError, ProviderError, refused } from './rpc/rpc-error.js';
 import type { WalletSettings } from './settings.js';
 import { PrivateState } from './state/private-state.js';
 import type { ListProgress } from './state/public-contracts.js';
@@ -69,6 +72,7 @@ export interface Peers {
 export interface Continuity {
   readonly sent: SentStore;
   readonly suspects: SuspectContracts;
+  readonly filters: Map<unknown, InstalledFilter>;
 }
 
 /**
@@ -81,6 +85,7 @@ export class WalletNode {
   private readonly head: ChainHead;
   private readonly upstream: Upstream | undefined;
   private readonly history: History;
+  private readonly mempool: Mempool;
   private readonly usage: Usage;
   private readonly wakeUp: WakeUp;
   private readonly subscriptions: Subscriptions;
@@ -101,7 +106,7 @@ export class WalletNode {
     continuity?: Continuity,
   ) {
     const { value: chainId, configured } = peers.chainId;
-    const { remember = true, roundPause = PAUSE_MILLIS, coverSeconds } = settings;
+    const { remember = true, roundPause = PAUSE_MILLIS, coverSeconds, singleCaller = false } = settings;
     const isCovered = coverSeconds !== undefined;
     const {
       searchBlocks = 256,
@@ -111,7 +116,7 @@ export class WalletNode {
     } = settings;
     const { parties, notes, fallback } = peers;
     const upstream = (this.upstream =
-      peers.upstream && new Upstream(peers.upstream, chainId, clock, settings.timeoutMillis));
+      peers.upstream && new Upstream(peers.upstream, peers.chainId.valueOrZero, clock, settings.timeoutMillis));
     const chain = new HeaderChain(upstream, { hashOf: (number) => trust.hashOf(number) }, parties, isCovered);
     const trust: HeaderTrust = new HeaderTrust(peers.headers, peers.consensus?.attach(chain, parties));
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
@@ -123,20 +128,27 @@ export class WalletNode {
       suspects: new SuspectContracts(
         isCovered ? () => {} : (suspect) => peers.warn({ ...suspect, message: reworded(suspect.message) }),
       ),
+      filters: new Map(),
     };
     const { sent, suspects } = this.continuity;
     suspects.forgetCache();
     const relayUrl = typeof settings.fallback === 'string' ? settings.fallback : '';
     const unanswered = (message: string): Error => unansweredByRelay(message, parties);
     this.relay = fallback && new Relay(fallback, relayUrl, peers.chainId, sent, head, unanswered);
-    this.pending = new PendingTransactions(sent, () => head.last, peers.dropped);
-    const mempool = new Mempool(
+    this.pending = new PendingTransactions(
+      sent,
+      () => head.last,
+      (one) => peers.dropped?.(copyOf(one)),
+    );
+    const gate = new WaitingGate(clock, singleCaller);
+    const mempool = (this.mempool = new Mempool(
       sent,
       this.pending,
       this.relay,
       () => head.last,
-      (account, block) => this.state.cachedNonce(account, block),
-    );
+      (account, block, depth) => this.state.cachedNonce(account, block, depth),
+      gate,
+    ));
     const limits = {
       searchBlocks,
       historyBlocks,
@@ -144,7 +156,7 @@ export class WalletNode {
       nullReceipts,
       publicLogs: logContractsOf(settings.publicLogs),
     };
-    this.history = new History(names, sent, limits, chainId, usage, clock);
+    this.history = new History(names, sent, limits, peers.chainId.valueOrZero, usage, gate, clock);
     // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. If only the
     // timer started these fetches, a request could fetch a block before the timer did. The parties would then learn
     // that the user needed that block.
@@ -154,6 +166,7 @@ export class WalletNode {
       notes,
       chainId: configured,
       remembers: remember,
+      isUnlinked: Boolean(settings.tor) && settings.remember === undefined,
       remembersValues: settings.rememberValues === true,
       strictness: strictnessOf(trust.hasSource, trustsLists),
     };
@@ -168,12 +181,15 @@ export class WalletNode {
       kept,
       { roundPause, coverSeconds },
       trustsLists,
+      singleCaller,
       clock,
       peers.report,
       suspects,
     );
-    const filters = new FilterMethods(this.history, clock);
-    this.subscriptions = new Subscriptions(filters, peers.notify);
+    const reportLoss = ({ message }: Error, subscription?: string): void =>
+      peers.report(new MorphogenError('UNAVAILABLE', message, { skipped: subscription ?? 'filter' }));
+    const filters = new FilterMethods(this.history, clock, this.continuity.filters, reportLoss);
+    this.subscriptions = new Subscriptions(filters, (one) => peers.notify(copyOf(one)), reportLoss);
     this.ownMethods = nodeMethods(peers.chainId, head, () => {
       usage.noteContact();
       return this.fromParties(() => head.latest());
@@ -181,7 +197,10 @@ export class WalletNode {
     const methods = {
       ...this.ownMethods,
       ...stateMethods(names, this.state, calls, mempool),
-      ...deadlineMethods({ ...chainMethods(this.history, mempool), ...filters.methods() }, upstream),
+      ...gatedMethods(
+        deadlineMethods({ ...chainMethods(this.history, mempool), ...filters.methods() }, upstream),
+        this.history,
+      ),
       ...this.subscriptions.methods(),
     };
     this.methods = {
@@ -212,21 +231,31 @@ export class WalletNode {
     return Object.hasOwn(this.methods, method) ? !LOCAL.test(method) : SENDING.test(method);
   }
 
-  /** Answers a JSON-RPC request, or rejects with an EIP-1193 error. */
+  /**
+   * Answers a JSON-RPC request, or rejects with an EIP-1193 error. Callers change their parameters and results, so the
+   * wallet shares no object with them.
+   */
   async request(method: string, params: unknown, signal?: AbortSignal): Promise<unknown> {
-    if (Object.hasOwn(this.methods, method) ? !Object.hasOwn(this.ownMethods, method) : SENDING.test(method)) {
-      this.noteUse();
-      this.peers.chainId.requireSameChain();
-    }
     if (!Object.hasOwn(this.methods, method)) {
+      if (SENDING.test(method)) {
+        this.beginUse();
+      }
       return this.forward(method, params ?? []);
     }
     try {
       // Some libraries send an empty object for no parameters.
-      const answer = (): Promise<unknown> => this.methods[method](Array.isArray(params) ? params : [], signal);
-      return await (Object.hasOwn(this.ownMethods, method) ? answer() : this.fromParties(answer));
+      const parameters = Array.isArray(params) ? copyOf(params) : [];
+      const answer = (): Promise<unknown> => this.methods[method](parameters, signal);
+      if (Object.hasOwn(this.ownMethods, method)) {
+        return copyOf(await answer());
+      }
+      this.beginUse();
+      return copyOf(await this.fromParties(answer));
     } catch (error) {
-      throw asProviderError(error);
+      const known = asProviderError(error);
+      const own =
+        known instanceof ProviderError ? new ProviderError(known.code, known.message, copyOf(known.data)) : known;
+      throw method === 'eth_getFilterChanges' ? asPollFailure(own) : own;
     }
   }
 
@@ -246,11 +275,14 @@ export class WalletNode {
     void this.peers.consensus?.followFinality();
     const { unheld } = this.head;
     void this.state.follow();
-    if (unheld !== undefined && !this.isFollowingBlocks && !this.peers.chainId.hasMoved) {
+    if (this.peers.chainId.hasMoved) {
+      this.subscriptions.endAll('The parties have moved to another chain, so it has ended. Connect again.');
+    } else if (unheld !== undefined && !this.isFollowingBlocks) {
       this.isFollowingBlocks = true;
       // Follow the real chain head. The wallet holds its "latest" block during a burst, so following "latest" would
       // pause block fetches. The upstream would learn from the pause when the wallet reads state.
       await this.history.follow(unheld).catch(() => {});
+      this.mempool.endUsedNonces();
       this.isFollowingBlocks = false;
       await this.subscriptions.notify();
     }
@@ -280,7 +312,7 @@ export class WalletNode {
     }
   }
 
-  private noteUse(): void {
+  private beginUse(): void {
     const wasInUse = this.usage.isInUse;
     this.usage.note();
     if (!wasInUse) {
@@ -290,6 +322,7 @@ export class WalletNode {
       this.followParties();
       void this.state.follow();
     }
+    this.peers.chainId.requireSameChain();
   }
 
   /**

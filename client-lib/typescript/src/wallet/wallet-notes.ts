@@ -2,7 +2,7 @@ import type { Notes } from '../read/corruption.js';
 import { NoteCache } from '../read/note-cache.js';
 import type { Requests } from '../view/headers.js';
 import type { ChainId } from './head/chain-id.js';
-import { failed } from './rpc/rpc-error.js';
+import { unstoredError } from './history/sent-store.js';
 
 /** Makes the wallet wait for asynchronous notes where it must. With synchronous ones, there is nothing to wait for. */
 export class WalletNotes {
@@ -35,14 +35,12 @@ export class WalletNotes {
     return this.cache?.save(`morphogen-sent-${this.chainId.value}`) ?? true;
   }
 
-  /** Returns a relay that gets a signed transaction only once its record is stored: a worker may stop at any time. */
+  /** Returns a relay that gets a transaction only once its record, or room for it, is stored: a worker may stop at any time. */
   storingBefore(relay: Requests): Requests {
     return {
       request: async (call) => {
-        if (call.method === 'eth_sendRawTransaction' && !(await this.saveSent())) {
-          throw failed(
-            "The transaction was not sent, since 'notes' cannot store it. Free some storage, and send again.",
-          );
+        if (/_send(Raw)?Transaction$/.test(call.method) && !(await this.saveSent())) {
+          throw unstoredError();
         }
         return relay.request(call);
       },

@@ -51,21 +51,29 @@ export interface Behaviour {
   /** The length of the longest code, as the view states it. */
   maxCodeBytes?: number;
   chainId?: bigint;
+  fork?: string;
   /** The coordinators that the view names, and those that have lost ZooKeeper at version 6. */
   coordinators?: string[];
   withoutZooKeeper?: string[];
+  /** How many of the newest blocks it lacks. */
+  lag?: number;
+  /** How many further blocks it lists. */
+  lead?: number;
+  servesBlocks?: boolean;
+  headSince?: bigint;
   /** Sent in place of the blocks' headers. */
   headers?: string[];
   /** Sent for any block's access list. */
   accessList?: Uint8Array;
-  /** Nodes that do not announce lanes and folds; and those that do, and skip them like a node of an earlier release. */
-  withoutLanes?: string;
+  /** A node that does not announce folds. */
+  withoutFolds?: string;
+  /** A node that scans as if a query had neither lanes nor folds. */
   skipsLanes?: string;
   /** Changes the answer to a plain read, which has the items of each key. */
   lieInTheClear?: (table: string, answer: Uint8Array[][]) => Uint8Array[][];
-  /** Whether nodes answer 404 for plain reads, as those of an earlier release do. */
-  withoutPlainReads?: boolean;
-  /** Whether each connection is one call, as up to release 0.5.0. */
+  /** Whether nodes refuse plain reads. */
+  refusesPlainReads?: boolean;
+  /** Whether processes decline to let calls share a connection. */
   withoutSharing?: boolean;
   /** The nodes that each shard has in the view. With one, a slow answer causes no second query. */
   replicas?: 1 | 2;
@@ -130,8 +138,6 @@ export class FakeParty {
     const server = new WebSocketServer({
       server: http,
       perMessageDeflate: false,
-      verifyClient: ({ req }, answer) =>
-        answer(!(this.behaviour.withoutPlainReads && req.url!.endsWith('/ReadPlain')), 404),
       handleProtocols: (offered) => (offered.has('morphogen') ? 'morphogen' : false),
     });
     server.on('connection', (socket, request) => {
@@ -166,7 +172,11 @@ export class FakeParty {
       case 'morphogen.v1.QueryService/Query':
         return this.answerQuery(process, fromBinary(QueryRequestSchema, request), socket);
       case 'morphogen.v1.QueryService/ReadPlain':
-        return socket.send(this.items(fromBinary(PlainRequestSchema, request)));
+        return socket.send(
+          this.behaviour.refusesPlainReads
+            ? JSON.stringify({ reason: 'UNAVAILABLE', message: 'No plain reads.', facts: {} })
+            : this.items(fromBinary(PlainRequestSchema, request)),
+        );
       default:
         socket.send(JSON.stringify({ reason: 'REQUEST_INVALID', message: `No method ${method}.`, facts: {} }));
         socket.close(1000);
@@ -257,7 +267,16 @@ export class FakeParty {
     const first = this.state.headers.length - EPOCHS;
     const window = Array.from({ length: EPOCHS }, (_, i) =>
       this.epoch(first + i, bytesToHex(sha256(Uint8Array.of(i)))),
-    );
+    ).slice(0, EPOCHS - (this.behaviour.lag ?? 0));
+    for (let i = 0; i < (this.behaviour.lead ?? 0); i++) {
+      const last = window[window.length - 1];
+      window.push({
+        ...last,
+        epoch: last.epoch + 1n,
+        blockNumber: last.blockNumber + 1n,
+        blockHash: sha256(last.blockHash),
+      });
+    }
     const shards = Array.from({ length: SHARDS }, (_, id) => ({
       id,
       chunks: this.chunksOf(id),
@@ -272,12 +291,15 @@ export class FakeParty {
         generation: BigInt(3 + this.party),
         snapshotDigest: hexToBytes(digest),
         baseEpoch: this.epoch(0, digest),
-        head: window[EPOCHS - 1],
+        head: window[window.length - 1],
+        headSince: this.behaviour.headSince ?? 0n,
         shards,
         window,
       },
+      servesBlocks: this.behaviour.servesBlocks ?? false,
       maxCodeBytes: this.behaviour.maxCodeBytes ?? 0,
-      chainId: this.behaviour.chainId ?? 0n,
+      chainId: this.behaviour.chainId ?? 1n,
+      ...(this.behaviour.fork && { fork: { name: this.behaviour.fork } }),
       clusterId: `${this.party}`.repeat(32),
     });
   }
@@ -307,8 +329,7 @@ export class FakeParty {
       nodeId: `node-${i}`,
       endpoint: `10.${this.party}.${shard}.${i}:7101`,
       ready: true,
-      lanes: `node ${2 * shard + i}` !== this.behaviour.withoutLanes,
-      folds: `node ${2 * shard + i}` !== this.behaviour.withoutLanes,
+      folds: `node ${2 * shard + i}` !== this.behaviour.withoutFolds,
       webEndpoint,
     }));
   }

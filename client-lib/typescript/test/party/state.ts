@@ -12,7 +12,7 @@ const PAGE_DIGITS = 2 * 2028;
 const READ_SLOT_0 = '5f545f5260205ff3';
 const BLOCKS = 4;
 /** In the year 2100, so that no block is too old by any test's clock. */
-const TIME = 4_102_444_800;
+export const TIME = 4_102_444_800;
 
 export interface FakeAccount {
   readonly balance: bigint;

@@ -13,6 +13,7 @@ import { runFile } from './run-file.mjs';
 const SLOW = [
   'bench',
   'browser',
+  'demo-page',
   'evm-memory',
   'evm-portfolios',
   'evm-worker',
@@ -24,6 +25,7 @@ const SLOW = [
   'light-client-wallet',
   'node-requests',
   'offline',
+  'package',
   'readme',
   'runner',
   'size',

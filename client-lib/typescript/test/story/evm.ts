@@ -2,7 +2,7 @@
 import type { Hex } from '../../src/hex.js';
 import type { Clock } from '../../src/wallet/clock.js';
 import type { CallState } from '../../src/wallet/evm/evm.js';
-import { CODE_OF, type Found, WARM_UP_OF } from '../../src/wallet/evm/leaves.js';
+import { CODE_OF, type Found, LAST_WAVE, RECENT, WARM_UP_OF } from '../../src/wallet/evm/leaves.js';
 import { addressOf, word } from '../../src/wallet/rpc/parameters.js';
 
 /** The codes that warm-ups have read, by their hashes. */
@@ -93,7 +93,7 @@ async function search(to: string, rounds: readonly any[], state: CallState) {
     given.push(...Object.keys(await state.read(lacks, needsAll ? lacks.length : needs.length)));
   }
   state.done(rounds.flatMap(({ needs = [] }) => needs));
-  return given.sort();
+  return given.filter((name) => name !== LAST_WAVE && name !== RECENT).sort();
 }
 
 async function warmUp(contracts: readonly Hex[], _block: unknown, read: (lacks: readonly string[]) => Promise<Found>) {

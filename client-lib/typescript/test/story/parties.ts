@@ -8,7 +8,7 @@ import { invalidProof } from '../../src/trie/verifier.js';
 import type { BlockHeader } from '../../src/view/block-header.js';
 import { contradicted } from '../../src/view/headers.js';
 import { hashOfBytes } from '../../src/wallet/blocks/rlp-shape.js';
-import { statedByBoth } from '../../src/view/stated-chain.js';
+import type { StatedFork } from '../../src/view/stated-chain.js';
 import type { Parties } from '../../src/wallet/head/parties.js';
 import { word } from '../../src/wallet/rpc/parameters.js';
 import { andAncestors, asSent, type StoryBlock, type StoryChain, written } from './chain.js';
@@ -39,6 +39,7 @@ export class StoryParties implements Parties {
   /** Whether they serve blocks and change lists. */
   serve = false;
   behaviour: any = {};
+  fork: StatedFork | undefined;
   /** What happens during each wave, and during plain reads. */
   events: any = {};
 
@@ -100,13 +101,12 @@ export class StoryParties implements Parties {
   }
 
   chainIds() {
-    return [0, 1].map((party) => this.behaviour.chainIds?.[party] ?? undefined);
+    return (this.behaviour.chainIds ?? [1, 1]).map((id: number | null) => id ?? undefined);
   }
 
   chain() {
-    const { finalized, pastAmsterdam = [] } = this.behaviour;
-    const both = { safe: finalized, finalized, servesBlocks: this.serve };
-    return statedByBoth({ ...both, isPastAmsterdam: pastAmsterdam[0] }, { ...both, isPastAmsterdam: pastAmsterdam[1] });
+    const { finalized } = this.behaviour;
+    return { safe: finalized, finalized, servesBlocks: this.serve, fork: this.fork };
   }
 
   async fetchBlocks(headers: readonly BlockHeader[], accepts: Parameters<Parties['fetchBlocks']>[1], isApart: boolean) {

@@ -3,6 +3,7 @@ import { setImmediate as settled } from 'node:timers/promises';
 import type { Clock } from '../../src/wallet/clock.js';
 import type { Evm } from '../../src/wallet/evm/evm.js';
 import { ChainId } from '../../src/wallet/head/chain-id.js';
+import { onStatedChain } from '../../src/wallet/methods/evm-calls.js';
 import { quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
@@ -20,6 +21,8 @@ function has(value: any, part: any): boolean {
   const hasLength = !Array.isArray(part) || value?.length === part.length;
   return hasLength && Object.entries(part).every(([name, member]) => has(value?.[name], member));
 }
+
+const repeated = (call: any): any[] => Array.from({ length: call.times ?? 1 }, () => call);
 
 /** Plays a story to a wallet; the README beside the vectors has the language. */
 export class Story {
@@ -50,7 +53,8 @@ export class Story {
   private earlierFilter = '';
   private client = new AbortController();
   private isInWave = false;
-  private wallet: WalletNode;
+  private isStarting = false;
+  wallet: WalletNode;
 
   constructor(
     { state, fields = 23, blocks = 1, serving = false, settings }: any,
@@ -118,7 +122,7 @@ export class Story {
       upstream: upstream && { request: askUpstream },
       fallback: { request: ({ method }: any) => this.askRelay(method) },
       dropped: ({ message }: { message: string }) => void (this.sending.notice = message),
-      evm: this.evmOf(clock),
+      evm: onStatedChain(this.evmOf(clock), this.chainId),
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
       tell: ({ failure }: { failure?: string }) => void this.problems.push(failure ?? ''),
@@ -180,6 +184,9 @@ export class Story {
         return;
       case 'relayed':
         return assert.equal(this.relayed, value);
+      case 'sentUnderDefault':
+        this.notes.set('morphogen-sent-1', this.notes.get(`morphogen-sent-${value}`)!);
+        return void this.notes.delete(`morphogen-sent-${value}`);
       case 'chainWarning':
         return assert.equal((this.chainId.warning() ?? 'none').slice(0, value.length), value);
       case 'serving':
@@ -229,16 +236,18 @@ export class Story {
   private async ask(step: any): Promise<void> {
     Object.assign(this.parties, { waves: [], times: [], inFlight: 0, events: step.waves ?? {} });
     this.upstreamAsked = [];
-    const all = Array.from({ length: step.times ?? 1 }, () => step.calls ?? [step]).flat();
+    const all = Array.from({ length: step.times ?? 1 }, () => step.calls?.flatMap(repeated) ?? [step]).flat();
+    const [begin, seenBefore] = [this.millis, this.seenByOther.length];
     const calls = step.together
-      ? Promise.all(all.map((one) => this.call(one)))
-      : all.reduce((before, one) => before.then(() => this.call(one)), Promise.resolve());
+      ? this.callTogether(all, begin)
+      : all.reduce((before, one) => before.then(() => this.call(one, begin)), Promise.resolve());
     await (this.settings.coverSeconds ? this.sendCover(step.ticks ?? 0, calls) : this.sendWaves(calls));
     await calls;
     await settled();
     const { waves, replicas: used, times, lists, fetched, clear, inFlight } = this.parties;
     const gaps = [...new Set(times.slice(1).map((time, i) => time - times[i]))];
     const replicas = [...new Set(used.slice(used.length - waves.length).map((replica) => replica - used[0]))];
+    this.seenByOther.push(...this.seenByOther.splice(seenBefore).sort());
     if (step.other) {
       this.seenByOther.push(`${waves.length} waves`);
     }
@@ -259,13 +268,25 @@ export class Story {
     Object.assign(this.parties, { lists: [], fetched: [], clear: [] });
   }
 
+  /** Starts each call when the one before has ended or waits, so that their order is that of the story. */
+  private async callTogether(all: readonly any[], begin: number): Promise<void> {
+    const calls: Promise<void>[] = [];
+    this.isStarting = true;
+    for (const one of all) {
+      calls.push(this.call(one, begin));
+      await Promise.race([Promise.allSettled(calls.slice(-1)), settled()]);
+    }
+    this.isStarting = false;
+    await Promise.all(calls);
+  }
+
   /** Lets time pass whenever nothing else can happen, until the calls are answered and the last burst is over. */
   private async sendWaves(calls: Promise<void>): Promise<void> {
     let areAnswered = false;
     void Promise.allSettled([calls]).then(() => (areAnswered = true));
     for (;;) {
       await settled();
-      if (this.runTimerBefore(Infinity)) {
+      if (this.isStarting || this.runTimerBefore(Infinity)) {
         continue;
       }
       if (this.parties.hanging.length > 0) {
@@ -284,7 +305,7 @@ export class Story {
     do {
       do {
         await settled();
-      } while (this.isInWave);
+      } while (this.isInWave || this.isStarting);
       await this.pass(0);
     } while (this.runTimerBefore(end));
     this.millis = end;
@@ -303,7 +324,7 @@ export class Story {
     return next !== undefined;
   }
 
-  private async call(step: any): Promise<void> {
+  private async call(step: any, begin: number): Promise<void> {
     const [method, ...params] = this.expanded(step.call);
     this.client = new AbortController();
     const { result, code, message }: any = await this.wallet.request(method, params, this.client.signal).then(
@@ -312,7 +333,8 @@ export class Story {
     );
     const what = `${JSON.stringify(step)} gave ${JSON.stringify({ result, code, message })}`;
     if (step.other) {
-      this.seenByOther.push(JSON.stringify({ result, code, message }));
+      const when = `${this.parties.waves.length} waves, ${this.millis - begin} ms`;
+      this.seenByOther.push(`${when}: ${JSON.stringify({ call: [method, params], result, code, message })}`);
     }
     if (method === 'eth_newFilter') {
       [this.earlierFilter, this.filter] = [this.filter, result];
@@ -320,6 +342,11 @@ export class Story {
     if ('after' in step) {
       assert.equal(this.parties.waves.length, step.after, what);
     }
+    assert.ok(
+      this.parties.waves.length <= (step.within ?? Infinity),
+      `${what} after ${this.parties.waves.length} waves`,
+    );
+    assert.equal(this.millis - begin, step.afterMillis ?? this.millis - begin, what);
     if (step.mayFail && code !== undefined) {
       return assert.doesNotMatch(`${code}`, /^-326/, what);
     }
@@ -351,6 +378,9 @@ export class Story {
       return value.after
         ? value.after + all.map((one) => word(BigInt(one)).slice(2)).join('')
         : [...all, ...this.expanded(value.and)];
+    }
+    if (value.copies) {
+      return Array.from({ length: value.copies }, () => this.expanded(value.of));
     }
     if (value.zeros) {
       return value.between.join('00'.repeat(value.zeros));

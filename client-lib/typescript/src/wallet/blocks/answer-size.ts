@@ -37,6 +37,11 @@ export class AnswerSize {
     return this.bytes > (MAX_ANSWER_MEBIBYTES << 20) / 8;
   }
 
+  /** Whether a filter leaves the rest of a block's logs to its next poll. */
+  get isHalfFull(): boolean {
+    return this.bytes > (MAX_ANSWER_MEBIBYTES << 20) / 2;
+  }
+
   /** Counts logs before they are decoded, and throws if they do not fit. */
   add(logs: number, rlpBytes: number): void {
     this.bytes += LOG_BYTES * logs + 2 * rlpBytes;

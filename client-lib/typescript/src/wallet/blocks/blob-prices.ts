@@ -1,6 +1,6 @@
 import type { BlockHeader } from '../../view/block-header.js';
 import { type BlobSchedule, isSameSchedule, type StatedChain } from '../../view/stated-chain.js';
-import { blobPrice, SCHEDULES } from '../evm/forks.js';
+import { blobPrice, SCHEDULES, statedAt } from '../evm/forks.js';
 import { BPO1, BPO2, CANCUN, GAS_PER_BLOB, nextExcess, PRAGUE, type StatedBlobs } from '../evm/next-fees.js';
 import { quantity } from '../rpc/parameters.js';
 import { HeaderJson } from './header-json.js';
@@ -13,29 +13,28 @@ import { isQuantity } from './rlp-shape.js';
  */
 export class BlobPrices {
   /**
-   * @param stated supplies the current blob schedule, if both parties report the same schedule
+   * @param stated supplies the current fork and its blob schedule, as far as both parties report the same
    * @param trustsParties whether to accept a reported schedule that matches no known fork. True if the user runs
    *   neither a light client nor an execution client, and so already trusts the parties for chain data
    */
   constructor(
     private readonly chainId: number,
-    private readonly stated: () => StatedChain['blobs'] = () => undefined,
+    private readonly stated: () => StatedChain = () => ({}),
     private readonly trustsParties = false,
   ) {}
 
   /**
-   * Returns the next block's blob base fee, assuming that no fork activates; undefined if the chain's possible blob
-   * schedules give different fees.
+   * Returns the next block's blob base fee, assuming that no fork activates; undefined if the chain's possible forks and
+   * blob schedules give different fees.
    */
   after(header: BlockHeader): bigint | undefined {
-    return header.fields.excessBlobGas === undefined
-      ? 0n
-      : this.ifSchedulesAgree(header, (schedule) =>
-          blobPrice(
-            nextExcess(header, schedule, hasReservePrice(header, this.chainId)),
-            schedule.baseFeeUpdateFraction,
-          ),
-        );
+    if (header.fields.excessBlobGas === undefined) {
+      return 0n;
+    }
+    const prices = this.reservePriceRules(header).map((rule) =>
+      this.ifSchedulesAgree(header, (one) => blobPrice(nextExcess(header, one, rule), one.baseFeeUpdateFraction)),
+    );
+    return new Set(prices).size === 1 ? prices[0] : undefined;
   }
 
   /** Returns blobGasUsed divided by the block's blob gas limit; undefined if that limit is unknown on this chain. */
@@ -94,6 +93,22 @@ export class BlobPrices {
     return [...new Set(this.schedules(header).map((one) => blobPrice(excess, one.baseFeeUpdateFraction)))];
   }
 
+  /**
+   * Returns whether the blob reserve price applies (EIP-7918, from Osaka on); both answers if that is unknown, since
+   * Prague and Osaka headers have the same fields.
+   */
+  private reservePriceRules({ fields, timestamp }: BlockHeader): boolean[] {
+    if (fields.requestsHash === undefined || fields.blockAccessListHash !== undefined) {
+      return [fields.requestsHash !== undefined];
+    }
+    const osaka = SCHEDULES[this.chainId]?.osaka;
+    if (osaka !== undefined) {
+      return [timestamp >= osaka];
+    }
+    const fork = statedAt(timestamp, ['prague', 'osaka'], this.stated().fork);
+    return fork === undefined ? [false, true] : [fork === 'osaka'];
+  }
+
   private ifSchedulesAgree<T>(header: BlockHeader, value: (schedule: BlobSchedule) => T): T | undefined {
     const values = this.schedules(header).map(value);
     return new Set(values).size === 1 ? values[0] : undefined;
@@ -113,7 +128,7 @@ export class BlobPrices {
   }
 
   private statedFor({ timestamp }: BlockHeader): BlobSchedule | undefined {
-    const blobs = this.stated();
+    const { blobs } = this.stated();
     return blobs && blobs.since <= timestamp && isUsable(blobs.schedule) ? blobs.schedule : undefined;
   }
 
@@ -143,15 +158,6 @@ export class BlobPrices {
 /** Sanity-checks a reported blob schedule. A tiny update fraction would make fake_exponential run too long. */
 function isUsable({ target, max, baseFeeUpdateFraction }: BlobSchedule): boolean {
   return target > 0n && max >= target && baseFeeUpdateFraction >= CANCUN.baseFeeUpdateFraction;
-}
-
-/**
- * Computes the next block's excessBlobGas, applying the blob reserve price (EIP-7918) from Osaka on. Prague and Osaka
- * headers have the same fields. If the chain's fork times are unknown, such a header counts as Osaka, both here and in
- * eth_call.
- */
-function hasReservePrice({ fields, timestamp }: BlockHeader, chainId: number): boolean {
-  return fields.requestsHash !== undefined && timestamp >= (SCHEDULES[chainId]?.osaka ?? 0);
 }
 
 function statedPrice(stated: unknown): bigint | undefined {

@@ -1,4 +1,5 @@
 import type { Hex } from '../../hex.js';
+import { Recent } from '../../recent.js';
 import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { Overdue } from '../rpc/rpc-error.js';
@@ -10,24 +11,31 @@ import type { PartyHistory } from './party-history.js';
 
 /** Downloads and verifies the blocks that `PartyBlocks` chooses. */
 export class BlockDownload {
-  /** The range of old blocks that was last searched for one of the user's transactions. */
-  private searched = new Map<Hex, BlockReceipts>();
-  /** Only one such range is downloaded at a time, however many transactions are searched for. */
+  /** The ranges of old blocks that were fetched last, by their first number. */
+  private readonly older: Recent<number, Map<Hex, BlockReceipts>>;
+  /** Only one such range is downloaded at a time, however many are wanted. */
   private readonly searching = new Turns(1);
 
-  /** @param upstream the fallback for blocks that neither party delivers */
+  /**
+   * @param upstream the fallback for blocks that neither party delivers
+   * @param keptRanges how many old ranges stay in memory
+   */
   constructor(
     private readonly parties: PartyHistory,
     private readonly blobPrices: BlobPrices,
     private readonly upstream: BlockStore | undefined,
     private readonly memory: BlockMemory,
-  ) {}
+    keptRanges: number,
+  ) {
+    this.older = new Recent(keptRanges);
+  }
 
   /** Returns the blocks of an old range by their hashes, as far as they can be had. */
   fetchOlder(headers: readonly BlockHeader[]): Promise<ReadonlyMap<Hex, BlockReceipts>> {
     return this.searching.run(async () => {
-      const found = new Map([...this.searched].filter(([hash]) => headers.some((one) => one.hash === hash)));
-      this.searched = found;
+      const before = this.older.get(headers[0].number) ?? [];
+      const found = new Map([...before].filter(([hash]) => headers.some((one) => one.hash === hash)));
+      this.older.set(headers[0].number, found);
       const keep = (block: BlockReceipts): void => {
         found.set(block.header.hash, block);
         this.memory.fitRange([...found.values()]);

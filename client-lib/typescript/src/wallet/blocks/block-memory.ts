@@ -1,4 +1,5 @@
 import type { Hex } from '../../hex.js';
+import { Recent } from '../../recent.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { TooLarge } from '../rpc/rpc-error.js';
 
@@ -8,6 +9,7 @@ export const DEFAULT_BLOCK_MEBIBYTES = 160;
 const GAS_PER_LOG_BYTE = 8;
 /** A search may download this multiple of the memory, since blocks shrink to about a third when they are compressed. */
 const SEARCH_FACTOR = 3;
+const MAX_HELD_BLOCKS = 4096;
 
 /** A transaction of the user. Of one that another wallet has signed, only the hash may be known. */
 export interface OwnTransaction {
@@ -38,6 +40,13 @@ export function evictedError(number: number): TooLarge {
   );
 }
 
+export function ownReceiptError(number: number): TooLarge {
+  return new TooLarge(
+    `The transaction was mined in block ${number}, but its receipt does not fit into memory. Among large blocks, your ` +
+      "receipts share a quarter of 'blockMemory'. Raise that, and connect again.",
+  );
+}
+
 /**
  * Bounds caches of blocks in bytes. An evicted block stays in its cache and is never fetched again, since a server would
  * see who needs it.
@@ -45,12 +54,16 @@ export function evictedError(number: number): TooLarge {
 export class BlockMemory {
   /** Whether a search by hash may have passed over a block for its size. */
   hasGaps = false;
+  /** Each block has its size at arrival, since an eviction changes that. */
+  private readonly held: Recent<Hex, readonly [Evictable, number]>;
 
   /** @param own returns the user's transactions that may yet be searched for */
   constructor(
     readonly maxBytes: number,
     private readonly own: () => readonly OwnTransaction[],
-  ) {}
+  ) {
+    this.held = new Recent(maxBytes, ([, bytes]) => Math.max(Math.ceil(maxBytes / MAX_HELD_BLOCKS), bytes));
+  }
 
   /** The uncompressed bytes after which a search stops downloading older blocks. */
   get maxSearchBytes(): number {
@@ -60,6 +73,22 @@ export class BlockMemory {
   /** The memory for one range of 64 blocks. */
   get maxRangeBytes(): number {
     return this.maxBytes / 4;
+  }
+
+  /**
+   * Keeps an old block for a filter, beyond its time in the cache. Each filter may stand at other blocks, so all share
+   * one bound, and the result throws once later blocks have pushed this one out.
+   */
+  hold<T extends Evictable>(block: T): () => T {
+    const { number, hash } = block.header;
+    this.held.set(hash, [block, block.bytes]);
+    return () => {
+      const found = this.held.get(hash)?.[0];
+      if (found === undefined) {
+        throw evictedError(number);
+      }
+      return found as T;
+    };
   }
 
   /** Bounds a cache that any caller's request may search. */

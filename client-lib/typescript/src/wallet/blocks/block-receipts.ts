@@ -5,7 +5,7 @@ import { isAbsent, quantity } from '../rpc/parameters.js';
 import { GAS_PER_BLOB } from '../evm/next-fees.js';
 import { AnswerSize } from './answer-size.js';
 import type { BlobPrices } from './blob-prices.js';
-import type { Evictable, OwnTransaction } from './block-memory.js';
+import { type Evictable, ownReceiptError, type OwnTransaction } from './block-memory.js';
 import { PackedList } from './packed-list.js';
 import { type RlpItem, rlpItems } from './rlp-items.js';
 import { type Json, ListOf, Scalar, Struct } from './rlp-shape.js';
@@ -121,8 +121,11 @@ export class BlockReceipts implements Evictable {
     return this.gasBefore[index + 1] - this.gasBefore[index];
   }
 
-  /** Returns a transaction's receipt in the format of eth_getTransactionReceipt. */
+  /** Answers eth_getTransactionReceipt. For a transaction that is not the user's, call `requireWhole` first. */
   receipt(index: number): Json {
+    if (!this.hasReceipt(index)) {
+      throw ownReceiptError(this.header.number);
+    }
     return this.decoded(index, this.block.transactions.at(index), this.packed.at(index));
   }
 
@@ -137,13 +140,17 @@ export class BlockReceipts implements Evictable {
     });
   }
 
-  /** Returns the logs whose address and topics match, in their order. The data of the others is never decoded. */
-  logs(matches: (log: Json) => boolean, size: AnswerSize): Json[] {
+  /**
+   * Returns the logs whose address and topics match, in their order. The data of the others is never decoded.
+   *
+   * @param isWanted takes a log's index in the block
+   */
+  logs(matches: (log: Json) => boolean, size: AnswerSize, isWanted = (_logIndex: number): boolean => true): Json[] {
     this.requireWhole();
     const found: Json[] = [];
     for (const [index, receipt] of this.packed.entries()) {
       for (const [position, { encoded }] of logsOf(receipt).entries()) {
-        if (matches(LOG_WITHOUT_DATA.decode(encoded))) {
+        if (isWanted(this.firstLogs[index] + position) && matches(LOG_WITHOUT_DATA.decode(encoded))) {
           size.add(1, encoded.length);
           found.push(this.withPosition(LOG.decode(encoded), index, this.block.transactions.hashAt(index), position));
         }

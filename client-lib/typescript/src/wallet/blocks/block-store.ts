@@ -9,7 +9,7 @@ import { BlockFetcher, isPermanent } from './block-fetcher.js';
 import { ALIGNED, around, forAll, only, type Range } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
 import { BlockCache } from './block-cache.js';
-import { type BlockMemory, evictedError } from './block-memory.js';
+import type { BlockMemory } from './block-memory.js';
 import type { HashList } from './hash-list.js';
 import type { Upstream } from './upstream.js';
 import { isCausedBy } from './upstream-failure.js';
@@ -44,8 +44,6 @@ export class BlockStore {
    * download.
    */
   private readonly indexes: Recent<Hex, Index>;
-  /** Each block has its size at arrival, since an eviction changes that. */
-  private readonly held: Recent<Hex, readonly [BlockReceipts, number]>;
 
   /** @param searchBlocks maximum number of blocks that a transaction search or a request for logs may span */
   constructor(
@@ -70,23 +68,6 @@ export class BlockStore {
     // The minimum weight bounds their number.
     const minBytes = Math.ceil(memory.maxRangeBytes / (2 * searchBlocks + 5 * ALIGNED));
     this.indexes = new Recent(memory.maxRangeBytes, ({ transactions }) => Math.max(minBytes, transactions.bytes));
-    this.held = new Recent(memory.maxBytes, ([, bytes]) => Math.max(minBytes, bytes));
-  }
-
-  /**
-   * Keeps an old block for a filter, beyond its time in the cache. Each filter may stand at other blocks, so all share
-   * one bound, and the result throws once later blocks have pushed this one out.
-   */
-  hold(block: BlockReceipts): () => BlockReceipts {
-    const { number, hash } = block.header;
-    this.held.set(hash, [block, block.bytes]);
-    return () => {
-      const found = this.held.get(hash)?.[0];
-      if (found === undefined) {
-        throw evictedError(number);
-      }
-      return found;
-    };
   }
 
   /** Returns a block with its receipts if both are cached. */

@@ -69,8 +69,9 @@ export class BlockTransactions {
     return this.hashes.at(index);
   }
 
+  /** Always recovers the sender. A cached one would tell a caller, by the time, which transaction the user has read. */
   at(index: number): Transaction {
-    return this.decoded(index, this.packed.at(index));
+    return Transaction.ofRaw(this.packed.at(index));
   }
 
   all(): Transaction[] {
@@ -82,7 +83,7 @@ export class BlockTransactions {
     const [same, alike] = this.candidatesFor([own]);
     for (const [count, index] of same.length > 0 ? [] : alike.entries()) {
       await yieldAfter(count);
-      const { nonce, sender } = this.at(index);
+      const { nonce, sender } = this.decoded(index, this.packed.at(index));
       if (nonce === own.nonce && sender === own.from) {
         return index;
       }

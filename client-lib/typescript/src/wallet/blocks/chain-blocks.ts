@@ -114,9 +114,26 @@ export class ChainBlocks {
       : this.store().withReceipts(latest, wanted);
   }
 
-  /** Keeps an old block for a filter. Without an upstream, no filter can fall far behind. */
-  hold(block: BlockReceipts): () => BlockReceipts {
-    return this.upstream?.hold(block) ?? (() => block);
+  /** Returns whether a filter can get the blocks from `number` onwards. */
+  canCatchUp(latest: Block, number: number): boolean {
+    // Even if nobody supplies blocks, a filter for new blocks may find their headers.
+    const hasOtherSource = this.upstream !== undefined || !this.areFromParties;
+    return hasOtherSource || this.isFromParties(latest, number) || this.isOlder(latest, number);
+  }
+
+  /** Returns canonical headers for a filter. Without an upstream, the parties supply the old ones too. */
+  async headersForFilter(latest: Block, wanted: Range): Promise<BlockHeader[]> {
+    if (this.upstream === undefined) {
+      await this.tryFetchOlderHeaders(latest, wanted.first);
+    }
+    return this.chain.headers(latest, wanted);
+  }
+
+  /** Returns the blocks of such headers, which must lie within one aligned 64-block range. */
+  blocksForFilter(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
+    return this.upstream === undefined && this.isOlder(latest, wanted.first)
+      ? this.parties.getMissed(latest, wanted)
+      : this.withReceipts(latest, wanted);
   }
 
   /**
@@ -145,8 +162,8 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns the canonical header of block `number`. Use only to search for a transaction that the user sent: no other
-   * operation may ask the parties for headers more than 256 blocks old.
+   * Returns the canonical header of block `number`. Use only to search for a transaction that the user sent: nothing else
+   * but a filter may ask the parties for headers more than 256 blocks old.
    */
   async headerSinceSent(latest: Block, number: number): Promise<BlockHeader> {
     await this.tryFetchOlderHeaders(latest, number);
@@ -179,19 +196,21 @@ export class ChainBlocks {
       .filter(({ isWhole }) => isWhole);
   }
 
-  /**
-   * Returns whether block `number` is too old for the wallet's cache of recent blocks, but may still be downloaded from
-   * the parties. If so, also fetches the headers back to the start of that block's aligned 64-block range.
-   */
-  private async tryFetchOlderHeaders(latest: Block, number: number): Promise<boolean> {
-    const { first } = around(number, number);
-    const isOlder =
+  /** Returns whether a block is too old for the cache of recent blocks, but may still be downloaded from the parties. */
+  private isOlder(latest: Block, number: number): boolean {
+    return (
       this.areFromParties &&
       !this.chain.hasCoverTraffic &&
       !this.parties.isInReach(latest, number) &&
-      latest.number - first < MAX_PARTY_BLOCKS - ALIGNED;
+      latest.number - around(number, number).first < MAX_PARTY_BLOCKS - ALIGNED
+    );
+  }
+
+  /** For such a block, fetches the headers back to the start of its aligned 64-block range, and returns true. */
+  private async tryFetchOlderHeaders(latest: Block, number: number): Promise<boolean> {
+    const isOlder = this.isOlder(latest, number);
     if (isOlder) {
-      await this.chain.fetchFromParties(latest, first);
+      await this.chain.fetchFromParties(latest, around(number, number).first);
     }
     return isOlder;
   }

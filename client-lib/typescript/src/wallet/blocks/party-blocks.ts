@@ -24,6 +24,8 @@ const MIN_CACHED_BLOCKS = 128;
  * requests may lag the chain head.
  */
 const EVICTION_SLACK_BLOCKS = 8;
+/** A poll of a filter spans up to this many aligned ranges, and other filters want them next. */
+const MISSED_RANGES = 3;
 const FIRST_RETRY_MILLIS = 4000;
 const MAX_DOUBLINGS = 4;
 
@@ -60,6 +62,8 @@ export class PartyBlocks {
   private readonly blocks = new Map<Hex, BlockReceipts>();
   private readonly attempts = new Map<Hex, Attempt>();
   private readonly download: BlockDownload;
+  /** Filters have a cache of their own, since any caller could otherwise find the range of the user's transaction. */
+  private readonly missed: BlockDownload;
   /** The block number at which prefetching starts. Reset when the wallet goes idle. */
   private first = Infinity;
   /** The first block that is downloaded whatever its size. Only searches want those before it. */
@@ -83,7 +87,8 @@ export class PartyBlocks {
     readonly memory: BlockMemory,
     private readonly clock: Clock,
   ) {
-    this.download = new BlockDownload(parties, blobPrices, upstream, memory);
+    this.download = new BlockDownload(parties, blobPrices, upstream, memory, 1);
+    this.missed = new BlockDownload(parties, blobPrices, upstream, memory, MISSED_RANGES);
     this.reach = Math.max(MIN_FOLLOWED_BLOCKS, Math.min(searchBlocks, MAX_SUFFIX));
   }
 
@@ -178,12 +183,13 @@ export class PartyBlocks {
    * Fetches blocks that are too old for the cache of recent blocks. Used to find a transaction that may have been mined
    * while the wallet was idle. The parties learn the aligned 64-block range that contains `wanted`.
    */
-  async getOlder(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
-    const headers = await this.chain.headers(latest, around(wanted.first, latest.number));
-    const found = await this.download.fetchOlder(headers);
-    return headers
-      .filter(({ number }) => contains(wanted, number))
-      .map((header) => found.get(header.hash) ?? this.download.notSent(header, 'Try again.'));
+  getOlder(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
+    return this.fetchOlder(this.download, latest, wanted);
+  }
+
+  /** Fetches such blocks for a filter that has missed them, as during sleep. The parties learn the same. */
+  getMissed(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
+    return this.fetchOlder(this.missed, latest, wanted);
   }
 
   /** Returns whether a search may have skipped, or may yet skip, a block from this one on. */
@@ -198,6 +204,14 @@ export class PartyBlocks {
   /** Returns the blocks already downloaded from the parties, canonical or not. Makes no network request. */
   cached(): BlockReceipts[] {
     return [...this.blocks.values()];
+  }
+
+  private async fetchOlder(download: BlockDownload, latest: Block, wanted: Range): Promise<BlockReceipts[]> {
+    const headers = await this.chain.headers(latest, around(wanted.first, latest.number));
+    const found = await download.fetchOlder(headers);
+    return headers
+      .filter(({ number }) => contains(wanted, number))
+      .map((header) => found.get(header.hash) ?? download.notSent(header, 'Try again.'));
   }
 
   private async followedHeaders(latest: Block): Promise<BlockHeader[]> {

@@ -1,5 +1,6 @@
 import { RLP } from '@ethereumjs/rlp';
 import { hexToBytes, KECCAK256_RLP_ARRAY_S } from '@ethereumjs/util';
+import { listBytes } from '../../trie/rlp.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { type Fields, listOf, quantity } from '../rpc/parameters.js';
 import type { Evictable, OwnTransaction } from './block-memory.js';
@@ -7,7 +8,7 @@ import { BlockTips } from './block-tips.js';
 import { BlockTransactions } from './block-transactions.js';
 import { HeaderJson } from './header-json.js';
 import { ListTrie } from './list-trie.js';
-import { listBytes, rlpItems } from './rlp-items.js';
+import { rlpItems } from './rlp-items.js';
 import { hashOfBytes, type Json, ListOf, Scalar, Struct } from './rlp-shape.js';
 import { Transaction } from './transaction.js';
 

@@ -1,6 +1,7 @@
 import type { RunTxOpts } from '@ethereumjs/vm';
 import { bigIntToBytes, createAddressFromString, setLengthLeft } from '@ethereumjs/util';
 import type { BlockHeader } from '../../view/block-header.js';
+import type { StatedFork } from '../../view/stated-chain.js';
 import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { word } from '../rpc/parameters.js';
@@ -19,6 +20,8 @@ export interface CallBlock {
   /** The hashes of the ancestor blocks that are cached, newest first. */
   readonly ancestors: readonly Hex[];
   readonly blobs?: StatedBlobs | undefined;
+  /** What the parties state of the chain's current fork. */
+  readonly statedFork?: StatedFork | undefined;
 }
 
 /** The block context that the EVM exposes to a call, with the request's block overrides applied. */
@@ -45,8 +48,9 @@ export class Environment {
   get blobBaseFee(): bigint {
     if (this.knownBlobBaseFee === undefined) {
       throw failed(
-        'The call needs the blob base fee, but the parties state a blob schedule that this release does not know. ' +
-          'Upgrade Morphogen, or set the block override blobBaseFee.',
+        'The call needs the blob base fee, but the parties state no blob schedule that this release knows. ' +
+          'Upgrade Morphogen, or set the block override blobBaseFee. If they state none, --fork, or ' +
+          "the provider's 'fork', names one.",
       );
     }
     return this.knownBlobBaseFee;

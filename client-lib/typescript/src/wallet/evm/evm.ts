@@ -1,14 +1,16 @@
 import type { Hex } from '../../hex.js';
+import { Gate } from '../gate/gate.js';
 import type { Fields } from '../rpc/parameters.js';
 import { failed, invalid, ProviderError } from '../rpc/rpc-error.js';
 import { Engine } from './engine.js';
 import { type CallBlock, Environment } from './environment.js';
-import { type Fork, forkOf, FORKS } from './forks.js';
-import { type Found, type Leaf, Leaves, LeafCache } from './leaves.js';
+import { type Fork, forkOf, FORKS, SCHEDULES } from './forks.js';
+import { type Found, type Leaf, Leaves, LeafCache, RECENT } from './leaves.js';
 import { codeFirst, mayLookAhead } from './lookahead.js';
 import { MemoryBudget, MemoryShare } from './memory.js';
 import { MAX_PRECOMPILE_GAS, Meter } from './meter.js';
 import { METHODS } from './methods.js';
+import { errorWithoutLookup, resultWithoutLookups } from './offchain-lookup.js';
 import { PrecompileTooLong } from './precompile-bound.js';
 import { Reads } from './reads.js';
 import { RequestText } from './request-text.js';
@@ -28,12 +30,16 @@ export type EvmMethod = keyof typeof METHODS;
 export interface EvmSettings {
   readonly chainId: number;
   readonly fork?: Fork | undefined;
+  /** Whether a contract's request for an off-chain lookup (EIP-3668) reaches the caller. */
+  readonly ccipRead?: boolean | undefined;
   /**
    * Whether the EVM's thread also sends cover traffic. If so, precompiles get little gas, so that a contract cannot
    * delay the traffic.
    */
   readonly sendsCover?: boolean;
-  /** The clock, in milliseconds, used to share CPU time among concurrent EVM calls. */
+  /** Whether the wallet has a single caller, so that the cache needs no gate. */
+  readonly singleCaller?: boolean | undefined;
+  /** The clock, in milliseconds, of the cache's gate and for sharing CPU time among concurrent EVM calls. */
   readonly now?: () => number;
 }
 
@@ -65,12 +71,15 @@ export interface CallState {
  * result or error counts only if the execution read nothing but verified state.
  */
 export class Evm {
-  private readonly remembered = new LeafCache();
+  private readonly remembered: LeafCache;
+  private readonly now: () => number;
   private readonly budget = new MemoryBudget();
   private readonly slices = new TimeSlices();
   private readonly engines = new Map<Fork, Engine>();
 
   constructor(private readonly settings: EvmSettings) {
+    this.now = settings.now ?? (() => performance.now());
+    this.remembered = new LeafCache(new Gate(this.now, settings.singleCaller === true));
     if (settings.fork !== undefined && !FORKS.includes(settings.fork)) {
       throw invalid(`fork: must be one of ${FORKS.join(', ')}.`);
     }
@@ -84,11 +93,22 @@ export class Evm {
     state: CallState,
   ): Promise<unknown> {
     const memory = new MemoryShare(this.budget);
+    const allowsLookups = this.settings.ccipRead === true;
     try {
-      return await this.runUntilProven(method, parameters, block, state, memory);
+      const result = await this.runUntilProven(method, parameters, this.withoutGuessedBlobs(block), state, memory);
+      return allowsLookups ? result : resultWithoutLookups(method, result);
+    } catch (error) {
+      throw allowsLookups ? error : errorWithoutLookup(error);
     } finally {
       memory.close();
     }
+  }
+
+  /** A fork implies a blob schedule only on a public chain, or if the user has named it. */
+  private withoutGuessedBlobs(block: CallBlock): CallBlock {
+    const { chainId, fork } = this.settings;
+    const isImplied = (fork ?? SCHEDULES[chainId]) !== undefined || block.header.fields.excessBlobGas === undefined;
+    return isImplied ? block : { ...block, blobs: block.blobs ?? 'unknown' };
   }
 
   private async runUntilProven(
@@ -102,13 +122,16 @@ export class Evm {
     const text = new RequestText([...parameters, ...earlier]);
     memory.countRequest(text.length);
     const attemptAt = METHODS[method](parameters, this.settings.chainId, earlier);
-    const fork = forkOf(block.header, this.settings.chainId, this.settings.fork);
+    const fork = forkOf(block.header, this.settings.chainId, this.settings.fork, block.statedFork);
     const engine = this.engineOf(fork);
     const leaves = new Leaves(this.remembered, block.header.hash);
     const turns = this.newTurns(state.signal);
     const { sendsCover = false } = this.settings;
     const looksAhead = method === 'eth_estimateGas' && mayLookAhead(parameters[0] as Fields);
     leaves.add(state.first);
+    if (RECENT in state.first) {
+      await this.remembered.refresh(block.header.hash, () => state.read([RECENT], 1));
+    }
     for (;;) {
       const reads = new Reads(leaves, text);
       const meter = new Meter(
@@ -148,11 +171,11 @@ export class Evm {
    */
   async warmUp(
     contracts: readonly Hex[],
-    { header }: CallBlock,
+    { header, statedFork }: CallBlock,
     read: (missing: readonly Leaf[]) => Promise<Found>,
     traces: EncodedTraces = {},
   ): Promise<Record<Hex, Leaf[]>> {
-    const fork = forkOf(header, this.settings.chainId, this.settings.fork);
+    const fork = forkOf(header, this.settings.chainId, this.settings.fork, statedFork);
     // Pass no ancestor hashes: the user's activity determines which ones are cached. They could change what this
     // prefetch reads, and the parties see those reads.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
@@ -169,7 +192,7 @@ export class Evm {
   }
 
   private newTurns(signal?: AbortSignal): Turns {
-    return new Turns(this.slices, this.settings.now ?? (() => performance.now()), signal);
+    return new Turns(this.slices, this.now, signal);
   }
 }
 

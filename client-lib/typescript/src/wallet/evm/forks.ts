@@ -1,4 +1,5 @@
 import type { BlockHeader } from '../../view/block-header.js';
+import { type StatedFork, UNKNOWN_FORK } from '../../view/stated-chain.js';
 import { failed } from '../rpc/rpc-error.js';
 
 /** The forks whose rules the EVM knows, oldest first, with the number of fields in their headers. */
@@ -34,11 +35,15 @@ export const SCHEDULES: Readonly<Partial<Record<number, Schedule>>> = {
 /** BLOB_BASE_FEE_UPDATE_FRACTION, for each fork that changed it (EIP-4844, EIP-7892). */
 export const BLOB_FRACTIONS = { cancun: 3338477n, prague: 5007716n, bpo1: 8346193n, bpo2: 11684671n } as const;
 
+const NAME_THE_FORK = "name the fork with --fork, or with the provider's 'fork'.";
+
 /**
- * Returns a block's hard fork. A fork that the user has configured (`set`) takes precedence. The default is the newest
- * fork that matches the header's fields and is active at the block's timestamp.
+ * Returns a block's hard fork, or throws if that is unknown. A fork that the user has configured (`set`) takes
+ * precedence. Otherwise the header's fields decide. Among the forks that have the same fields, a public chain's schedule
+ * does, and on other chains the parties' statement.
  */
-export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: number, set?: Fork): Fork {
+export function forkOf(header: BlockHeader, chainId: number, set?: Fork, stated?: StatedFork): Fork {
+  const { fieldCount, timestamp } = header;
   const fitting = FORKS.filter((fork) => FIELD_COUNTS[fork] === fieldCount);
   if (fitting.length === 0) {
     throw failed(
@@ -52,6 +57,18 @@ export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: 
     }
     return set;
   }
+  const fork = scheduledFork(header, chainId, fitting);
+  if (fork === 'amsterdam' && isPastAmsterdam(timestamp, stated)) {
+    throw failed(
+      'A party states that the chain has had a fork after Amsterdam, so the rules for calls are unknown. ' +
+        `Upgrade Morphogen. To run calls by Amsterdam's rules, ${NAME_THE_FORK}`,
+    );
+  }
+  return fitting.includes('prague') ? pragueOrLater(fork, chainId, statedAt(timestamp, fitting, stated)) : fork;
+}
+
+/** Returns the newest of the fitting forks that the chain's schedule, if it is known, does not rule out. */
+function scheduledFork({ fieldCount, timestamp, fields }: BlockHeader, chainId: number, fitting: Fork[]): Fork {
   const schedule: Partial<Schedule> = SCHEDULES[chainId] ?? {};
   const hasCome = (fork: Fork): boolean =>
     fork === 'paris' ? fields.difficulty === '0x0' : (schedule[fork] ?? 0) <= timestamp;
@@ -60,9 +77,45 @@ export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: 
   // If the chain's schedule says that a fork is active, the header must have that fork's fields. Chain 1 is exempt:
   // development chains often use mainnet's id with older rules.
   if (fork === undefined || (missed && chainId !== 1)) {
-    throw failed(`The block's header does not fit the forks of chain ${chainId}. Check the chain id, or set the fork.`);
+    throw failed(
+      `The block's header does not fit the forks of chain ${chainId}. Check the chain id, or ${NAME_THE_FORK}`,
+    );
   }
   return fork;
+}
+
+/** The parties' statement follows a fork by some seconds, so a fork that they have announced counts from its time. */
+function isPastAmsterdam(timestamp: number, stated: StatedFork | undefined): boolean {
+  return stated?.name === UNKNOWN_FORK.name || (stated?.name === 'amsterdam' && timestamp >= stated.until);
+}
+
+/** Returns the stated fork, if it is one of these and the statement holds at this time. */
+export function statedAt(timestamp: number, fitting: Fork[], stated: StatedFork | undefined): Fork | undefined {
+  return fitting.find((fork) => fork === stated?.name && stated.since <= timestamp && timestamp < stated.until);
+}
+
+/** Chooses among the forks from Prague to BPO2. Not even both parties can change a public chain's rules. */
+function pragueOrLater(scheduled: Fork, chainId: number, stated: Fork | undefined): Fork {
+  if (SCHEDULES[chainId] === undefined) {
+    if (stated === undefined) {
+      throw failed(
+        `The parties do not both state this block's fork, and its header fits Prague and Osaka, so the rules for calls are unknown. To run calls, ${NAME_THE_FORK}`,
+      );
+    }
+    return stated;
+  }
+  if (stated !== undefined && isAtLeast(stated, 'osaka') !== isAtLeast(scheduled, 'osaka')) {
+    throw failed(
+      `The parties state the fork ${stated}, but chain ${chainId} has ${scheduled} at this block. If the chain is your own, ${NAME_THE_FORK}`,
+    );
+  }
+  return scheduled;
+}
+
+/** Returns the time of the first fork after this block that is scheduled or announced; Infinity if there is none. */
+export function nextForkTime({ timestamp }: BlockHeader, chainId: number, stated: StatedFork | undefined): number {
+  const times = [...Object.values<number>(SCHEDULES[chainId] ?? {}), stated?.until ?? Infinity];
+  return Math.min(...times.filter((time) => time > timestamp && time < UNKNOWN_FORK.until));
 }
 
 export function isAtLeast(fork: Fork, least: Fork): boolean {

@@ -2,6 +2,9 @@
 import { failed } from '../rpc/rpc-error.js';
 
 const MAX_BYTES = 192 << 20;
+/** Only requests of up to this size, such as one for a token's balance, may use the reserved bytes. */
+const SMALL_BYTES = 256 << 10;
+const RESERVED_BYTES = 16 << 20;
 
 /** Estimates that err on the high side. A leaf is also held by the wallet that fetches it. */
 const BYTES = { ofFrame: 16_384, ofStackItem: 128, ofWrite: 768, ofLog: 256, ofLeaf: 1024, ofRequestCharacter: 8 };
@@ -106,7 +109,8 @@ export class MemoryShare {
     this.heldBytes += bytes;
     this.budget.freeBytes -= bytes;
     if (bytes > 0) {
-      this.isRefused ||= this.heldBytes > this.budget.freeBytes;
+      const mustLeave = Math.max(this.heldBytes, this.heldBytes > SMALL_BYTES ? RESERVED_BYTES : 0);
+      this.isRefused ||= mustLeave > this.budget.freeBytes;
       this.throwIfRefused();
     }
   }

@@ -1,5 +1,7 @@
 import { kindOf, type Leaf } from './leaves.js';
-import { WAVE } from './misses.js';
+
+/** The capacity of a large wave with code. */
+const WAVE = { slot: 32, code: 8 };
 
 /**
  * Fetch priorities for the state that a speculative execution found missing. Higher ranks are fetched first.

@@ -14,7 +14,7 @@ export const PRAGUE: BlobSchedule = { target: 6n, max: 9n, baseFeeUpdateFraction
 export const BPO1: BlobSchedule = { target: 10n, max: 15n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo1 };
 export const BPO2: BlobSchedule = { target: 14n, max: 21n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo2 };
 
-/** The blob schedule that both parties state, as JSON; 'unknown' if the wallet does not take their word for it. */
+/** The blob schedule that both parties state, as JSON; 'unknown' if the wallet has none that it trusts. */
 export type StatedBlobs = Readonly<Record<keyof BlobSchedule, Hex>> | 'unknown';
 
 /** Returns the stated schedule, or else the fork's. A fork that changes only the schedule does not show in headers. */

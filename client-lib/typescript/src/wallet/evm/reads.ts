@@ -110,14 +110,13 @@ export class Reads implements ChainState, JumpForcing {
   }
 
   account(address: Hex): AccountLeaf | null {
-    const known = this.leaves.find(address);
-    const isProven = known?.blockHash === this.leaves.blockHash;
-    const fromWarmUp = known?.warmUp === undefined ? this.fromWarmUp(address, address) : undefined;
+    const fromWarmUp = this.leaves.warmUpOf(address) === undefined ? this.fromWarmUp(address, address) : undefined;
     if (fromWarmUp !== undefined) {
       return fromWarmUp as AccountLeaf | null;
     }
+    const known = this.leaves.find(address);
     this.recordRead(address);
-    if (!isProven) {
+    if (known?.blockHash !== this.leaves.blockHash) {
       this.addMissingAccount(address, address);
     }
     if (known !== undefined) {
@@ -158,7 +157,7 @@ export class Reads implements ChainState, JumpForcing {
   }
 
   code(address: Hex, hash: Hex): Uint8Array {
-    const isPublic = this.leaves.find(address)?.warmUp !== undefined || this.fromWarmUp(address, address) !== undefined;
+    const isPublic = this.leaves.warmUpOf(address) !== undefined || this.fromWarmUp(address, address) !== undefined;
     const code = this.leaves.code(hash, isPublic);
     if (code !== undefined && !this.codes.has(code)) {
       this.codes.add(code);
@@ -229,7 +228,7 @@ export class Reads implements ChainState, JumpForcing {
     const { isDoubtful, guessedSlots, hasGuessedResult, warmUps } = this.path;
     const isIndependent = (): boolean =>
       to !== undefined && to !== ZERO_ADDRESS && !isDelegated && (isTokenView(data) || this.text.names(to));
-    const own = to && this.leaves.find(to)?.warmUp;
+    const own = to && this.leaves.warmUpOf(to);
     return {
       isDoubtful: isDoubtful || guessedSlots > 0 || (hasGuessedResult && !isIndependent()),
       isDelegated,
@@ -247,7 +246,7 @@ export class Reads implements ChainState, JumpForcing {
    */
   private fromWarmUp(address: Hex, leaf: Leaf): Value | undefined {
     const value = this.path.warmUps.find((warmUp) => warmUp.has(leaf))?.get(leaf);
-    const mayServe = (): boolean => this.leaves.find(address)?.warmUp !== undefined || !this.text.names(address);
+    const mayServe = (): boolean => this.leaves.warmUpOf(address) !== undefined || !this.text.names(address);
     return value !== undefined && mayServe() ? value : undefined;
   }
 

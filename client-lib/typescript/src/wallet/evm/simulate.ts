@@ -1,9 +1,9 @@
 import type { Hex } from '../../hex.js';
 import type { Fields } from '../rpc/parameters.js';
-import { CODE, ProviderError } from '../rpc/rpc-error.js';
+import { CODE, failed, ProviderError } from '../rpc/rpc-error.js';
 import { BlockGas } from './block-gas.js';
 import { type CallBlock, Environment } from './environment.js';
-import type { Fork } from './forks.js';
+import { type Fork, nextForkTime } from './forks.js';
 import { type Attempt, GAS_CAP, Machine, type Outcome } from './machine.js';
 import { childOf, systemWrites } from './next-block.js';
 import { NO_BLOCK_OVERRIDES, NO_CHANGE } from './request.js';
@@ -59,7 +59,11 @@ export class Simulation {
   async after(base: CallBlock): Promise<Fields[]> {
     const results = [];
     let parent = base;
+    const end = nextForkTime(base.header, this.chainId, base.statedFork);
     for (const plan of withoutGaps(this.request.blocks, base.header)) {
+      if ((plan.overrides.time ?? 0n) >= end) {
+        throw failed(`The simulation reaches the chain's next fork, at the time ${end}. Simulate only earlier blocks.`);
+      }
       const { header, json } = await this.runBlock(plan, parent);
       results.push(json);
       parent = childOf(parent, header);

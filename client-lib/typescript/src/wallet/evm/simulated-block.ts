@@ -37,6 +37,8 @@ export class SimulatedBlock {
   private readonly included: (ExecutedCall & { readonly encoded: Uint8Array })[] = [];
   private readonly receipts: Uint8Array[] = [];
   private readonly bloom = new Bloom();
+  /** Without a blob schedule, the header's `excessBlobGas` only stands in, and is left out of the result. */
+  private readonly hasExcess: boolean;
   private cumulativeGas = 0n;
 
   constructor(
@@ -51,6 +53,7 @@ export class SimulatedBlock {
       throw invalid(`block ${number}: difficulty override is not allowed after the merge`);
     }
     const { fields } = parent;
+    this.hasExcess = blobs !== 'unknown';
     this.draft = HeaderJson.parse({
       parentHash: parent.hash,
       sha3Uncles: KECCAK256_RLP_ARRAY_S,
@@ -121,8 +124,9 @@ export class SimulatedBlock {
       logIndex: quantity(logCount++),
       removed: false,
     });
+    const { excessBlobGas: _, ...withoutExcess } = header.fields;
     const json = {
-      ...header.fields,
+      ...(this.hasExcess ? header.fields : withoutExcess),
       hash: header.hash,
       size: quantity(RLP.encode(whole).length),
       transactions: this.request.returnFullTransactions

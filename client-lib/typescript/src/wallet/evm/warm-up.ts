@@ -19,7 +19,7 @@ import {
 } from './warm-up-trace.js';
 
 /** Traces of another release are not followed, since its calls or its EVM may differ. */
-export const RELEASE = '0.8.0';
+export const RELEASE = '0.9.0';
 
 const MAX_GAS = 200_000n;
 /** This also bounds the rounds, since each round adds a leaf to every unfinished warm-up. */

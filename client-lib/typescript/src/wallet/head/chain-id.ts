@@ -1,18 +1,20 @@
 import type { Hex } from '../../hex.js';
 import type { Requests } from '../../view/headers.js';
+import type { StatedFork } from '../../view/stated-chain.js';
 import { CODE, failed } from '../rpc/rpc-error.js';
 import type { Parties } from './parties.js';
 
-const UNKNOWN_RULES =
-  'Both parties state that the chain has had a fork after Amsterdam, whose rules are unknown. Calls and gas estimates ' +
-  'may be wrong. Upgrade Morphogen.';
+const UNKNOWN =
+  'The parties did not both state the chain id at the start, so eth_chainId, calls and sending are refused. ' +
+  "Set 'chainId', or connect again once both state it.";
 
 /**
- * The chain id in use: the user's, else the one that both parties state, else mainnet's. It never changes, since
- * wallets sign for it. One party cannot choose it: by stating none, it only brings about the default, and the other
- * party's id then stops all sending.
+ * The chain id in use: the user's, else the one that both parties state. It never changes, since wallets sign for it.
+ * One party cannot choose it: by stating none, it only leaves the chain unknown. The wallet then keeps its records under
+ * mainnet's id, and refuses whatever depends on the chain until both parties state that id.
  */
 export class ChainId {
+  /** Counts only if {@link isKnown}. */
   readonly value: number;
   /** The user's id, or else the default. No party has a say in it. */
   readonly configured: number;
@@ -41,31 +43,40 @@ export class ChainId {
     return stated.filter((id): id is number => Boolean(id) && id !== this.value);
   }
 
-  /** Returns a warning while a party contradicts the id, the id is only assumed, or the chain's rules are unknown. */
-  warning(): string | undefined {
-    const isKnown = this.given ?? this.taken ?? this.agreed();
-    return (
-      this.contradiction() ??
-      (isKnown ? undefined : "At least one party states no chain id, so 1 (mainnet) is assumed. Set 'chainId'.") ??
-      (this.parties.chain().isPastAmsterdam ? UNKNOWN_RULES : undefined)
-    );
+  get isKnown(): boolean {
+    return (this.given ?? this.taken ?? this.agreed()) === this.value;
   }
 
-  /** Returns the id for a wallet to sign with. Fails while a party contradicts an id that is only assumed. */
-  stated(): number {
-    const [other] = this.unconfirmed();
-    if (other !== undefined) {
-      throw failed(
-        `A party states chain id ${other}, but ${this.value} is only assumed. Set 'chainId', or connect again once both state it.`,
-      );
+  /** The id, or 0 while the chain is unknown, so that no public chain's schedule applies. */
+  get valueOrZero(): number {
+    return this.isKnown ? this.value : 0;
+  }
+
+  requireKnown(): void {
+    if (!this.isKnown) {
+      throw failed(UNKNOWN);
     }
+  }
+
+  /** Returns a warning while the chain is unknown, or a party contradicts the id. */
+  warning(): string | undefined {
+    return this.isKnown ? this.contradiction() : UNKNOWN;
+  }
+
+  /** Returns the id for a wallet to sign with. Fails while the chain is unknown. */
+  stated(): number {
+    this.requireKnown();
     return this.value;
   }
 
-  /** Rejects a transaction that is signed for another chain, unless nobody has named this one. */
+  /** Returns what the parties last stated of the chain's fork. */
+  statedFork(): StatedFork | undefined {
+    return this.parties.chain().fork;
+  }
+
+  /** Rejects a transaction that is signed for another chain. */
   requireSignedFor(signed: Hex | undefined): void {
-    const isNamed = this.given !== undefined || this.taken !== undefined || this.statedIds().includes(this.value);
-    if (isNamed && signed !== undefined && BigInt(signed) !== BigInt(this.value)) {
+    if (signed !== undefined && BigInt(signed) !== BigInt(this.value)) {
       throw failed(
         `invalid chain id: the transaction is signed for chain ${BigInt(signed)}, but ${this.value} is in use, so it is ` +
           "not sent. Check the wallet's network.",
@@ -85,12 +96,12 @@ export class ChainId {
   }
 
   /**
-   * Rejects if a party or the relay states another id. A wallet may switch chains at any time.
+   * Rejects if the chain is unknown, or a party or the relay states another id. A wallet may switch chains at any time.
    *
    * @param signs whether the relay is to sign. It then must state its id, unless it has no such method
    */
   async requireMaySend(relay: Requests, signs: boolean): Promise<void> {
-    const why = this.contradiction() ?? (await this.contradictionOf(relay, signs));
+    const why = this.warning() ?? (await this.contradictionOf(relay, signs));
     if (why) {
       throw failed(why);
     }

@@ -1,10 +1,6 @@
 import type { Block } from '../../read/account.js';
 
-/**
- * The `latest` block is stale if it lags the user's light client or execution client by more than this many blocks, or
- * if that client lags the parties by at least this many.
- */
-export const MAX_LAG = 8;
+export { MAX_LAG } from '../../view/freshness-rule.js';
 
 /** A snapshot of the chain head as the wallet sees it. */
 export interface Head {

@@ -79,8 +79,8 @@ export class NamedBlocks {
     const header = await this.chain.find(block.hash);
     if (header === undefined) {
       throw failed(
-        `Calls and blocks need the header of block ${block.number}, and the parties do not serve it: they run an earlier ` +
-          `release, or have no execution client. ${this.upstream ? 'The upstream lacks it too.' : "Set 'upstream'."}`,
+        `Calls and blocks need the header of block ${block.number}, and the parties do not serve it: they may have ` +
+          `no execution client. ${this.upstream ? 'The upstream lacks it too.' : "Set 'upstream'."}`,
       );
     }
     if (!isSame(header, block)) {

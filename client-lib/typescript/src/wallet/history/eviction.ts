@@ -1,4 +1,5 @@
-import type { SentTransaction } from './sent-transaction.js';
+import type { Hex } from '../../hex.js';
+import { heightOf, MAX_PENDING_BLOCKS, type SentTransaction, UNDATED } from './sent-transaction.js';
 
 /** It is low because a browser's localStorage holds about 5 million characters. */
 const MAX_TRANSACTIONS = 256;
@@ -17,7 +18,27 @@ export function withinLimits(all: readonly SentTransaction[]): SentTransaction[]
 }
 
 /**
- * Never evicts the newest record. Settled and dropped ones go first. A needed one counts for at most half of the limit. Otherwise a
+ * Returns whether a transaction may count as accepted that the relay had already. Any caller can replay public ones, so
+ * they get only half of the limits, and cannot evict the user's.
+ */
+export function hasRoomForReplay(all: readonly SentTransaction[], hash: Hex): boolean {
+  const isOver = overAmong(all);
+  const isPending = (one: SentTransaction): boolean => one.isAccepted && !isOver(one);
+  const counted = all.filter((one) => one.hash === hash || isPending(one));
+  return (
+    counted.some((one) => one.hash === hash && isPending(one)) ||
+    (counted.length <= MAX_TRANSACTIONS / 2 && JSON.stringify(counted).length <= MAX_CHARS / 2)
+  );
+}
+
+/** Returns a test for the records that are settled, dropped, or had expired when another was sent. */
+function overAmong(all: readonly SentTransaction[]): (one: SentTransaction) => boolean {
+  const oldest = Math.max(...all.map(heightOf)) - MAX_PENDING_BLOCKS;
+  return (one) => Boolean(one.isSettled || one.isDropped) || (heightOf(one) !== UNDATED && heightOf(one) < oldest);
+}
+
+/**
+ * Never evicts the newest record. Those that are over go first. A needed one counts for at most half of the limit. Otherwise a
  * contract could evict it with its logs, and the parties would see the search for its hash.
  */
 function trimmed(all: readonly SentTransaction[], maxChars: number): Iterable<SentTransaction> {
@@ -29,7 +50,7 @@ function trimmed(all: readonly SentTransaction[], maxChars: number): Iterable<Se
   while (sizes.size > MAX_TRANSACTIONS || [...sizes.values()].reduce((sum, size) => sum + size, 0) > maxChars) {
     const older = [...sizes.keys()].filter((one) => one !== newest);
     const weights = sizes.size > MAX_TRANSACTIONS ? new Map([...sizes.keys()].map((one) => [one, 1])) : sizes;
-    sizes.delete(older.find((one) => one.isSettled || one.isDropped) ?? oldestOfLargestSender(older, weights));
+    sizes.delete(older.find(overAmong(all)) ?? oldestOfLargestSender(older, weights));
   }
   return sizes.keys();
 }

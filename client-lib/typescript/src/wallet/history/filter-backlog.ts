@@ -1,7 +1,7 @@
 import { AnswerSize } from '../blocks/answer-size.js';
 import { ALIGNED } from '../blocks/block-range.js';
 import type { Json } from '../blocks/rlp-shape.js';
-import { TooLarge } from '../rpc/rpc-error.js';
+import { SkippedBlocks, TooLarge } from '../rpc/rpc-error.js';
 
 /** Maximum number of blocks per filter poll, and the deepest reorg for which logs are reported as removed. */
 export const MAX_POLLED_BLOCKS: number = 2 * ALIGNED;
@@ -14,14 +14,18 @@ const MAX_ITEMS = 10_000;
 
 /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
 export interface Items {
-  make(size: AnswerSize): unknown[];
+  /** Returns the logs with indexes from `first` to before `end`, until the answer is half full; or the header. */
+  make(size: AnswerSize, first: number, end: number): unknown[];
   /** Returns the same results, from a block that counts towards a common bound. */
   held?(): Items;
 }
 
+/** A block's results. The indexes bound its logs, since those of a large block may take several polls. */
 interface Entry {
   readonly number: number;
   readonly items: Items;
+  readonly first: number;
+  readonly end: number;
 }
 
 /**
@@ -41,16 +45,22 @@ export class FilterBacklog {
     this.reported = this.reported.filter(({ number }) => number < first && number >= first - MAX_POLLED_BLOCKS);
     this.waiting = this.waiting
       .filter(({ number }) => number < first)
-      .concat(blocks.map((items, i) => ({ number: first + i, items })));
+      .concat(blocks.map((items, i) => ({ number: first + i, items, first: 0, end: Infinity })));
   }
 
   /** Stops keeping older blocks alive: no reorg reaches the reported ones, and the waiting ones get a common bound. */
   releaseBefore(first: number): void {
     this.reported = this.reported.filter(({ number }) => number >= first);
-    this.waiting = this.waiting.map(({ number, items }) => ({
-      number,
-      items: number < first ? (items.held?.() ?? items) : items,
-    }));
+    this.holdBefore(first);
+  }
+
+  /** Subjects the blocks before this one to the common bound. */
+  holdBefore(number: number): void {
+    const held = (one: Entry): Entry =>
+      one.number < number ? { ...one, items: one.items.held?.() ?? one.items } : one;
+    this.reported = this.reported.map(held);
+    this.removed = this.removed.map(held);
+    this.waiting = this.waiting.map(held);
   }
 
   /** Returns the logs removed by a reorg, then as many new results as fit an answer. Throws where it skips blocks. */
@@ -58,55 +68,59 @@ export class FilterBacklog {
     if (this.waiting.length > MAX_WAITING_BLOCKS) {
       // This leaves room for the next poll's blocks, which would otherwise fail it too.
       this.waiting = this.waiting.slice(-MAX_POLLED_BLOCKS);
-      throw skippedError(
-        new TooLarge(`It fell ${MAX_WAITING_BLOCKS} blocks behind. Poll more often, or ask for fewer logs.`),
-      );
+      throw new SkippedBlocks(`It fell ${MAX_WAITING_BLOCKS} blocks behind. Poll more often, or ask for fewer logs.`);
     }
     const size = new AnswerSize();
-    let changes = asRemoved(this.removed.splice(0), size);
-    const maxLength = changes.length + MAX_ITEMS;
+    let changes: unknown[] = [];
     let gap: Error | undefined;
     // A poll reports either results or a gap, and leaves the other to the next.
-    for (let i = 0; this.waiting.length > 0 && changes.length < maxLength && (i === 0 || !size.isLarge); i++) {
+    for (let i = 0; changes.length < MAX_ITEMS && (i === 0 || !size.isLarge); i++) {
+      const queue = this.removed.length > 0 ? this.removed : this.waiting;
+      if (queue.length === 0) {
+        break;
+      }
       try {
-        const made = this.waiting[0].items.make(size);
+        const made = queue[0].items.make(size, queue[0].first, queue[0].end) as Json[];
         if (gap !== undefined) {
           break;
         }
-        if (made.length > 0) {
-          changes = changes.concat(made);
-          this.reported.push(this.waiting[0]);
-        }
+        changes = changes.concat(queue === this.removed ? asRemoved(made) : made);
+        this.advance(queue, made, size);
       } catch (error) {
         if (changes.length > 0) {
           break;
         }
         gap = skippedError(error);
+        queue.shift();
       }
-      this.waiting.shift();
     }
     if (gap !== undefined) {
       throw gap;
     }
     return changes;
   }
+
+  /** Takes these results off the queue's first block. */
+  private advance(queue: Entry[], made: readonly Json[], size: AnswerSize): void {
+    const entry = queue.shift()!;
+    const end = size.isHalfFull ? Number(made.at(-1)!.logIndex) + 1 : entry.end;
+    if (end < entry.end) {
+      queue.unshift({ ...entry, first: end });
+    }
+    if (queue === this.waiting && made.length > 0) {
+      this.reported.push({ ...entry, end });
+    }
+  }
 }
 
-function asRemoved(blocks: readonly Entry[], size: AnswerSize): unknown[] {
-  try {
-    return blocks
-      .flatMap(({ items }) => items.make(size) as Json[])
-      .filter((item) => item.removed === false)
-      .map((log) => Object.assign(log, { removed: true }));
-  } catch (error) {
-    throw skippedError(error);
-  }
+function asRemoved(items: readonly Json[]): Json[] {
+  return items.filter((item) => item.removed === false).map((log) => Object.assign(log, { removed: true }));
 }
 
 /** Returns the error for blocks that are skipped for their size. Throws any other cause, after which the poll can be repeated. */
-export function skippedError(error: unknown): Error {
+function skippedError(error: unknown): Error {
   if (!(error instanceof TooLarge)) {
     throw error;
   }
-  return new TooLarge(`filter not found: it has skipped blocks. ${error.message}`);
+  return new SkippedBlocks(error.message);
 }

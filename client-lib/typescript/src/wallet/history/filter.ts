@@ -3,14 +3,19 @@ import { randomBytes } from '@noble/hashes/utils.js';
 import type { Block } from '../../read/account.js';
 import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
-import { piecesOf } from '../blocks/block-range.js';
+import { only, piecesOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import { MAX_SUFFIX } from '../blocks/party-history.js';
 import { quantity } from '../rpc/parameters.js';
-import { failed, invalid } from '../rpc/rpc-error.js';
-import { FilterBacklog, type Items, MAX_POLLED_BLOCKS, skippedError } from './filter-backlog.js';
+import { asProviderError, failed, invalid, SkippedBlocks, TooLarge } from '../rpc/rpc-error.js';
+import { FilterBacklog, type Items, MAX_POLLED_BLOCKS } from './filter-backlog.js';
 import type { History } from './history.js';
 import type { LogFilter } from './log-filter.js';
+
+type Link = Pick<Block, 'number' | 'hash'>;
+
+/** A filter gives up blocks that it has failed to get at this many heads. Its failures may have gone unseen. */
+const MAX_FAILED_HEADS = 25;
 
 /**
  * Returns the filter's results for each of these consecutive blocks, which must lie within one aligned 64-block range.
@@ -24,14 +29,15 @@ type Content = (latest: Block, headers: readonly BlockHeader[]) => Promise<Items
 export class Filter {
   private readonly polling = new Turns(1);
   /** The last blocks that were fetched, oldest first. They never depend on what matched. */
-  private fetched!: readonly Block[];
+  private fetched!: readonly Link[];
   private backlog!: FilterBacklog;
+  /** The hashes of the latest blocks at which polls have failed since the last success. */
+  private readonly failedHeads = new Set<string>();
 
   private constructor(
     private readonly history: History,
     start: Block,
     private readonly content: Content,
-    readonly logs?: LogFilter,
   ) {
     this.restartAt(start);
   }
@@ -54,40 +60,35 @@ export class Filter {
     if (filter.block !== undefined) {
       throw invalid('A filter for new logs cannot specify a block hash.');
     }
+    if (filter.to === 'safe' || filter.to === 'finalized') {
+      throw invalid('A filter for new logs cannot wait for safe or finalized blocks. Use eth_getLogs.');
+    }
     const start = await blocks.names.head.latest();
     history.keepFollowing(start);
     const content: Content = async (latest, headers) => {
       history.keepFollowing(latest);
       const range = { first: headers[0].number, last: headers.at(-1)!.number };
-      const found = await blocks.store.withReceipts(latest, range);
+      const found = await blocks.store.blocksForFilter(latest, range);
       return found.map((block) => ({
         ...itemsOf(filter, block.header.number, () => block),
-        held: () => itemsOf(filter, block.header.number, blocks.store.hold(block)),
+        held: () => itemsOf(filter, block.header.number, blocks.store.parties.memory.hold(block)),
       }));
     };
-    return new Filter(history, start, content, filter);
+    return new Filter(history, start, content);
   }
 
   /**
    * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results,
-   * unless it says "filter not found".
+   * unless it throws SkippedBlocks.
    */
-  changes(): Promise<unknown[]> {
+  changes(signal?: AbortSignal): Promise<unknown[]> {
     return this.polling.run(async () => {
       const latest = await this.history.blocks.names.head.latest();
-      if (!this.history.canResumeAfter(latest, this.fetched.at(-1)!.number)) {
-        this.restartAt(latest);
-        throw failed('filter not found: it has missed more blocks than are available without an upstream.');
-      }
+      await this.catchUp(latest);
       try {
-        await this.fetchUpTo(latest);
-      } catch (error) {
-        const skipped = skippedError(error);
-        // Every later poll would fail at the same block.
-        this.restartAt(latest);
-        throw skipped;
-      }
-      try {
+        if (signal?.aborted) {
+          throw failed('The caller disconnected.');
+        }
         return this.backlog.take();
       } finally {
         this.backlog.releaseBefore(latest.number - MAX_SUFFIX);
@@ -100,20 +101,55 @@ export class Filter {
     return this.backlog.take();
   }
 
+  /** Stops keeping blocks alive beyond the bound that all filters share. Call it once polls have stopped. */
+  rest(): void {
+    this.backlog.holdBefore(Infinity);
+  }
+
   private restartAt(latest: Block): void {
-    this.fetched = [latest];
+    // A reorg may go deeper than this block.
+    const before = this.history.blocks.names.chain.cachedAncestry(latest.hash, MAX_POLLED_BLOCKS - 1);
+    const parents = before.map(({ number, parentHash }) => ({ number: number - 1, hash: parentHash }));
+    this.fetched = [...parents.filter(({ number }) => number >= 0).reverse(), latest];
     this.backlog = new FilterBacklog();
+    this.failedHeads.clear();
+  }
+
+  private async catchUp(latest: Block): Promise<void> {
+    try {
+      await this.fetchUpTo(latest);
+      this.failedHeads.clear();
+    } catch (error) {
+      const isFinal = error instanceof SkippedBlocks || error instanceof TooLarge;
+      if (!isFinal && this.failedHeads.add(latest.hash).size < MAX_FAILED_HEADS) {
+        throw error;
+      }
+      // Every later poll would fail at the same block.
+      this.restartAt(latest);
+      throw error instanceof SkippedBlocks ? error : new SkippedBlocks((asProviderError(error) as Error).message);
+    }
   }
 
   private async fetchUpTo(latest: Block): Promise<void> {
+    const { store } = this.history.blocks;
+    if (!store.canCatchUp(latest, this.fetched.at(-1)!.number + 1)) {
+      throw new SkippedBlocks(
+        store.chain.hasCoverTraffic
+          ? 'It has missed more than cover traffic fetches.'
+          : "It has missed more than the parties serve. Set 'upstream' for older ones.",
+      );
+    }
     const kept = [...this.fetched];
     while (kept.length > 0 && !(await this.verifyCanonical(kept.at(-1)!, latest))) {
       kept.pop();
     }
-    const first = kept.length > 0 ? kept.at(-1)!.number + 1 : Math.min(this.fetched[0].number, latest.number);
+    if (kept.length === 0) {
+      throw new SkippedBlocks('A reorg has replaced all blocks that it knew.');
+    }
+    const first = kept.at(-1)!.number + 1;
     const items: Items[] = [];
     for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MAX_POLLED_BLOCKS - 1) })) {
-      const headers = await this.history.blocks.names.chain.headers(latest, piece);
+      const headers = await store.headersForFilter(latest, piece);
       kept.push(...headers);
       items.push(...(await this.content(latest, headers)));
     }
@@ -121,12 +157,13 @@ export class Filter {
     this.backlog.replaceFrom(first, items);
   }
 
-  private async verifyCanonical({ number, hash }: Block, latest: Block): Promise<boolean> {
-    const next = number < latest.number ? await this.history.blocks.names.chain.header(latest, number + 1) : undefined;
+  private async verifyCanonical({ number, hash }: Link, latest: Block): Promise<boolean> {
+    const [next] =
+      number < latest.number ? await this.history.blocks.store.headersForFilter(latest, only(number + 1)) : [];
     return hash === (next?.parentHash ?? latest.hash);
   }
 }
 
 function itemsOf(filter: LogFilter, number: number, block: () => BlockReceipts): Items {
-  return { make: (size) => (filter.covers(number) ? filter.select(block(), size) : []) };
+  return { make: (size, first, end) => (filter.covers(number) ? filter.page(block(), size, first, end) : []) };
 }

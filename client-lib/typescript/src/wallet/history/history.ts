@@ -6,6 +6,7 @@ import { ChainBlocks } from '../blocks/chain-blocks.js';
 import { Fees } from '../blocks/fees.js';
 import { PartyBlocks } from '../blocks/party-blocks.js';
 import type { Clock } from '../clock.js';
+import type { WaitingGate } from '../gate/waiting-gate.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import type { Usage } from '../head/usage.js';
 import { refused } from '../rpc/rpc-error.js';
@@ -36,10 +37,11 @@ export class History {
     limits: HistoryLimits,
     chainId: number,
     private readonly usage: Usage,
+    gate: WaitingGate,
     clock: Clock,
   ) {
     const { chain, parties, trust, upstream } = names;
-    const blobPrices = (this.blobPrices = new BlobPrices(chainId, () => parties.chain().blobs, !trust.hasSource));
+    const blobPrices = (this.blobPrices = new BlobPrices(chainId, () => parties.chain(), !trust.hasSource));
     const memory = new BlockMemory(limits.blockMemory * 2 ** 20, () =>
       sent
         .all()
@@ -61,7 +63,7 @@ export class History {
     );
     this.fees = new Fees(chain, this.store, blobPrices, upstream);
     this.upstreamFollower = this.store.upstream && new BlockFollower(this.store.upstream);
-    this.transactions = new TransactionQueries(this.blocks, (latest) => this.keepFollowing(latest), sent);
+    this.transactions = new TransactionQueries(this.blocks, (latest) => this.keepFollowing(latest), sent, gate, clock);
   }
 
   /**
@@ -80,15 +82,6 @@ export class History {
       );
     }
     return this;
-  }
-
-  /**
-   * Returns whether the blocks after block `number` are still available to a JSON-RPC filter. Also returns true if no
-   * source supplies block bodies, since a filter for new blocks needs only headers.
-   */
-  canResumeAfter(latest: Block, number: number): boolean {
-    const { store } = this;
-    return store.upstream !== undefined || !store.areFromParties || store.isFromParties(latest, number + 1);
   }
 
   /**

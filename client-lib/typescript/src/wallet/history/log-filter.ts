@@ -42,6 +42,12 @@ export class LogFilter {
     return block.logs((log) => this.matches(log), size);
   }
 
+  /** Returns the matching logs with indexes from `first` to before `end`, until the answer is half full. */
+  page(block: BlockReceipts, size: AnswerSize, first: number, end: number): Json[] {
+    const isWanted = (logIndex: number): boolean => logIndex >= first && logIndex < end && !size.isHalfFull;
+    return block.logs((log) => this.matches(log), size, isWanted);
+  }
+
   matches({ address, topics }: Json): boolean {
     const isOneOf = (wanted: ReadonlySet<Hex>, text: Hex): boolean => wanted.size === 0 || wanted.has(text);
     return (

@@ -4,6 +4,7 @@ import { Recent } from '../../recent.js';
 import { nonceAfter } from '../blocks/authorizations.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import { within } from '../clock.js';
+import type { WaitingGate } from '../gate/waiting-gate.js';
 import type { PendingTransactions } from './pending-transactions.js';
 import type { Relay } from './relay.js';
 import type { SentStore } from './sent-store.js';
@@ -26,14 +27,21 @@ export class Mempool {
   /** By transaction and block, so that polling repeats no question. */
   private readonly answers = new Recent<string, Promise<boolean>>(MAX_ANSWERS);
 
-  /** @param cachedNonce returns an account's nonce if it is known without a lookup */
+  /** @param cachedNonce returns an account's nonce `depth` blocks before a block, if it is known without a lookup */
   constructor(
     private readonly sent: SentStore,
     private readonly pending: PendingTransactions,
     private readonly relay: Relay | undefined,
     private readonly latest: () => Block | undefined,
-    private readonly cachedNonce: (account: Hex, block: Block) => bigint | undefined,
+    private readonly cachedNonce: (account: Hex, block: Hex, depth: number) => bigint | undefined,
+    private readonly gate: WaitingGate,
   ) {}
+
+  /** Waits until a request may learn of this sender's pending transactions. */
+  admit(sender: Hex, signal: AbortSignal | undefined): Promise<void> {
+    const hasPending = (): boolean => this.sent.all().some((one) => one.pending?.from === sender && !one.isSettled);
+    return this.gate.pass(sender, hasPending, signal);
+  }
 
   /** Returns the pending nonce of a sender who has `nonce` at this block. */
   async nextNonce(sender: Hex, nonce: number, block: Block): Promise<number> {
@@ -72,21 +80,49 @@ export class Mempool {
     if (found?.blockHash !== null || one === undefined || block === undefined) {
       return found;
     }
-    if (this.hasLostNonce(one, block)) {
-      this.sent.amend(one, { isDropped: true });
-      return null;
+    if (!this.tryEndByNonce(one)) {
+      await awaitRelay(this.check(one, block));
     }
-    await awaitRelay(this.check(one, block));
-    return this.sent.isPending(one, block) ? found : null;
+    return this.sent.find(hash)?.mayBeMined ? find() : this.sent.isPending(one, block) ? found : null;
+  }
+
+  /** Answers eth_getTransactionReceipt with what `find` returns. */
+  async receipt(hash: Hex, find: () => Promise<Json | null>): Promise<Json | null> {
+    const found = await find();
+    const one = this.sent.find(hash);
+    return one !== undefined && this.tryEndByNonce(one) ? find() : found;
+  }
+
+  /** Ends the wait for each transaction whose nonce is known to be used. Asks nobody. */
+  endUsedNonces(): void {
+    this.sent.all().forEach((one) => this.tryEndByNonce(one));
   }
 
   /**
-   * Returns whether the sender's nonce has moved on without a transaction, as by an authorization that somebody else has
-   * sent (EIP-7702). A lookup for this would show the parties that the wallet waits for a transaction.
+   * Ends the wait for a transaction if its nonce is used, although no block since its submission has used it. Unless another
+   * transaction or an authorization (EIP-7702) is known to have taken the nonce, it may have been mined long ago. A lookup for this would show the parties that the wallet waits.
    */
-  private hasLostNonce({ pending, searched, outcome }: SentTransaction, block: Block): boolean {
-    const isSearched = pending !== undefined && outcome === undefined && searched?.hash === block.hash;
-    return isSearched && (this.cachedNonce(pending.from, block) ?? 0n) > BigInt(pending.nonce);
+  private tryEndByNonce(one: SentTransaction): boolean {
+    const { pending, searched, sentAt, outcome, isDropped } = one;
+    if (pending === undefined || searched === undefined || outcome !== undefined || isDropped) {
+      return false;
+    }
+    const isUsed = (depth: number): boolean | undefined => {
+      const nonce = this.cachedNonce(pending.from, searched.hash, depth);
+      return nonce === undefined ? undefined : nonce > BigInt(pending.nonce);
+    };
+    if (!isUsed(0)) {
+      return false;
+    }
+    const wasFree = isUsed(searched.number - (sentAt ?? searched.number)) === false;
+    const isReplaced = this.sent
+      .all()
+      .some(
+        (other) =>
+          other.outcome?.receipt && other.pending?.from === pending.from && other.pending?.nonce === pending.nonce,
+      );
+    this.sent.amend(one, { isDropped: true, mayBeMined: !wasFree && !isReplaced });
+    return true;
   }
 
   /** Asks the signing wallet again for those of these transactions of which it has told only the hash. */
@@ -129,6 +165,12 @@ export class Mempool {
     const answer = await relay.lookUp(one);
     if (answer === null) {
       this.pending.drop(one, 'is unknown to the relay, which has dropped or replaced it');
+    } else if (
+      Number((answer as Json | undefined)?.blockNumber ?? NaN) < (one.sentAt ?? 0) &&
+      !this.sent.find(one.hash)?.outcome
+    ) {
+      // It was mined before it was sent again, in a block that no search has reached.
+      this.sent.amend(one, { isDropped: true, mayBeMined: true });
     }
     return Boolean(answer);
   }

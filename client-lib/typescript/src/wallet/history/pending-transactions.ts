@@ -28,7 +28,11 @@ export interface DroppedTransaction {
   readonly message: string;
 }
 
-/** Shows the user the pending transactions, and says what it means when one stops counting. Sends no request. */
+/**
+ * Shows the user the pending transactions, and says what it means when one stops counting. Sends no request.
+ *
+ * @internal
+ */
 export class PendingTransactions {
   constructor(
     private readonly sent: SentStore,

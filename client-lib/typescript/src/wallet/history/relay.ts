@@ -7,7 +7,8 @@ import type { ChainHead } from '../head/chain-head.js';
 import type { ChainId } from '../head/chain-id.js';
 import { type Fields, isAbsent, quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
-import type { SentStore } from './sent-store.js';
+import { hasRoomForReplay } from './eviction.js';
+import { type SentStore, unstoredError } from './sent-store.js';
 import { type SentTransaction, UNDATED } from './sent-transaction.js';
 
 /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
@@ -17,6 +18,11 @@ const INTERRUPTED = /^(Timeout|Abort)Error$/;
 
 /** The largest transaction that geth takes, blobs aside. */
 const MAX_BYTES = 128 << 10;
+
+/** What a record grows by when the relay accepts its transaction. */
+const ACCEPTANCE_CHARS = 256;
+/** The record of a transaction that a wallet signs has up to this much beside its data. */
+const RECORD_CHARS = 1024;
 
 /** Submits the user's transactions, and records them to answer later requests for receipts and pending nonces. */
 export class Relay {
@@ -60,15 +66,23 @@ export class Relay {
       // Record the transaction before sending it: it may be mined even if no response arrives.
       this.sent.add({ ...record, isAccepted: false });
     }
+    const reply = this.sent.tryWithRoom(ACCEPTANCE_CHARS, request);
+    if (reply === undefined) {
+      if (before === undefined) {
+        this.sent.remove(hash);
+      }
+      throw unstoredError();
+    }
     try {
-      if (isAbsent(await request())) {
+      if (isAbsent(await reply)) {
         throw new Error('The reply has no result.');
       }
     } catch (error) {
       const { code, message, name } = (error ?? {}) as Fields;
-      if (IN_POOL.test(String(message))) {
+      const isInPool = IN_POOL.test(String(message));
+      if (isInPool && hasRoomForReplay(this.sent.all(), hash)) {
         this.accept(record, false);
-      } else if (typeof code !== 'number' || INTERRUPTED.test(String(name))) {
+      } else if (!isInPool && (typeof code !== 'number' || INTERRUPTED.test(String(name)))) {
         throw this.unanswered('The relay has not answered. The transaction may have been sent anyway.');
       } else if (before === undefined && !this.sent.find(hash)?.isAccepted) {
         this.sent.remove(hash);
@@ -82,7 +96,13 @@ export class Relay {
   /** Has the wallet sign and send a transaction, as by eth_sendTransaction. */
   async send(method: string, params: unknown): Promise<unknown> {
     const sentAt = this.head.last?.number;
-    const result: unknown = await this.node.request({ method, params });
+    const { data, input } = ([params].flat()[0] ?? {}) as Fields;
+    const room = RECORD_CHARS + Math.min(String(input ?? data).length, 2 * MAX_BYTES);
+    const reply = this.sent.tryWithRoom(room, () => this.node.request({ method, params }));
+    if (reply === undefined) {
+      throw unstoredError();
+    }
+    const result: unknown = await reply;
     if (typeof result === 'string' && /^0x[0-9a-f]{64}$/i.test(result)) {
       const hash = result.toLowerCase() as Hex;
       this.accept({ hash, sentAt }, true);
@@ -140,7 +160,7 @@ export class Relay {
 
   private accept(record: Pick<SentTransaction, 'hash' | 'pending' | 'sentAt'>, isSignedByRelay: boolean): void {
     const resentAt = this.head.isFresh ? this.head.last?.number : UNDATED;
-    const submission = { isAccepted: true, isDropped: false, isSignedByRelay, relay: this.id };
+    const submission = { isAccepted: true, isDropped: false, mayBeMined: false, isSignedByRelay, relay: this.id };
     this.sent.add({ ...record, ...this.sent.find(record.hash), ...submission, resentAt });
   }
 }

@@ -172,7 +172,14 @@ export class SentSearch {
     const one = mined.hash === found.hash ? found : { ...found, outcome: NONE };
     const last = this.sent.withNonce(mined.sender, Number(mined.nonce));
     if (last?.hash !== mined.hash || last.isDropped) {
-      this.sent.add({ ...found, hash: mined.hash, pending: mined.json(), isAccepted: true, isDropped: false });
+      this.sent.add({
+        ...found,
+        hash: mined.hash,
+        pending: mined.json(),
+        isAccepted: true,
+        isDropped: false,
+        mayBeMined: false,
+      });
     }
     this.sent.update(one);
     return { ...one, sequence: (this.sent.find(one.hash) ?? one).sequence };

@@ -3,6 +3,7 @@ import type { Notes } from '../../read/corruption.js';
 import type { Hex } from '../../hex.js';
 import { nonceAfter } from '../blocks/authorizations.js';
 import type { ChainId } from '../head/chain-id.js';
+import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import { withinLimits } from './eviction.js';
 import { ageOf, isDeep, isLive, MAX_PENDING_BLOCKS, type SentTransaction, UNDATED } from './sent-transaction.js';
 
@@ -14,6 +15,10 @@ const MAX_KEPT_HASHES = 8192;
 /** The limit on stored blocks counts their transaction hashes. Each header counts as this number of hashes. */
 const HEADER_HASHES = 64;
 
+export function unstoredError(): ProviderError {
+  return failed("The transaction was not sent, since 'notes' cannot store it. Free some storage, and send again.");
+}
+
 /**
  * Stores the transactions that the user has sent, in storage that survives a page reload. Holds data that could
  * identify the user.
@@ -23,6 +28,8 @@ export class SentStore {
   private parsed: readonly SentTransaction[] = [];
   private readonly adopted: SentStore[] = [];
   private latest: Block | undefined;
+  /** The spaces that follow the stored records, as room for submissions that are under way. */
+  private reserved = 0;
 
   /** @param remembers whether settled and expired transactions are stored too, and not only kept in memory */
   constructor(
@@ -117,6 +124,28 @@ export class SentStore {
     this.save([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }]);
   }
 
+  /**
+   * Runs a submission while the storage keeps room for that many further characters. Returns undefined instead if it does
+   * not take all records and that room.
+   */
+  tryWithRoom<T>(chars: number, submit: () => Promise<T>): Promise<T> | undefined {
+    if (
+      !this.tryWrite(
+        this.all().filter((one) => this.isStored(one)),
+        this.reserved + chars,
+      )
+    ) {
+      return undefined;
+    }
+    this.reserved += chars;
+    return Promise.resolve()
+      .then(submit)
+      .finally(() => {
+        this.reserved -= chars;
+        this.save(this.all());
+      });
+  }
+
   /** Saves the progress of the search for a transaction, unless the transaction was resent or removed meanwhile. */
   update(sent: SentTransaction): void {
     const { sentAt, searched, outcome, isSettled } = sent;
@@ -163,15 +192,15 @@ export class SentStore {
   private save(all: readonly SentTransaction[]): void {
     this.parsed = withinLimits(all);
     const stored = this.parsed.filter((one) => this.isStored(one));
-    // What a full storage does not take stays only in memory, and is lost when the page closes.
+    // A full storage keeps the records as they were when it was last written. The chain can supply the rest again.
     if (!this.tryWrite(stored)) {
       this.tryWrite(stored.filter(({ isAccepted }) => isAccepted));
     }
   }
 
-  private tryWrite(records: readonly SentTransaction[]): boolean {
+  private tryWrite(records: readonly SentTransaction[], padding = this.reserved): boolean {
     try {
-      const text = JSON.stringify(records);
+      const text = JSON.stringify(records) + ' '.repeat(padding);
       this.notes.setItem(this.key, text);
       this.text = text;
       return true;

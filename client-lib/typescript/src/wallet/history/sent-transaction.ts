@@ -63,6 +63,8 @@ export interface SentTransaction {
   readonly isSignedByRelay?: boolean;
   /** Whether the relay has lost the transaction since, or the user has had it forgotten. */
   readonly isDropped?: boolean;
+  /** Whether it was dropped since it may have been mined before its submission, where no search has reached. */
+  readonly mayBeMined?: boolean;
   /** The chain height at the transaction's first submission, if known. */
   readonly sentAt?: number | undefined;
   /** The chain height at the transaction's most recent submission, or UNDATED. */
@@ -83,9 +85,14 @@ export function asOwn({ hash, pending }: SentTransaction): OwnTransaction {
   return { hash, nonce: pending?.nonce, from: pending?.from };
 }
 
+/** Returns the chain height at which a transaction was last sent, or UNDATED. */
+export function heightOf({ sentAt, resentAt }: SentTransaction): number {
+  return resentAt ?? sentAt ?? UNDATED;
+}
+
 /** Returns how many blocks ago a transaction was last sent. */
-export function ageOf({ sentAt, resentAt }: SentTransaction, block: Block): number {
-  return resentAt === UNDATED ? 0 : block.number - (resentAt ?? sentAt ?? block.number);
+export function ageOf(one: SentTransaction, block: Block): number {
+  return heightOf(one) === UNDATED ? 0 : block.number - heightOf(one);
 }
 
 /** Returns whether a transaction may still be in a mempool, unless a later one has replaced it. */

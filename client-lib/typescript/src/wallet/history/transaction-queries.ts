@@ -4,6 +4,8 @@ import { Recent } from '../../recent.js';
 import { ALIGNED, around, piecesOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
+import type { Clock } from '../clock.js';
+import type { WaitingGate } from '../gate/waiting-gate.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import type { BlockQueries } from './block-queries.js';
 import { SentSearch } from './sent-search.js';
@@ -11,11 +13,13 @@ import type { SentStore } from './sent-store.js';
 import { ageOf, MAX_PENDING_BLOCKS, NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-transaction.js';
 
 const MAX_AWAITED = 4096;
+/** A transaction counts as awaited for this long after its receipt was last asked for. */
+const AWAITED_MILLIS = 60_000;
 
 /** Finds transactions and receipts by hash: at any age if this wallet sent them, otherwise only in recent blocks. */
 export class TransactionQueries {
-  /** Transaction hashes for which eth_getTransactionReceipt has found nothing. They could identify the user. */
-  private readonly awaited = new Recent<Hex, true>(MAX_AWAITED);
+  /** When eth_getTransactionReceipt has last found nothing, by hash. The hashes could identify the user. */
+  private readonly awaited = new Recent<Hex, number>(MAX_AWAITED);
   private readonly search: SentSearch;
 
   /**
@@ -25,15 +29,43 @@ export class TransactionQueries {
     private readonly blocks: BlockQueries,
     private readonly keepFollowing: (latest: Block) => void,
     private readonly sent: SentStore,
+    private readonly gate: WaitingGate,
+    private readonly clock: Clock,
   ) {
     this.search = new SentSearch(sent, blocks);
+  }
+
+  /**
+   * Waits until a request may learn whether this transaction is the user's. But if a followed block has the transaction,
+   * returns that answer, which is the same for everybody's.
+   */
+  async admit(hash: Hex, signal: AbortSignal | undefined): Promise<Outcome | undefined> {
+    const { store, names } = this.blocks;
+    const latest = await names.head.latest();
+    const findCached = (): Outcome | undefined =>
+      outcomeIn(
+        store.parties.cached().filter(({ isWhole }) => isWhole),
+        hash,
+        ({ header }) =>
+          store.isFollowed(latest, header.number) && names.chain.descendsFrom(names.head.last ?? latest, header),
+      );
+    let known = findCached();
+    if (known === undefined) {
+      await this.gate.pass(hash, () => ((known = findCached()) ?? this.sent.find(hash)) !== undefined, signal);
+    }
+    const followsSuffix = !store.areFromParties || store.isFollowed(latest, store.firstOfSuffix(latest));
+    if (known !== undefined && !followsSuffix && this.sent.find(hash) === undefined) {
+      // The parties see the same search wherever a stranger's transaction lies.
+      void store.suffix(latest).catch(() => {});
+    }
+    return known;
   }
 
   /** Answers eth_getTransactionReceipt. */
   async receipt(hash: Hex): Promise<Json | null> {
     const outcome = await this.find(hash);
     if (outcome === undefined) {
-      this.awaited.set(hash, true);
+      this.awaited.set(hash, this.clock.now());
       throw this.notFound();
     }
     this.blocks.own.noteAnswer(hash);
@@ -44,8 +76,8 @@ export class TransactionQueries {
   async transaction(hash: Hex): Promise<Json | null> {
     const outcome = await this.find(hash);
     // An unknown hash is an error, since the transaction may be older than the searched blocks. But a caller that has
-    // already polled for the receipt is waiting for the transaction to be mined, and gets null.
-    if (outcome === undefined && !this.awaited.get(hash)) {
+    // just polled for the receipt is waiting for the transaction to be mined, and gets null.
+    if (outcome === undefined && this.clock.now() - (this.awaited.get(hash) ?? -Infinity) >= AWAITED_MILLIS) {
       throw this.notFound();
     }
     this.blocks.own.noteAnswer(hash);
@@ -87,6 +119,11 @@ export class TransactionQueries {
     if (outcome !== undefined) {
       return outcome;
     }
+    if (own?.mayBeMined && !this.blocks.limits.nullReceipts) {
+      throw failed(
+        "The transaction's nonce is used, but not in a block since it was sent through this provider. It may have been mined earlier.",
+      );
+    }
     if (own !== undefined && this.sent.isPending(own, latest)) {
       return { transaction: own.pending ?? null, receipt: null };
     }
@@ -100,8 +137,7 @@ export class TransactionQueries {
     if (known?.outcome === undefined) {
       this.keepFollowing(latest);
     }
-    // Return a deep copy, since client libraries mutate the results that they receive.
-    return known && structuredClone(await this.search.await(hash));
+    return known && this.search.await(hash);
   }
 
   private async searchRecentBlocks(hash: Hex, latest: Block): Promise<Outcome | undefined> {

@@ -16,13 +16,13 @@ export interface ConsensusSettings {
    */
   readonly url: string | readonly string[];
   /**
-   * A recent finalized checkpoint root. Later ones are kept in `notes`. Default: the one that was kept, or else a
-   * consensus client's own, with a warning.
+   * A recent finalized checkpoint root. Later ones are kept in `notes`. Default: the one that was kept, or else
+   * one on which the consensus clients that answer agree, with a warning.
    */
   readonly checkpoint?: string | undefined;
   /**
-   * The age, from 1 to 365 days, beyond which a given or kept checkpoint is refused. From Gloas on, one that is over 7
-   * days old causes a warning. Default: 14.
+   * The age, from 1 to 365 days, beyond which a given or kept checkpoint is refused. Default: the safe age, which is
+   * 14, and 7 from Gloas on. Following an older one causes a warning.
    */
   readonly maxCheckpointDays?: number | undefined;
   /**

@@ -32,7 +32,7 @@ export function eventsOnChain(
   const bound = (event: string, listener: Listener): Listener => {
     if (event === 'connect' && !ofConnect.has(listener)) {
       ofConnect.set(listener, () => {
-        if (isConnected()) {
+        if (isConnected() && chainId.isKnown) {
           listener({ chainId: quantity(chainId.value) });
         }
       });

@@ -96,7 +96,10 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
     const hash = hashOf('hash', given);
     return mempool.transaction(hash, () => transactions.transaction(hash));
   },
-  eth_getTransactionReceipt: async ({ transactions }, [hash]) => transactions.receipt(hashOf('hash', hash)),
+  async eth_getTransactionReceipt({ transactions }, [given], mempool) {
+    const hash = hashOf('hash', given);
+    return mempool.receipt(hash, () => transactions.receipt(hash));
+  },
   eth_getLogs: async ({ blocks }, [filter]) => blocks.logs(new LogFilter(filter)),
 };
 

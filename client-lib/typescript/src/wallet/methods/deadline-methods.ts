@@ -1,6 +1,7 @@
 import type { Upstream } from '../blocks/upstream.js';
 import { rateLimitTimeout } from '../blocks/upstream-failure.js';
 import type { Method } from '../rpc/parameters.js';
+import { failed } from '../rpc/rpc-error.js';
 
 const HISTORY_METHODS = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter)|feeHistory)/;
 const MAX_OPEN_POLLS = 256;
@@ -25,7 +26,7 @@ export function deadlineMethods(
   const openPolls = new Map<unknown, Poll>();
   const limited =
     (name: string, { requests }: Upstream): Method =>
-    async (parameters) => {
+    async (parameters, signal) => {
       const polls = name === 'eth_getFilterChanges' ? openPolls : new Map<unknown, Poll>();
       const [filter] = parameters;
       for (;;) {
@@ -35,6 +36,9 @@ export function deadlineMethods(
         }
         if (!(await requests.awaitInTime(poll.work))) {
           throw rateLimitTimeout();
+        }
+        if (signal?.aborted) {
+          throw failed('The caller disconnected.');
         }
         if (!poll.isTaken) {
           poll.isTaken = true;

@@ -3,9 +3,10 @@ import type { Block } from '../../read/account.js';
 import { EMPTY_ROOT, NO_CODE } from '../../trie/account.js';
 import type { BlobPrices } from '../blocks/blob-prices.js';
 import type { CallState, Evm, EvmMethod } from '../evm/evm.js';
-import { type AccountLeaf, type Found, type Leaf, WARM_UP_OF } from '../evm/leaves.js';
+import { type AccountLeaf, type Found, LAST_WAVE, type Leaf, RECENT, WARM_UP_OF } from '../evm/leaves.js';
+import type { ChainId } from '../head/chain-id.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
-import type { Fields } from '../rpc/parameters.js';
+import { type Fields, quantity } from '../rpc/parameters.js';
 import { isCode } from '../state/leaf.js';
 import type { Reading } from '../state/reading.js';
 import type { Value } from '../state/value.js';
@@ -14,10 +15,24 @@ import type { WarmUpRunner } from '../state/warm-up-runner.js';
 /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
 const MAX_ANCESTORS = 256;
 
+type Runner = Pick<Evm, 'answer' | 'warmUp'>;
+
+/** Returns an EVM that is told the fork that the parties state, and that answers nothing while the chain is unknown. */
+export function onStatedChain(evm: Runner, chainId: ChainId): Runner {
+  return {
+    async answer(method, parameters, block, state) {
+      chainId.requireKnown();
+      return evm.answer(method, parameters, { ...block, statedFork: chainId.statedFork() }, state);
+    },
+    warmUp: (contracts, block, read, traces) =>
+      evm.warmUp(contracts, { ...block, statedFork: chainId.statedFork() }, read, traces),
+  };
+}
+
 /** Runs eth_call and related methods in the local EVM, fetching the state that they read from the parties. */
 export class EvmCalls implements WarmUpRunner {
   constructor(
-    private readonly evm: Pick<Evm, 'answer' | 'warmUp'>,
+    private readonly evm: Runner,
     private readonly names: NamedBlocks,
     private readonly blobPrices: BlobPrices,
   ) {}
@@ -61,17 +76,23 @@ async function callState(reading: Reading): Promise<CallState> {
   const { remembered, signal } = reading;
   // Accounts and slots that the call will probably read, and that have not been passed to the EVM yet.
   const likely = new Set(remembered.length > 0 ? [] : reading.named);
+  const encode = (found: ReadonlyMap<Leaf, Value>): Found => ({
+    ...foundOf(found),
+    ...warmUpsOf([...found.keys()], reading),
+  });
   const read = async (needs: readonly Leaf[], guesses: readonly Leaf[]): Promise<Found> => {
     const found = await reading.read(needs, [...guesses, ...likely]);
     found.forEach((_, leaf) => likely.delete(leaf));
-    return { ...foundOf(found), ...warmUpsOf([...found.keys()], reading) };
+    return { ...encode(found), [LAST_WAVE]: quantity(reading.lastWave) };
   };
+  const first = await read(
+    remembered.filter((leaf) => !isCode(leaf)),
+    [],
+  );
   return {
-    first: await read(
-      remembered.filter((leaf) => !isCode(leaf)),
-      [],
-    ),
-    read: (missing, needed) => read(missing.slice(0, needed), missing),
+    first: remembered.length > 0 ? first : { ...first, [RECENT]: null },
+    read: async (missing, needed) =>
+      missing[0] === RECENT ? { [RECENT]: encode(reading.recent()) } : read(missing.slice(0, needed), missing),
     done: (all) => reading.done(all),
     ...(signal && { signal }),
   };

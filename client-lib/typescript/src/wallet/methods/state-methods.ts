@@ -73,6 +73,7 @@ export function stateMethods(
         : undefined;
       // The signing wallet is asked before the read begins: a burst waits for open reads.
       if (sender !== undefined) {
+        await mempool.admit(sender, signal);
         await mempool.completeAll();
       }
       const reading = state.openCalls(method, params, signal);
@@ -119,8 +120,12 @@ export function stateMethods(
     async eth_getTransactionCount([given, name], signal) {
       const address = addressOf('address', given);
       const [[{ nonce }], block] = await read<AccountLeaf>(name, [address], signal);
-      // Ask the relay only after the read has ended: a burst waits for open reads, so the parties would see the delay.
-      return quantity(isPending(name) ? await mempool.nextNonce(address, Number(nonce), block) : BigInt(nonce));
+      if (!isPending(name)) {
+        return quantity(BigInt(nonce));
+      }
+      // Wait only after the read has ended: a burst waits for open reads, so the parties would see the delay.
+      await mempool.admit(address, signal);
+      return quantity(await mempool.nextNonce(address, Number(nonce), block));
     },
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),

@@ -1,7 +1,7 @@
 import { yieldIfDue } from '../../yielding.js';
 import { Filter } from '../history/filter.js';
 import type { Method } from '../rpc/parameters.js';
-import { failed, TooLarge } from '../rpc/rpc-error.js';
+import { failed, SkippedBlocks } from '../rpc/rpc-error.js';
 import type { FilterMethods } from './filter-methods.js';
 
 const MAX_SUBSCRIPTIONS = 256;
@@ -16,9 +16,11 @@ export class Subscriptions {
   private readonly running = new Map<unknown, Filter>();
   private isNotifying = false;
 
+  /** @param report tells the program of a loss, since a notification cannot carry an error */
   constructor(
     private readonly filters: FilterMethods,
     private readonly send: (notification: Notification) => void,
+    private readonly report: (loss: SkippedBlocks, subscription: string) => void,
   ) {}
 
   get areOpen(): boolean {
@@ -32,7 +34,7 @@ export class Subscriptions {
     };
   }
 
-  /** Sends each subscription its new events. Blocks that the filter skips go unreported. */
+  /** Sends each subscription its new events. One that skips blocks goes on, so that no traffic depends on a loss. */
   async notify(): Promise<void> {
     if (!this.isNotifying) {
       this.isNotifying = true;
@@ -41,6 +43,11 @@ export class Subscriptions {
       }
       this.isNotifying = false;
     }
+  }
+
+  endAll(why: string): void {
+    this.running.forEach((_, subscription) => this.report(new SkippedBlocks(why), subscription as string));
+    this.running.clear();
   }
 
   /** Sends all that one poll fetches, so that a subscription with many matches loses none after sleep. */
@@ -53,10 +60,11 @@ export class Subscriptions {
         }
         results.forEach((result) => this.running.has(subscription) && this.send({ subscription, result }));
       } catch (error) {
-        // Skipped blocks are progress.
-        if (!(error instanceof TooLarge)) {
+        // After any other failure, the filter has kept its place.
+        if (!(error instanceof SkippedBlocks)) {
           return;
         }
+        this.report(error, subscription as string);
       }
       await yieldIfDue();
     }

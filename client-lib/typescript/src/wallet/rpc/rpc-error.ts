@@ -24,6 +24,8 @@ export const CODE = {
    * lookup and then saw a retry, the party would learn that the lookup was real and not a dummy.
    */
   failed: -32000,
+  /** For a failed poll of a filter that still exists. At -32000, viem and web3j would replace it, and lose its place. */
+  pollFailed: -32002,
 } as const;
 
 export function failed(message: string): ProviderError {
@@ -41,6 +43,13 @@ export class Overdue extends ProviderError {
 export class TooLarge extends ProviderError {
   constructor(message: string) {
     super(CODE.failed, message);
+  }
+}
+
+/** The error of a filter or subscription that has lost results. It goes on after them. */
+export class SkippedBlocks extends ProviderError {
+  constructor(why: string) {
+    super(CODE.pollFailed, `A filter or subscription has skipped blocks. ${why}`);
   }
 }
 

@@ -63,10 +63,6 @@ export class Schedule {
     return (this.ordinary.burst ?? this.portfolios.burst) !== undefined;
   }
 
-  get size(): number {
-    return this.ordinary.size + this.portfolios.size;
-  }
-
   /**
    * Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a lookup. Queued
    * calls of one function become a portfolio once they are large enough together.

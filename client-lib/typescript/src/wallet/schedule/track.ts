@@ -7,6 +7,8 @@ import { hasCode, isSmall } from './shape.js';
 
 /** Delay before the first wave, in milliseconds, so that RPC calls which arrive close together share it. */
 const BATCH_WINDOW_MILLIS = 20;
+/** Finished calls beyond this many add nothing to a burst. A refusal would let a caller count those that were new. */
+const MAX_QUEUED = 4096;
 
 /**
  * Limits of the two tracks. Portfolios have their own, so they never block ordinary calls.
@@ -51,15 +53,14 @@ export class Track {
   private queue = new Set<ScheduledCall>();
   private headStartGaps = 0;
   private headStartUntil = -Infinity;
+  /** The call whose block goes next, although older calls wait at other blocks. */
+  private overtaking: ScheduledCall | undefined;
+  private hasOvertaken = false;
 
   constructor(
     private readonly kind: TrackKind,
     private readonly roundPause: number,
   ) {}
-
-  get size(): number {
-    return this.queue.size + (this.burst?.calls.size ?? 0);
-  }
 
   /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a lookup. */
   update(call: ScheduledCall): void {
@@ -85,7 +86,7 @@ export class Track {
     call.setWaiting(false, false, 0, call.since);
     call.isOpen = false;
     this.burst?.calls.delete(call);
-    if (call.requiredBurst === 'none') {
+    if (call.requiredBurst === 'none' || this.queue.size > MAX_QUEUED) {
       this.queue.delete(call);
     }
   }
@@ -130,7 +131,8 @@ export class Track {
   /** Starts a burst for the queued RPC calls. If it is too early for that, returns when to try again. */
   tryStart(now: number, notBefore: number, beside: Burst | undefined): Step {
     const eligible = this.eligible(beside);
-    const [first] = pendingOf(eligible).sort((one, other) => one.since - other.since);
+    const pending = pendingOf(eligible).sort((one, other) => one.since - other.since);
+    const first = pending.find((call) => call === this.overtaking) ?? pending.at(0);
     if (first === undefined) {
       this.headStartGaps = 0;
       return Infinity;
@@ -148,6 +150,7 @@ export class Track {
       return this.headStartUntil;
     }
     this.headStartGaps = 0;
+    this.hasOvertaken = !isSame(first.block, pending[0].block);
     this.burst = new Burst(first.block, demand, maxLength, this.roundPause, now);
     this.assign(this.burst, calls);
     return this.burst;
@@ -159,6 +162,11 @@ export class Track {
     this.burst = undefined;
     this.queue = new Set([...ended.calls, ...this.queue]);
     ended.calls.forEach((call) => this.update(call));
+    // Every second burst may go to the newest block, so that many long calls at older ones cannot hold up a payment.
+    const newer = pendingOf([...this.queue]).filter(({ block }) => block.number > ended.block.number);
+    this.overtaking = this.hasOvertaken
+      ? undefined
+      : newer.sort((one, other) => other.block.number - one.block.number)[0];
     return ended;
   }
 

@@ -17,15 +17,7 @@ import type { StateDiffFollower } from './state-diff-follower.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
 import type { StateCache } from './state-cache.js';
-import {
-  isBlockUnavailable,
-  MAX_CALLS,
-  MAX_SILENCE,
-  MAX_WAIT,
-  TIMEOUT_MESSAGE,
-  tooManyReads,
-  WaveStream,
-} from './wave-stream.js';
+import { isBlockUnavailable, MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, WaveStream } from './wave-stream.js';
 import type { FilledWave, Waves } from './waves.js';
 import { outcomeOf, unproven, wrongSeal } from './wrong-answers.js';
 
@@ -94,11 +86,6 @@ export class BurstStream extends WaveStream {
   }
 
   protected override onAdded(call: ScheduledCall): void {
-    // The limit on open RPC calls does not bound the schedule's size. A call answered from the cache can stay in the
-    // schedule, waiting for the dummy waves that hide the cache hit from the parties.
-    if (this.schedule.size >= MAX_CALLS) {
-      throw tooManyReads();
-    }
     const backOff = this.backOffError();
     if (call.requiredBurst !== 'none' && backOff !== undefined) {
       throw backOff;
@@ -125,8 +112,8 @@ export class BurstStream extends WaveStream {
     if (read.isWaiting && !read.call.isWaiting) {
       read.call.beginRound(read.needs.length);
     }
-    read.call.setWaiting(read.isWaiting, read.isWaiting && read.needsCode(this.cache), this.listedNeeds(read), now);
-    read.call.lack = read.lack(this.cache);
+    read.call.setWaiting(read.isWaiting, read.isWaiting && read.needsCode(), this.listedNeeds(read), now);
+    read.call.lack = read.lack();
     this.schedule.update(read.call);
   }
 
@@ -283,7 +270,7 @@ export class BurstStream extends WaveStream {
           .forEach((leaf) => this.lookedUpBy(burst).add(leaf));
       }
       const executing = this.readsOf(burst.calls).filter(({ call }) => call.isExecuting);
-      executing.forEach((read) => (read.call.lack = read.lack(this.cache)));
+      executing.forEach((read) => (read.call.lack = read.lack()));
     }
     // This comes last, since an exception above counts as a refusal, and a wave has only one outcome.
     burst.recordOutcome(outcome, this.answeredAt);

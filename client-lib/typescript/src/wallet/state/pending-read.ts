@@ -1,17 +1,11 @@
 import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
-import { WAVE } from '../evm/misses.js';
 import { MAX_NARROW_LACK } from '../schedule/demand.js';
 import type { ScheduledCall } from '../schedule/scheduled-call.js';
+import type { CacheView } from './cache-view.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
 import type { Proof, StateCache } from './state-cache.js';
 import type { Value } from './value.js';
-
-/**
- * How many of a request's missing leaves may bear on when and how it is served. If all did, a request for thousands
- * would tell its caller after one wave whether any of them is cached.
- */
-export const MAX_COUNTED_MISSES = WAVE.slot;
 
 /**
  * The scope of a failure. The scope is not inferred from the error code, because an untrusted party can choose that
@@ -44,12 +38,19 @@ export class PendingRead {
   guesses: readonly Leaf[] = [];
   withProofs = false;
   found = new Map<Leaf, Value | Proof>();
+  /** When the RPC request last asked for state. */
+  askedAt = 0;
   waitingSince = 0;
+  /** How many waves have been filled since `waitingSince`. */
+  wavesWithoutProgress = 0;
   failure: Failure | undefined;
   isAbandoned = false;
   wake = (): void => {};
 
-  constructor(readonly call: ScheduledCall) {
+  constructor(
+    readonly call: ScheduledCall,
+    readonly view: CacheView,
+  ) {
     this.block = call.block;
     this.openedAt = call.since;
   }
@@ -65,30 +66,39 @@ export class PendingRead {
     }
   }
 
-  /**
-   * Moves the accounts, slots and code that are now cached from `needs` to `found`. Progress among the first of
-   * them resets the RPC request's timeout.
-   */
+  /** Moves the leaves that the RPC request may see in the cache from `needs` to `found`. Progress resets its timeout. */
   resolveFrom(cache: StateCache, now: number): void {
+    // A request that fails at once must not close the gate. The next refresh's wave would tell the party that has spoilt
+    // a proof that the wallet reads that leaf.
+    for (const leaf of this.needs.filter((one) => cache.failure(this.block, one))) {
+      this.view.add(this.block, leaf);
+      if (this.view.look(this.block, leaf, this.withProofs) === undefined) {
+        return this.fail('leaf', cache.failure(this.block, leaf));
+      }
+    }
     const missing: Leaf[] = [];
     for (const leaf of this.needs) {
-      const value = this.withProofs ? cache.proof(this.block, leaf) : cache.find(this.block, leaf);
+      const value = this.view.look(this.block, leaf, this.withProofs);
       if (value !== undefined) {
         this.found.set(leaf, value);
-        this.waitingSince = missing.length < MAX_COUNTED_MISSES ? now : this.waitingSince;
+        this.noteProgress(now);
       } else {
         missing.push(leaf);
-        this.fail('leaf', cache.failure(this.block, leaf));
       }
     }
     this.needs = missing;
   }
 
-  /** Counts the slots among the needs and guesses that are not cached, up to the number that makes waves wide. */
-  lack(cache: StateCache): number {
+  noteProgress(now: number): void {
+    this.waitingSince = now;
+    this.wavesWithoutProgress = 0;
+  }
+
+  /** Counts the slots among the needs and guesses that the RPC request lacks, up to the number that makes waves wide. */
+  lack(): number {
     const lacking = new Set<Leaf>();
     for (const [i, leaf] of [...this.needs, ...this.guesses].entries()) {
-      const isLacking = slotOf(leaf) && (i < this.needs.length || cache.find(this.block, leaf) === undefined);
+      const isLacking = slotOf(leaf) && (i < this.needs.length || this.view.find(this.block, leaf) === undefined);
       if (isLacking && lacking.add(leaf).size > MAX_NARROW_LACK) {
         break;
       }
@@ -100,8 +110,7 @@ export class PendingRead {
    * Returns whether the RPC request is waiting for bytecode whose code hash is already known. Such a request needs a
    * wave with code.
    */
-  needsCode(cache: StateCache): boolean {
-    const counted = this.needs.filter(isCode).slice(0, MAX_COUNTED_MISSES);
-    return counted.some((leaf) => cache.find(this.block, accountOf(leaf)) !== undefined);
+  needsCode(): boolean {
+    return this.needs.some((leaf) => isCode(leaf) && this.view.find(this.block, accountOf(leaf)) !== undefined);
   }
 }

@@ -1,6 +1,5 @@
 import type { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
-import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
@@ -21,6 +20,7 @@ import { type ListSetup, PublicContracts } from './public-contracts.js';
 import { Reading, type Sources } from './reading.js';
 import { ReadHistory } from './read-history.js';
 import { StateCache } from './state-cache.js';
+import { StateGates } from './state-gates.js';
 import { StoredValues } from './stored-values.js';
 import type { SuspectContracts } from './suspect-contracts.js';
 import { WarmUpTraces } from './warm-up-traces.js';
@@ -36,6 +36,8 @@ export interface StateNotes {
    * erased.
    */
   readonly remembers: boolean;
+  /** Whether to ignore stored code and reads, by which the parties could link this run to an earlier one. */
+  readonly isUnlinked: boolean;
   /** Whether the values that were read persist too. If false, stored ones are erased. */
   readonly remembersValues: boolean;
   /** The rank of the trust settings, as `strictnessOf` gives it. */
@@ -69,15 +71,16 @@ export class PrivateState {
     chain: HeaderChain,
     usage: Usage,
     list: ListSetup,
-    { notes, chainId, remembers, remembersValues, strictness }: StateNotes,
+    { notes, chainId, remembers, isUnlinked, remembersValues, strictness }: StateNotes,
     { roundPause, coverSeconds }: Pacing,
     trustsChangeLists: boolean,
+    hasSingleCaller: boolean,
     private readonly clock: Clock,
     wrongAnswer: (problem: MorphogenError) => void,
     suspects: SuspectContracts,
   ) {
     const secret = <T>(key: string): PersistedJson<T> =>
-      remembers ? new PersistedJson(notes, key) : PersistedJson.erase(notes, key);
+      remembers ? new PersistedJson(isUnlinked ? undefined : notes, key) : PersistedJson.erase(notes, key);
     this.remembered = new ReadHistory(secret(`morphogen-reads-${chainId}`));
     // Bytecode that is downloaded without PIR is kept apart from code fetched by PIR: in a shared cache, a skipped
     // download would tell the parties that the user had read that code.
@@ -105,7 +108,8 @@ export class PrivateState {
     );
     const traces = new WarmUpTraces(secret(`morphogen-warm-ups-${chainId}`), list.contracts);
     const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage, traces);
-    const waves = new Waves(parties, stateDiffs, cache, this.remembered, clock);
+    const gates = new StateGates(clock, hasSingleCaller);
+    const waves = new Waves(parties, stateDiffs, cache, this.remembered, gates, clock);
     this.stream =
       coverSeconds === undefined
         ? new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock, {
@@ -123,7 +127,7 @@ export class PrivateState {
             wrongAnswer,
           );
     this.lag = new LagWatch(parties, wrongAnswer);
-    this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
+    this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, gates, suspects };
     // Persist the back-off that follows a corrupt answer. The back-off limits how often a malicious party can probe
     // what the wallet reads, and so must survive a page reload.
     this.backOffStore = new PersistedJson(notes, 'morphogen-pause');
@@ -165,9 +169,9 @@ export class PrivateState {
     };
   }
 
-  /** Returns an account's nonce if it is cached. Causes no traffic. */
-  cachedNonce(account: Hex, block: Block): bigint | undefined {
-    const cached = this.sources.cache.find(block, account) as AccountLeaf | undefined;
+  /** Returns an account's nonce `depth` blocks before the block with this hash, if it is cached. Causes no traffic. */
+  cachedNonce(account: Hex, block: Hex, depth: number): bigint | undefined {
+    const cached = this.sources.cache.findBefore(block, depth, account) as AccountLeaf | undefined;
     return cached && BigInt(cached.nonce);
   }
 

@@ -37,6 +37,8 @@ export interface ListProgress {
 
 /**
  * Settings for preloading public contracts without PIR. The runner calls each contract to find the state to preload.
+ *
+ * @internal
  */
 export interface ListSetup {
   readonly contracts: readonly Hex[];
@@ -56,6 +58,8 @@ interface Attempt {
  *
  * The parties see these downloads, so the downloads never depend on an RPC call's arguments or results. They depend
  * only on the list, the chain, whether the user is active, and the blocks at which the wallet looks up slots in bulk.
+ *
+ * @internal
  */
 export class PublicContracts {
   private readonly listed: ReadonlySet<Hex>;

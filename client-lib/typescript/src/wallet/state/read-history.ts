@@ -37,8 +37,13 @@ export class ReadHistory {
   }
 
   /** Returns the accounts, slots and code that the same RPC request read last time. */
-  of({ key }: CallProfile): readonly Leaf[] {
-    return this.reads.get(key) ?? [];
+  of(profile: CallProfile): readonly Leaf[] {
+    return this.find(profile) ?? [];
+  }
+
+  /** Returns the same, or undefined for a request that has never ended. */
+  find({ key }: CallProfile): readonly Leaf[] | undefined {
+    return this.reads.get(key);
   }
 
   /**

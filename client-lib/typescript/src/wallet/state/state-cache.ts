@@ -244,6 +244,15 @@ export class StateCache {
     return this.listedAccount(block, leaf) ?? (known && this.findIn(known, leaf));
   }
 
+  /** Returns a leaf's value `depth` blocks before the block with this hash, if it is cached. */
+  findBefore(hash: Hex, depth: number, leaf: Leaf): Value | undefined {
+    let at = this.blocks.get(hash);
+    for (let i = 0; i < depth && at !== undefined; i++) {
+      at = at.link?.parent;
+    }
+    return at && this.find(at.block, leaf);
+  }
+
   /**
    * Returns the account of a public contract. Never returns other preloaded state: a malicious contract can get any
    * address preloaded, and a skipped lookup would then tell the parties that the user reads that address.

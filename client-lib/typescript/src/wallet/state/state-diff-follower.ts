@@ -130,8 +130,8 @@ export class StateDiffFollower {
   }
 
   /**
-   * Warns the user of a missed state diff, with a rate limit. Stays silent if neither party offers one, as is normal
-   * for parties on older releases.
+   * Warns the user of a missed state diff, with a rate limit. Stays silent if neither party offers one, since
+   * some blocks have none.
    */
   private reportMiss(outcome: StateDiffOutcome, number: number): void {
     const isUsual = outcome === 'unstated';

@@ -1,16 +1,17 @@
 import { asFailure, MorphogenError } from '../../failure.js';
 import type { Block } from '../../read/account.js';
 import type { Clock } from '../clock.js';
-import { kindOf, type Leaf } from '../evm/leaves.js';
-import { Misses } from '../evm/misses.js';
+import type { Leaf } from '../evm/leaves.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { CallSize } from '../schedule/call-size.js';
 import { type RequiredBurst, ScheduledCall } from '../schedule/scheduled-call.js';
+import type { CacheView } from './cache-view.js';
+import { isCode } from './leaf.js';
 import { type Failure, PendingRead } from './pending-read.js';
 import type { StateCache } from './state-cache.js';
 
 /** Maximum number of open RPC requests: enough for a few JSON-RPC batches of 1,000. */
-export const MAX_CALLS = 4096;
+const MAX_CALLS = 4096;
 export const MAX_SILENCE = 60_000;
 export const MAX_WAIT = 600_000;
 export const TIMEOUT_MESSAGE = 'The parties did not answer in time.';
@@ -21,10 +22,6 @@ export const TIMEOUT_MESSAGE = 'The parties did not answer in time.';
  */
 export function isBlockUnavailable(error: unknown): boolean {
   return /^(EPOCH_REPLACED|EPOCH_OUTSIDE_WINDOW|PARTIES_DISAGREE)$/.test(asFailure(error).reason);
-}
-
-export function tooManyReads(): Error {
-  return failed('Too many reads are queued.');
 }
 
 function closed(): Error {
@@ -74,14 +71,15 @@ export abstract class WaveStream {
     requiredBurst: RequiredBurst,
     size: CallSize,
     isFirstRun: boolean,
+    view: CacheView,
   ): PendingRead {
     if (this.reads.size >= MAX_CALLS) {
-      throw tooManyReads();
+      throw failed('Too many reads are queued: a caller floods the wallet. Close the page that sends them.');
     }
     if (this.isClosed && requiredBurst !== 'none') {
       throw closed();
     }
-    const read = new PendingRead(new ScheduledCall(block, followsLatest, requiredBurst, size, this.clock.now()));
+    const read = new PendingRead(new ScheduledCall(block, followsLatest, requiredBurst, size, this.clock.now()), view);
     read.call.isFirstRun = isFirstRun;
     this.onAdded(read.call);
     this.reads.set(read.call, read);
@@ -94,6 +92,7 @@ export abstract class WaveStream {
     read.block = block;
     read.call.block = block;
     read.guesses = [];
+    read.view.forgetValues();
     read.failure = undefined;
   }
 
@@ -115,8 +114,7 @@ export abstract class WaveStream {
   /**
    * Waits until `read.found` holds all accounts, slots and code in `needs`. Returns the failure, if any.
    *
-   * @param guesses state to prefetch. Those that are public contracts' accounts also go into `read.found`. So do others
-   *   that are cached, but only after a wave, and only up to a wave's worth of `Misses`
+   * @param guesses state to prefetch. Those that are the request's own also go into `read.found`
    */
   async await(
     read: PendingRead,
@@ -127,7 +125,8 @@ export abstract class WaveStream {
     let hasWaited = false;
     if (!read.isAbandoned) {
       await new Promise<void>((wake) => {
-        Object.assign(read, { needs, guesses, withProofs, found: new Map(), waitingSince: this.clock.now(), wake });
+        Object.assign(read, { needs, guesses, withProofs, found: new Map(), askedAt: this.clock.now(), wake });
+        read.noteProgress(read.askedAt);
         this.serve(read);
         hasWaited = read.isWaiting;
         this.onChanged();
@@ -140,11 +139,9 @@ export abstract class WaveStream {
       read.needs = [];
       return read.failure;
     }
-    const misses = new Misses();
     for (const leaf of guesses) {
-      const value =
-        this.cache.listedAccount(read.block, leaf) ??
-        (hasWaited ? misses.probe(kindOf(leaf), leaf, () => this.cache.find(read.block, leaf)) : undefined);
+      // The EVM has the code of public contracts, and seldom lacks other code that no wave has brought.
+      const value = isCode(leaf) && !hasWaited ? undefined : read.view.find(read.block, leaf);
       if (value !== undefined) {
         read.found.set(leaf, value);
       }
@@ -160,7 +157,9 @@ export abstract class WaveStream {
 
   /** Gives every RPC request the cached state that it is waiting for, and fails those that have timed out. */
   serveAll(): void {
-    [...this.reads.values()].filter(({ call }) => call.isWaiting).forEach((read) => this.serve(read));
+    // The newest looks first, so that a refresh need not wait for a long first read, whose next miss closes the gate.
+    const waiting = [...this.reads.values()].filter(({ call }) => call.isWaiting).reverse();
+    waiting.sort((one, other) => other.askedAt - one.askedAt).forEach((read) => this.serve(read));
   }
 
   /** Passes cached state to a waiting RPC request. Wakes the request once nothing is missing, or on failure. */

@@ -23,7 +23,11 @@ interface OpenCall {
   readonly reject: (error: unknown) => void;
 }
 
-/** Sends calls to the `EvmServer` in one Worker, and supplies the state that they lack. Holds private data. */
+/**
+ * Sends calls to the `EvmServer` in one Worker, and supplies the state that they lack. Holds private data.
+ *
+ * @internal
+ */
 export class EvmClient {
   /** Resolves to whether the Worker has started. */
   readonly started: Promise<boolean>;
@@ -34,7 +38,7 @@ export class EvmClient {
 
   constructor(
     private readonly worker: EvmWorker,
-    { chainId, fork }: EvmSettings,
+    { chainId, fork, ccipRead, singleCaller }: EvmSettings,
     clock: Clock,
   ) {
     const listen = (worker.on ?? worker.addEventListener)!.bind(worker);
@@ -47,7 +51,7 @@ export class EvmClient {
     });
     listen('error', () => this.close());
     listen('exit', () => this.close());
-    this.send({ chainId, fork });
+    this.send({ chainId, fork, ccipRead, singleCaller });
     const cancelTimer = clock.after(START_TIMEOUT_MILLIS, () => this.close());
     this.started = new Promise<boolean>((resolve) => (this.endStart = resolve)).finally(cancelTimer);
   }
@@ -55,7 +59,7 @@ export class EvmClient {
   async answer(
     method: EvmRequest['method'],
     params: readonly unknown[],
-    { header, ancestors, blobs }: CallBlock,
+    { header, ancestors, blobs, statedFork }: CallBlock,
     state: OpenCall['state'],
   ): Promise<unknown> {
     if (this.isClosed || state.signal?.aborted) {
@@ -71,6 +75,7 @@ export class EvmClient {
         header: header.rlp,
         ancestors,
         blobs,
+        statedFork,
         found: state.first,
         earlier: state.earlier,
         traces: state.traces,

@@ -1,6 +1,6 @@
 // The EVM in the gateway's child process, or in the provider's Worker. Each message is the text of a JSON object:
-//   in    {"chainId", "fork"}                                  first; answered by {"ready": true}
-//   in    {"id", "method", "params", "header", "ancestors", "blobs", "found", "earlier"}
+//   in    {"chainId", "fork", "ccipRead", "singleCaller"}      first; answered by {"ready": true}
+//   in    {"id", "method", "params", "header", "ancestors", "blobs", "statedFork", "found", "earlier"}
 //                                                              a request; "warmUp" has addresses as params
 //   out   {"id", "lacks", "needed"}                            asks for missing state; answered by {"id", "found"}
 //   in    {"id"}                                               aborts a request, at any time; it ends with an error
@@ -9,12 +9,14 @@
 // The request and the result of "warmUp" also have "traces".
 import type { Hex } from '../../hex.js';
 import { readHeader } from '../../view/block-header.js';
+import type { StatedFork } from '../../view/stated-chain.js';
 import { type CallState, Evm, type EvmMethod, type EvmSettings } from '../evm/evm.js';
 import type { Found, Leaf } from '../evm/leaves.js';
 import type { StatedBlobs } from '../evm/next-fees.js';
 import type { EncodedTraces } from '../evm/warm-up-trace.js';
 import { failed, ProviderError } from '../rpc/rpc-error.js';
 
+/** @internal */
 export interface EvmRequest {
   readonly id: number;
   readonly method: EvmMethod | 'warmUp';
@@ -22,11 +24,13 @@ export interface EvmRequest {
   readonly header: Hex;
   readonly ancestors: readonly Hex[];
   readonly blobs?: StatedBlobs | undefined;
+  readonly statedFork?: StatedFork | undefined;
   readonly found: Found;
   readonly earlier?: CallState['earlier'];
   readonly traces?: EncodedTraces | undefined;
 }
 
+/** @internal */
 export interface EvmReply {
   readonly ready?: true;
   readonly id?: number;
@@ -51,7 +55,11 @@ export function serveEvm(port: {
   port.addEventListener('message', ({ data }: { data: string }) => server.receive(data));
 }
 
-/** Executes calls for a wallet in another thread or process, which supplies the state. Holds private data. */
+/**
+ * Executes calls for a wallet in another thread or process, which supplies the state. Holds private data.
+ *
+ * @internal
+ */
 export class EvmServer {
   private readonly open = new Map<number, AbortController>();
   private readonly reading = new Map<number, (found: Found | undefined) => void>();
@@ -98,7 +106,7 @@ export class EvmServer {
   }
 
   private async answer(evm: Evm, request: EvmRequest): Promise<void> {
-    const { id, method, params, header, ancestors, blobs, found, earlier, traces } = request;
+    const { id, method, params, header, ancestors, blobs, statedFork, found, earlier, traces } = request;
     let read: readonly Leaf[] | undefined;
     const controller = new AbortController();
     const state: CallState = {
@@ -110,7 +118,7 @@ export class EvmServer {
     };
     this.open.set(id, controller);
     try {
-      const block = { header: readHeader(header)!, ancestors, blobs };
+      const block = { header: readHeader(header)!, ancestors, blobs, statedFork };
       const result = await (method === 'warmUp'
         ? evm.warmUp(params as Hex[], block, (lacks) => this.ask(id, lacks, lacks.length), traces)
         : evm.answer(method, params, block, state));

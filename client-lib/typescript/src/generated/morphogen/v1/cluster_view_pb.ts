@@ -246,6 +246,11 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
    * @generated from field: bool zookeeper_away = 16;
    */
   zookeeperAway: boolean;
+
+  /**
+   * @generated from field: morphogen.v1.ExecutionFork fork = 17;
+   */
+  fork?: ExecutionFork | undefined;
 };
 
 /**
@@ -278,6 +283,39 @@ export const ClusterViewSchema: GenMessage<ClusterView> =
     { number: 14, scalar: 9, presence: 2, listKind: 'scalar', localName: 'coordinators', fieldKind: 'list' },
     { number: 15, scalar: 9, presence: 2, listKind: 'scalar', localName: 'webCoordinators', fieldKind: 'list' },
     { number: 16, scalar: 8, presence: 2, localName: 'zookeeperAway', fieldKind: 'scalar' },
+    { number: 17, presence: 1, localName: 'fork', fieldKind: 'message', schema: () => ExecutionForkSchema },
+  ]);
+
+/**
+ * @generated from message morphogen.v1.ExecutionFork
+ */
+export type ExecutionFork = Message<'morphogen.v1.ExecutionFork'> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: uint64 since = 2;
+   */
+  since: bigint;
+
+  /**
+   * @generated from field: uint64 until = 3;
+   */
+  until: bigint;
+};
+
+/**
+ * Describes the message morphogen.v1.ExecutionFork.
+ * Use `create(ExecutionForkSchema)` to create a new message.
+ */
+export const ExecutionForkSchema: GenMessage<ExecutionFork> =
+  /*@__PURE__*/
+  messageSchema('morphogen.v1.ExecutionFork', [
+    { number: 1, scalar: 9, presence: 2, localName: 'name', fieldKind: 'scalar' },
+    { number: 2, scalar: 4, presence: 2, localName: 'since', fieldKind: 'scalar' },
+    { number: 3, scalar: 4, presence: 2, localName: 'until', fieldKind: 'scalar' },
   ]);
 
 /**
