@@ -20,8 +20,28 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.GpuRoom;
 import org.morphogen.node.NodeSettings;
-import org.morphogen.party.PrivatePorts.Port;
+import org.morphogen.party.machines.Machines;
+import org.morphogen.party.machines.MemberStart;
+import org.morphogen.party.machines.SeveralMachines;
 import org.morphogen.party.member.LocalMember;
+import org.morphogen.party.notify.Notifier;
+import org.morphogen.party.notify.PartyHealth;
+import org.morphogen.party.recovery.SelfHealing;
+import org.morphogen.party.recovery.ServerData;
+import org.morphogen.party.servers.PartyServers;
+import org.morphogen.party.servers.PartySettings;
+import org.morphogen.party.servers.PublicPort;
+import org.morphogen.party.servers.SnapshotCommands;
+import org.morphogen.party.servers.Supervisor;
+import org.morphogen.party.settings.Capacity;
+import org.morphogen.party.settings.ChainCheck;
+import org.morphogen.party.settings.EnginePlanner;
+import org.morphogen.party.settings.PartyFolder;
+import org.morphogen.party.settings.PartyOptions;
+import org.morphogen.party.settings.PartyRecord;
+import org.morphogen.party.settings.PrivatePorts.Port;
+import org.morphogen.party.setup.FirstSnapshot;
+import org.morphogen.party.status.PartyProgress;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.ClosingStack;
@@ -60,7 +80,7 @@ public final class Party implements AutoCloseable {
         options.check();
         this.options = options;
         this.launcher = launcher;
-        this.folder = new PartyFolder(options.folder);
+        this.folder = new PartyFolder(options.folder());
         this.progress = new PartyProgress(options, out);
         this.notifier = notifier();
         this.metrics = new ProcessMetrics(folder.root());
@@ -76,10 +96,13 @@ public final class Party implements AutoCloseable {
     public void run() throws InterruptedException {
         try {
             folder.repairRecord();
-            if (options.writeSettings.isPresent()) {
-                writeSettings(options.writeSettings.get());
+            if (options.writeSettings().isPresent()) {
+                writeSettings(options.writeSettings().get());
             } else {
-                watch(options.ingressOnly.isPresent() ? startIngress(options.ingressOnly.get()) : start());
+                watch(
+                        options.ingressOnly().isPresent()
+                                ? startIngress(options.ingressOnly().get())
+                                : start());
             }
         } catch (IOException | UncheckedIOException e) {
             notifyOfFailure();
@@ -291,7 +314,7 @@ public final class Party implements AutoCloseable {
         progress.phase("Starting the servers of party " + record.party() + ".");
         PartyServers servers =
                 new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
-        servers.start();
+        servers.start(() -> new ServerData(folder).settle(progress::say));
         Optional<SeveralMachines> several =
                 member.isPresent() ? Optional.of(startMember(member.get(), servers)) : Optional.empty();
         Machines all = several.isPresent()

@@ -1,0 +1,58 @@
+package org.morphogen.party.machines;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.morphogen.party.notify.PartyHealth;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+
+/** Turns a machine's absence into one reason, so that it causes one notification. For one thread. */
+final class Absences {
+
+    /** A machine that is back loads its rows for up to 24 minutes at mainnet's size. */
+    private static final Duration MAX_RETURN = Duration.ofMinutes(30);
+
+    /** These come and go one by one while a machine fails and returns. */
+    private static final Set<String> CONSEQUENCES = Stream.of(
+                    Problem.Kind.REPLICAS_MISSING,
+                    Problem.Kind.NODE_MISSING,
+                    Problem.Kind.NODE_UNREACHABLE,
+                    Problem.Kind.COORDINATOR_UNREACHABLE,
+                    Problem.Kind.CLIENT_PORT_UNREACHABLE,
+                    Problem.Kind.LINK_CUT)
+            .map(Enum::name)
+            .collect(Collectors.toUnmodifiableSet());
+
+    private final MonotonicClock clock;
+
+    /** When a machine was last away, until the party has got over that. A start ends this machine's own absence. */
+    private OptionalLong awayNanos;
+
+    Absences(MonotonicClock clock) {
+        this.clock = clock;
+        this.awayNanos = OptionalLong.of(clock.nanos());
+    }
+
+    /** Returns the party's health while the machines of these nodes are away. */
+    PartyHealth apply(PartyHealth health, List<String> away) {
+        SortedSet<String> reasons = new TreeSet<>(health.reasons());
+        if (!away.isEmpty()) {
+            awayNanos = OptionalLong.of(clock.nanos());
+        } else if (!health.isDown() && Collections.disjoint(reasons, CONSEQUENCES)) {
+            awayNanos = OptionalLong.empty();
+        }
+        if (!health.isDown() && awayNanos.isPresent() && clock.nanos() - awayNanos.getAsLong() < MAX_RETURN.toNanos()) {
+            reasons.removeAll(CONSEQUENCES);
+        }
+        // Each reason is sent once a day, and the next machine's failure is news.
+        away.forEach(node -> reasons.add(PartyHealth.Code.MACHINE_AWAY + ":" + node));
+        return new PartyHealth(health.isDown(), reasons);
+    }
+}

@@ -1,0 +1,82 @@
+package org.morphogen.party.recovery;
+
+import java.util.Comparator;
+import java.util.List;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.state.StateTables;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.party.settings.ChainCheck;
+import org.morphogen.party.status.Loss;
+import org.morphogen.settings.ByteSize;
+import org.morphogen.snapshot.Manifest;
+
+/**
+ * What a party refuses when it joins the other one again. No operator watches that, and the state root proves only the rows.
+ *
+ * @param own the manifests that the party still has
+ */
+record RejoinRules(List<Manifest> own) {
+    /** The snapshot, and half as much for its verification. */
+    private static final double COPIES = 1.5;
+
+    /** For the servers, which run during the fetch. */
+    private static final long RESERVE_BYTES = 64 << 20;
+
+    private static final String ANEW =
+            "To take the other party's snapshot as it is, start with --join and a new --folder.";
+
+    void requireReplaceable() {
+        if (own.isEmpty()) {
+            throw FailureReason.SNAPSHOT_UNKNOWN
+                    .because("It has no manifest left that records its tables and its renewal schedule.")
+                    .advising(ANEW);
+        }
+        if (own.stream()
+                .flatMap(manifest -> manifest.tables().stream())
+                .anyMatch(table -> !StateTables.ALL.contains(table.name()))) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because("It has custom tables, which no state root proves.")
+                    .advising("Restore a backup, or build and publish a snapshot with them at both parties.");
+        }
+    }
+
+    static void requireDisk(long matrixBytes, long freeBytes) {
+        requireDiskForBackup((long) (matrixBytes * COPIES), freeBytes);
+    }
+
+    /** A backup is verified as it arrives, without further files. */
+    static void requireDiskForBackup(long bytes, long freeBytes) {
+        long needed = bytes + RESERVE_BYTES;
+        if (freeBytes < needed) {
+            throw FailureReason.CAPACITY_LACKING
+                    .because("It keeps its data until the new snapshot is verified, which needs "
+                            + new ByteSize(needed).display() + " of free disk.")
+                    .advising("Free up space; the party then resumes automatically.");
+        }
+    }
+
+    /** A true snapshot can still be too old to catch up. */
+    static void requireRecent(Manifest offered, Loss loss, long head) {
+        if (offered.block().number() <= head - (loss.leavesRows() ? 0 : ChainCheck.MAX_ARCHIVED_BLOCKS)) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because("That party's snapshot is at block "
+                            + offered.block().number() + ", which is too old to help.")
+                    .advising("The party keeps its data, and tries again later.");
+        }
+    }
+
+    void requireOwnSchedule(Manifest offered) {
+        Manifest newest = own.stream()
+                .max(Comparator.comparingLong(manifest -> manifest.block().number()))
+                .orElseThrow();
+        long earliest = own.stream().mapToLong(Manifest::renewAt).min().orElseThrow();
+        if (offered.renewBlocks() != newest.renewBlocks()
+                || !LoadLimit.checkBlocksOf(offered).equals(LoadLimit.checkBlocksOf(newest))
+                || offered.renewAt() < earliest
+                || offered.renewAt() - offered.block().number() > newest.renewBlocks()) {
+            throw FailureReason.SNAPSHOT_INVALID
+                    .because("That party's snapshot has a different renewal schedule.")
+                    .advising("Ask its operator why. " + ANEW);
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package org.morphogen.party.servers;
+
+import com.google.common.base.Suppliers;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.node.NodeSettings;
+import org.morphogen.party.member.LocalMember;
+import org.morphogen.party.member.LocalServers;
+import org.morphogen.party.settings.PartyFolder;
+import org.morphogen.party.settings.PrivatePorts;
+import org.morphogen.party.status.PartyProgress;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.settings.SettingsFile;
+import org.morphogen.transport.Endpoint;
+
+/** A party's ZooKeeper, node and coordinator. They stop in the reverse of that order, so that no leader tells wallets of a stall. Thread-safe. */
+public final class PartyServers implements LocalServers {
+    private static final String ZOOKEEPER = "zookeeper";
+
+    private final Supervisor supervisor;
+    private final PrivatePorts ports;
+    private final PartyFolder folder;
+    private final PartyProgress progress;
+    private final MeterRegistry metrics;
+    private final Optional<LocalMember> member;
+    private final Map<String, SupervisedServer> running = new ConcurrentHashMap<>();
+    private final Supplier<OptionalLong> servedBytes =
+            Suppliers.memoizeWithExpiration(this::readServedBytes, Duration.ofMinutes(1));
+    private final RestartLoops loops = new RestartLoops(MonotonicClock.SYSTEM);
+    private volatile boolean shutDown;
+
+    public PartyServers(
+            Supervisor supervisor,
+            PrivatePorts ports,
+            PartyFolder folder,
+            PartyProgress progress,
+            MeterRegistry metrics,
+            Optional<LocalMember> member) {
+        this.member = member;
+        this.supervisor = supervisor;
+        this.ports = ports;
+        this.folder = folder;
+        this.progress = progress;
+        this.metrics = metrics;
+    }
+
+    /**
+     * Starts all servers or none. A member starts its coordinator if the roster says so.
+     *
+     * @param prepareData runs first, while no other thread can start or stop a server
+     */
+    public synchronized void start(Step prepareData) throws IOException, InterruptedException {
+        prepareData.run();
+        Path node = PartySettings.file(folder.run(), PartySettings.NODE);
+        try {
+            startZooKeeper();
+            keepRunning(
+                    probe(SettingsFile.load(node, NodeSettings.class).httpListen()),
+                    PartySettings.NODE,
+                    "--config=" + node);
+            if (member.isEmpty()) {
+                startCoordinator();
+            }
+        } catch (IOException | RuntimeException e) {
+            stop();
+            throw e;
+        }
+    }
+
+    private void startZooKeeper() throws IOException, InterruptedException {
+        Endpoint listen = ports.of(PrivatePorts.Port.ZOOKEEPER);
+        String data = "--data=" + folder.zooKeeper();
+        if (member.isEmpty()) {
+            keepRunning(LivenessProbe.ofZooKeeper(listen), ZOOKEEPER, data, "--listen=" + listen);
+        } else if (!running.containsKey(ZOOKEEPER)) {
+            prepareZooKeeper();
+            keepRunning(LivenessProbe.ofEnsembleServer(listen), ZOOKEEPER, data, "--ensemble");
+        }
+    }
+
+    /** ZooKeeper then fails, or runs with its last settings, and this is tried again before each restart. */
+    private void prepareZooKeeper() {
+        try {
+            if (member.isPresent()) {
+                member.get().prepareZooKeeper();
+            }
+        } catch (IOException e) {
+            progress.warnOnce("Cannot write ZooKeeper's settings: " + e + ".");
+        }
+    }
+
+    @Override
+    public synchronized void restartZooKeeper(Step whileStopped) throws IOException, InterruptedException {
+        stop(ZOOKEEPER);
+        try {
+            whileStopped.run();
+        } finally {
+            startZooKeeper();
+        }
+    }
+
+    @Override
+    public synchronized void startCoordinator() throws IOException, InterruptedException {
+        Path settings = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
+        if (!running.containsKey(PartySettings.COORDINATOR)) {
+            keepRunning(
+                    probe(SettingsFile.load(settings, CoordinatorSettings.class).httpListen()),
+                    PartySettings.COORDINATOR,
+                    "--config=" + settings);
+        }
+    }
+
+    /** The member starts it again at its next step. */
+    @Override
+    public synchronized void restartCoordinator() {
+        stop(PartySettings.COORDINATOR);
+    }
+
+    @Override
+    public boolean hasRowsOf(String snapshot) {
+        Path named = folder.snapshots().resolve(snapshot);
+        return !snapshot.isEmpty() && Files.exists(named) && !PartyFolder.isStub(named);
+    }
+
+    @Override
+    public OptionalLong servedBytes() {
+        return servedBytes.get();
+    }
+
+    private OptionalLong readServedBytes() {
+        try {
+            return LongStream.of(folder.snapshotBytes())
+                    .filter(bytes -> bytes > 0)
+                    .findFirst();
+        } catch (IOException _) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** An operator may have set a port that is picked at random. */
+    private static BooleanSupplier probe(Optional<Endpoint> httpListen) {
+        return httpListen
+                .filter(at -> at.port() > 0)
+                .<BooleanSupplier>map(LivenessProbe::ofHttp)
+                .orElse(() -> true);
+    }
+
+    private void keepRunning(BooleanSupplier answers, String... arguments) throws IOException, InterruptedException {
+        String name = arguments[0];
+        if (shutDown) {
+            throw new InterruptedException("the party is stopping");
+        }
+        Path log = folder.logs().resolve(name + ".log");
+        Counter restarts = Counter.builder("morphogen.supervisor.restarts")
+                .description("Restarts of a server that exited or hung.")
+                .tag("server", name)
+                .register(metrics);
+        Consumer<Supervisor.Exit> beforeRestart = exit -> {
+            restarts.increment();
+            // A full disk is reported by itself, and makes sound files look damaged.
+            if (!folder.isFull()) {
+                loops.noteRestart(name);
+                progress.say("warning: Restarting the " + name + ". "
+                        + (name.equals(ZOOKEEPER) && exit.reportsDamage() ? setZooKeeperAside() : exit.error())
+                        + " See " + log + ".");
+            }
+            if (name.equals(ZOOKEEPER)) {
+                prepareZooKeeper();
+            }
+        };
+        SupervisedServer server = new SupervisedServer(
+                supervisor, List.of(arguments), log, answers, beforeRestart, MonotonicClock.SYSTEM);
+        server.start();
+        running.put(name, server);
+    }
+
+    private String setZooKeeperAside() {
+        Path aside = folder.zooKeeper().resolve("damaged");
+        try {
+            WorkFolder.remove(aside);
+            DurableFile.move(folder.zooKeeper().resolve("version-2"), aside);
+            return "Its files are damaged and have been moved to " + aside + ". The party rebuilds the records"
+                    + " from its node.";
+        } catch (IOException e) {
+            return "Its files are damaged, and cannot be moved: " + e + ".";
+        }
+    }
+
+    public void restartNode() {
+        supervisor.stop(PartySettings.NODE);
+    }
+
+    public RestartLoops loops() {
+        return loops;
+    }
+
+    /** Whether the servers wait to be started again. */
+    public boolean areStopped() {
+        return !running.containsKey(PartySettings.NODE) && !shutDown;
+    }
+
+    public void shutDown() {
+        shutDown = true;
+        stopAll();
+    }
+
+    /** Frees the servers' memory and data for a remedy. A member keeps its vote and its leadership, or the next would begin the same remedy. */
+    public synchronized void stop() {
+        if (member.isPresent()) {
+            stop(PartySettings.NODE);
+        } else {
+            stopAll();
+        }
+    }
+
+    private synchronized void stopAll() {
+        List<SupervisedServer> stopping = Stream.of(PartySettings.COORDINATOR, PartySettings.NODE, ZOOKEEPER)
+                .flatMap(name -> Stream.ofNullable(running.remove(name)))
+                .toList();
+        stopping.forEach(SupervisedServer::close);
+    }
+
+    private void stop(String name) {
+        Optional.ofNullable(running.remove(name)).ifPresent(SupervisedServer::close);
+    }
+}

@@ -1,0 +1,132 @@
+package org.morphogen.party.setup;
+
+import com.google.common.collect.ObjectArrays;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.coordinator.cluster.placement.Forecast;
+import org.morphogen.coordinator.feed.live.StateLookup;
+import org.morphogen.coordinator.upkeep.join.JoinClient;
+import org.morphogen.coordinator.upkeep.join.JoinOffer;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.party.servers.SnapshotCommands;
+import org.morphogen.party.servers.Supervisor;
+import org.morphogen.party.settings.PartyFolder;
+import org.morphogen.party.status.PartyProgress;
+import org.morphogen.runtime.disk.DurableFile;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.Backoff;
+import org.morphogen.transport.PartyName;
+
+/** A snapshot that is fetched from the other party, and verified against the operator's own execution client. */
+public record JoinedSnapshot(
+        PartyName first, Path token, Optional<URI> client, SnapshotCommands commands, PartyProgress progress)
+        implements FirstSnapshot {
+    private static final Backoff WAITING = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
+
+    @Override
+    public Forecast forecast() throws InterruptedException {
+        progress.phase("Asking the other party for its snapshot.");
+        JoinOffer offer = awaitOffer();
+        client.ifPresent(url -> requireOnChain(offer.block(), url));
+        return new Forecast(1 - offer.party(), offer.matrixBytes());
+    }
+
+    /** Both operators may start at the same time, and the first party's build takes hours. */
+    private JoinOffer awaitOffer() throws InterruptedException {
+        String shown = "";
+        for (int failures = 1; ; failures++) {
+            try (JoinClient other = new JoinClient(first, token)) {
+                return other.describe();
+            } catch (MorphogenException e) {
+                if (!e.reason().isRetryableAtAnotherReplica()) {
+                    throw e;
+                }
+                String why = "Waiting until " + first + " serves: " + e.getMessage();
+                if (!why.equals(shown)) {
+                    progress.say(why);
+                    shown = why;
+                }
+            }
+            Thread.sleep(WAITING.after(failures));
+        }
+    }
+
+    public void requireOnChain(BlockInfo block, URI url) {
+        try (StateLookup lookup = new StateLookup(url)) {
+            if (!lookup.block(block.number()).equals(Optional.of(block))) {
+                throw FailureReason.SETTINGS_INVALID
+                        .because(first + " serves block " + block.number() + " with the hash " + block.hash()
+                                + ", which is not on your execution client's chain.")
+                        .advising("Check that --ethereum-node is synced and on the same chain as the other party.");
+            }
+        }
+    }
+
+    @Override
+    public void make() throws IOException, InterruptedException {
+        PartyFolder folder = commands.folder();
+
+        // A service manager starts the party again and again, and a verification takes hours.
+        Path verdict = folder.unverified().resolve("refused.txt");
+        if (Files.exists(verdict)) {
+            throw lastingRefusal(verdict);
+        }
+        fetch();
+        Optional<String> wrong = verify();
+        if (wrong.isPresent()) {
+            DurableFile.write(verdict, wrong.get().getBytes(StandardCharsets.UTF_8));
+            throw lastingRefusal(verdict);
+        }
+        DurableFile.move(fetched(), folder.firstSnapshot());
+    }
+
+    public Path fetched() {
+        return commands.folder().unverified().resolve(PartyFolder.FIRST_SNAPSHOT);
+    }
+
+    public void fetch(String... options) throws IOException, InterruptedException {
+        Files.createDirectories(commands.folder().unverified());
+        if (!Files.exists(fetched())) {
+            progress.phase("Fetching the snapshot.");
+            String[] command = {"fetch", first.toString(), "--token-file=" + token, "--out=" + fetched()};
+            SnapshotCommands.requireDone(
+                    "The fetch", commands.run(Optional.empty(), ObjectArrays.concat(command, options, String.class)));
+        }
+    }
+
+    /** Returns what is wrong with the snapshot. Fails if the check could not be made. */
+    public Optional<String> verify() throws IOException, InterruptedException {
+        progress.phase("Verifying the snapshot.");
+        List<String> verify = new ArrayList<>(List.of(
+                "verify",
+                fetched().toString(),
+                "--work=" + Files.createDirectories(commands.folder().scratch())));
+        // A trial without a chain has nothing to prove the state root by.
+        client.ifPresent(_ -> verify.add("--strict"));
+        Supervisor.Exit verified = commands.run(client, verify.toArray(String[]::new));
+        if (verified.reportsDamage()) {
+            return Optional.of(verified.error());
+        }
+        SnapshotCommands.requireDone("The verification", verified);
+        return Optional.empty();
+    }
+
+    public MorphogenException refusal(String why) {
+        return FailureReason.SNAPSHOT_INVALID.because(
+                "The snapshot from " + first + " is forged or damaged and will not be served: " + why);
+    }
+
+    private MorphogenException lastingRefusal(Path verdict) throws IOException {
+        return refusal(Files.readString(verdict))
+                .advising("Tell the other operator. To fetch it again, delete "
+                        + commands.folder().unverified() + ".");
+    }
+}
