@@ -7,7 +7,7 @@ cd "$(dirname -- "$0")/.."
 required="units gpu-9 gpu-10 parties accidents lost-rows partitions members chains large-blocks releases platforms arm64 fresh-clone gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
 chains=BinaryTreeIT,GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
 # The commit of the newest release, whose wallets and servers meet today's.
-release=efa0ed37
+release=8bcdc731
 
 usage() {
     cat <<'TEXT'
@@ -19,7 +19,7 @@ Without a PART, all but soak run. Each of those takes under an hour on two cores
   parties      parties of real processes lose disks and ZooKeeper, heal, renew and catch up
   accidents    two parties recover by themselves from full disks, hangs, damaged files and long absences
   lost-rows    parties meet disks that are mounted late, and come back from their backups
-  partitions   the manual's cluster, on hosts of its own, loses machines and links; clusters are upgraded and divided
+  partitions   the manual's cluster, on hosts of its own, loses machines and links; divided clusters are upgraded
   members      a party grows to three hosts by one command each, loses them, and replaces them
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   large-blocks parties and wallets follow 300 blocks full of logs, at their default heaps

@@ -46,4 +46,4 @@ configMapGenerator:
 labels:
   - pairs: {app.kubernetes.io/part-of: morphogen}
 images:
-  - {name: morphogen, newTag: 0.8.0-SNAPSHOT}
+  - {name: morphogen, newTag: 0.9.0-SNAPSHOT}

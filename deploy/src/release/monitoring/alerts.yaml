@@ -144,8 +144,7 @@ groups:
           summary: "A node had wrong rows and has copied them again"
           action: "The leader's log names the node. Test its machine if it happens again."
       - alert: MorphogenCertificateEnds
-        # A process of 0.5.0 lacks the second metric.
-        expr: morphogen_certificate_days < 30 unless morphogen_certificate_days > morphogen_certificate_warning_days
+        expr: morphogen_certificate_days <= morphogen_certificate_warning_days
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.file }} on {{ $labels.instance }} expires in {{ $value | humanize }} days"

@@ -27,7 +27,7 @@ try {
       const balance = await ethereum.request({ method: 'eth_getBalance', params: [given.address, 'latest'] });
       return { chainId: await ethereum.request({ method: 'eth_chainId' }), balance };
     },
-    { parties: released ? parties.map((name) => [`wss://${name}`]) : parties, address },
+    { parties, address },
   );
   console.log(JSON.stringify(seen));
 } finally {

@@ -2,20 +2,19 @@
 //
 //   node cluster-readers.mjs CHECKOUT ADDRESS OTHER_PARTY READER=NAME...
 //
-// A READER whose label ends with "new" connects anew for each read. One that begins with "released" gives its NAME as URLs.
+// A READER whose label ends with "new" connects anew for each read.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 
 const [checkout, address, other, ...readers] = process.argv.slice(2);
 const { connect } = await import(join(checkout, 'client-lib/typescript/build/src/index.js'));
-const urlsOf = (name) => name.split(',').map((host) => `https://${host}`);
 
 async function readForever([reader, name]) {
-  const parties = reader.startsWith('released') ? [name, other].map(urlsOf) : [name, other];
+  const parties = [name, other];
   for (let client; ; await sleep(2000)) {
     try {
-      client ??= await connect({ parties, webSocket: WebSocket });
+      client ??= await connect({ parties, maxAgeSeconds: 0, webSocket: WebSocket });
       const { block, balance } = await client.account(address);
       console.log(`${reader} ${block.number} ${block.hash} ${balance}`);
     } catch (error) {

@@ -33,7 +33,7 @@ const ether = (wei) => {
 /** Waits until both parties answer for the node's newest block. */
 async function reachHead() {
   const block = Number(await rpc('eth_blockNumber'));
-  await page.waitForFunction((text) => document.querySelector('#head').textContent.includes(text), `block ${block}.`, { timeout: 60_000 });
+  await page.waitForFunction((text) => document.querySelector('#head').textContent.includes(text), `answer for block ${block}.`, { timeout: 60_000 });
 }
 
 /** Asks by pressing keys in the field, and returns the headline of the answer. */
@@ -44,7 +44,7 @@ async function ask(address) {
 }
 
 async function answer() {
-  await page.waitForFunction(() => !document.querySelector('button').disabled && document.querySelector('.amount'), null, { timeout: 60_000 });
+  await page.waitForFunction(() => !/^(Waiting|No answer|$)/.test(document.querySelector('#answer').textContent), null, { timeout: 60_000 });
   return page.locator('.amount').innerText();
 }
 
@@ -80,6 +80,7 @@ await page.screenshot({ path: `${folder}/tokens.png`, fullPage: true });
 
 const client = await connect({
   parties,
+  maxAgeSeconds: 0,
   webSocket: WebSocket,
   headers: async (number, hash) => (await fetch(`${url}/header/${number}/${hash}`)).text(),
 });

@@ -71,7 +71,7 @@ async function lookUp(address) {
   await page.getByLabel('Look up an address').fill(address);
   await page.keyboard.press('Enter');
   await page.locator('#holdings :is(.amount, .bad)').waitFor();
-  return page.locator('#holdings').innerText();
+  return (await page.locator('#holdings').innerText()).trim();
 }
 
 async function becomesReadyWithoutTraffic() {
@@ -94,7 +94,7 @@ async function becomesReadyWithoutTraffic() {
 async function showsHoldings() {
   assert.match(await lookUp(`0x${'b0'.repeat(20)}`), /^0 ETH.*holds 0 of 4 listed tokens/s);
   assert.match(await lookUp(` ${HOLDER} `), /^4.25 ETH.*holds 3 of 4 listed tokens/s);
-  const rows = await page.locator('#holdings :is(bdi, span)').allInnerTexts();
+  const rows = await page.locator('#holdings .rows :is(bdi, span)').allInnerTexts();
   assert.deepEqual(rows, ['<img src=x onerror=alert(1)>', '< 0.000001', 'USDC', '12,345.67', 'WETH', '1,234.567…']);
   const count = await tell('count after the burst');
   assert.notEqual(count, '0');
@@ -147,7 +147,7 @@ async function forgetsATransaction() {
   await shows('#cards', '3 calls');
   await fitsBothScreens('ready');
   await keepsOthersOut(hash);
-  await page.locator('#pending li', { hasText: hash }).getByRole('button', { name: 'Forget' }).click();
+  await page.locator('#pending:not(.moved) li', { hasText: hash }).getByRole('button', { name: 'Forget' }).click();
   await shows('#pending .warning', new RegExp(`${hash}.*cancels nothing`, 's'));
   assert.equal(await page.locator('#pending li').count(), 1);
   assert.ok(!(await (await fetch(rpcUrl)).text()).includes(hash));
@@ -163,7 +163,7 @@ async function saysWhatGoesWrong() {
   await page.emulateMedia({ colorScheme: 'dark' });
   await fitsBothScreens('offline');
   assert.deepEqual(faults, []);
-  await tell('stop');
+  await tell('end');
   await shows('#state', 'The gateway is not responding');
 }
 

@@ -58,21 +58,40 @@ function filesIn(folder) {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'latin1')]));
 }
 
+/** Whether the checkpoint among these stored texts has today's committee. In the first minutes of a period, none has. */
+function isCurrent(texts, { follower }) {
+  const { schedule } = follower.chain;
+  const slot = Number(/"slot":(\d+)/.exec(texts.join())?.[1]);
+  return schedule.periodOf(slot) === schedule.periodOf(follower.head.slot);
+}
+
+/** Returns a signed head with a new block, which a wallet must verify with its stored committee alone. */
+async function signedHead({ url }) {
+  await stack.chain.mine();
+  const { hash: blockHash } = await rpc(stack.node, 'eth_getBlockByNumber', 'latest', false);
+  return until('a signed head', async () => {
+    const update = await (await fetch(`${url}/eth/v1/beacon/light_client/optimistic_update`)).json();
+    return update.data.attested_header.execution.block_hash === blockHash && { time: Date.now(), update, blockHash };
+  });
+}
+
 const notes = new Map();
 const provider = await use('provider', await ENDPOINTS.provider(stack, {}, notes));
 
 const first = await ENDPOINTS.gateway(stack, { flags: ['--secret-url'] });
 const gateway = await use('gateway', first);
 
-// Both also store a checkpoint. The provider's other notes must stay as its user left them, so it gets new ones.
-const { url, checkpoint } = await startConsensus(stack.node);
-const consensus = { url, checkpoint };
+// Both also store a checkpoint with its committee. The provider's other notes must stay as its user left them, so it
+// gets new ones.
+const server = await startConsensus(stack.node);
+const consensus = { url: server.url, checkpoint: server.checkpoint };
 const checkpointNotes = new Map();
-for (const wallet of [
-  await first.again({ flags: [], consensus }),
-  await ENDPOINTS.provider(stack, { consensus }, checkpointNotes),
+for (const [wallet, stored] of [
+  [await first.again({ flags: [], consensus }), () => Object.values(filesIn(first.folder))],
+  [await ENDPOINTS.provider(stack, { consensus }, checkpointNotes), () => [...checkpointNotes.values()]],
 ]) {
   await until('the light client', () => rpc(wallet.url, 'eth_blockNumber'));
+  await until("today's committee", () => isCurrent(stored(), server));
   await wallet.stop();
 }
 
@@ -80,6 +99,7 @@ const record = {
   about: 'Made by record-release.mjs. Each character of a file is one byte.',
   gateway: { ...gateway, url: first.url, files: filesIn(first.folder) },
   provider: { ...provider, notes: Object.fromEntries([...checkpointNotes, ...notes]) },
+  signedHead: await signedHead(server),
 };
 writeFileSync(file, `${JSON.stringify(record, null, 1)}\n`);
 process.exit(0);

@@ -3,6 +3,7 @@ import { bareRecord, DAY_SLOTS, finality, on, ONE_PERIOD, only, optimistic, reco
 import { serversCheckpoint, story, taking, updates } from './story.mjs';
 
 const FAILED = ['SERVER_FAILED'];
+const TRUSTED = ['TRUSTED_CHECKPOINT'];
 const TIMEOUT_SECONDS = 10;
 
 /** @type {(servers: number, ...rest: Parameters<typeof story>) => ReturnType<typeof story>} */
@@ -213,6 +214,39 @@ export const FAILOVER = [
     const lacking = [s.spec(), s.bootstrap(given, 404), s.head(offered)];
     const offers = on(2, serversCheckpoint(offered), s.bootstrap(offered));
     s.poll({ at: 57, asks: [...lacking, ...on(2, ...lacking)], offers, problem: 'CHECKPOINT_NOT_SERVED' });
+  }),
+
+  withServers(2, 'without a checkpoint, nothing is used or stored while the servers name different ones', (s) => {
+    const [real, forged] = [s.block(48), s.block(48, { label: 'forged' })];
+    const offers = [s.bootstrap(forged), ...on(2, s.bootstrap(real))];
+    const asks = [s.spec(), serversCheckpoint(forged), ...on(2, serversCheckpoint(real), s.spec())];
+    s.poll({ at: 49, asks, offers, problem: 'CONFLICTING_CHECKPOINTS' });
+    const agreeing = [serversCheckpoint(real), ...on(2, serversCheckpoint(real)), ...s.quietStart(real)];
+    s.poll({ at: 49, asks: agreeing, ...only(real), warnings: TRUSTED, stored: record(real, real, true) });
+  }),
+
+  withServers(2, 'servers that are an epoch apart agree on what one has finalized and the other justified', (s) => {
+    const [older, newer] = [s.block(40), s.block(48)];
+    const asks = [
+      s.spec(),
+      serversCheckpoint(older, newer),
+      ...on(2, serversCheckpoint(newer)),
+      ...s.quietStart(newer),
+    ];
+    s.poll({ at: 49, asks, ...only(newer), warnings: TRUSTED, stored: record(newer, newer, true) });
+  }),
+
+  withServers(3, 'servers that name no checkpoint have no say, and each is asked once in a poll', (s) => {
+    const block = s.block(48);
+    const named = [serversCheckpoint(0), ...on(2, serversCheckpoint(block)), ...on(3, serversCheckpoint(404))];
+    const asks = [s.spec(0), ...named, s.bootstrap(block, 0), ...on(2, s.spec(), ...s.quietStart(block))];
+    const warnings = [...FAILED, ...TRUSTED];
+    s.poll({ at: 49, asks, ...only(block), warnings, blamed: [1], stored: record(block, block, true) });
+  }),
+
+  withServers(2, 'if no server names a checkpoint, each is blamed for its own failure', (s) => {
+    const asks = [s.spec(0), serversCheckpoint(0), ...on(2, serversCheckpoint(404), s.spec())];
+    s.poll({ at: 49, asks, problem: 'UNREACHABLE', blamed: [1, 2] });
   }),
 
   withServers(2, 'a stale checkpoint is the problem, although the first server is away', (s) => {

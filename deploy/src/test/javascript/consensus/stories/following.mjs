@@ -61,6 +61,7 @@ export const FOLLOWING = [
       const start = s.block(48);
       const stored = s.block(56);
       s.checkpoint = start.root;
+      s.maxCheckpointDays = 14;
       s.stored = record(stored, start);
       const handovers = Array.from({ length: 11 }, (_, period) => s.block(8192 * period + 100));
       const finalized = s.block(56 + 13 * DAY_SLOTS - 16);

@@ -75,8 +75,9 @@ export const RESTARTING = [
   }),
 
   story(
-    'under Gloas, a start from over 7 days back follows with a warning',
+    'under Gloas, a start from over 7 days back follows with a warning if the setting allows it',
     (s) => {
+      s.maxCheckpointDays = 14;
       const start = s.begin();
       const head = s.block(47 + WEEK);
       const restart = { at: 48 + WEEK, restart: true, asks: [s.spec(), finality(), s.head(head)] };
@@ -88,12 +89,24 @@ export const RESTARTING = [
   ),
 
   story(
-    'a sleep of over 7 days warns too, even if it began before Gloas',
+    'a sleep of over 7 days needs a new checkpoint under Gloas, even if it began before',
     (s) => {
       const start = s.begin();
-      s.poll({ at: 49 + WEEK, ...stalledAt(s, start), warnings: OLD });
+      const nothing = { heads: [], finalized: null };
+      s.poll({ at: 49 + WEEK, asks: [s.spec(), s.bootstrap(start)], ...nothing, problem: 'STALE_CHECKPOINT' });
     },
     { ...ONE_PERIOD, GLOAS_FORK_EPOCH: '100' },
+  ),
+
+  story(
+    'before Gloas a stored checkpoint is good for 14 days',
+    (s) => {
+      const block = s.block(48);
+      s.stored = record(block);
+      s.poll({ at: 48 + 2 * WEEK, ...stalledAt(s, block), ...only(block) });
+      s.poll({ at: 49 + 2 * WEEK, asks: [], heads: [], finalized: null, problem: 'STALE_CHECKPOINT' });
+    },
+    { ...ONE_PERIOD, GLOAS_FORK_EPOCH: NEVER },
   ),
 
   story(
@@ -111,10 +124,11 @@ export const RESTARTING = [
     'the setting gives the age at which a stored committee is refused',
     (s) => {
       const block = s.block(48);
-      Object.assign(s, { maxCheckpointDays: 7, stored: record(block) });
-      s.poll({ at: 48 + WEEK, ...stalledAt(s, block), ...only(block) });
-      s.poll({ at: 49 + WEEK, asks: [], heads: [], finalized: null, problem: 'STALE_CHECKPOINT' });
-      s.poll({ at: 49 + WEEK, restart: true, asks: [s.spec()], problem: 'STALE_CHECKPOINT' });
+      Object.assign(s, { maxCheckpointDays: 3, stored: record(block) });
+      const end = 48 + 3 * DAY_SLOTS;
+      s.poll({ at: end, ...stalledAt(s, block), ...only(block) });
+      s.poll({ at: end + 1, asks: [], heads: [], finalized: null, problem: 'STALE_CHECKPOINT' });
+      s.poll({ at: end + 1, restart: true, asks: [s.spec()], problem: 'STALE_CHECKPOINT' });
     },
     ONE_PERIOD,
   ),

@@ -74,14 +74,14 @@ export const STARTING = [
   }),
 
   story(
-    "the user's checkpoint is good for 14 days, and a stale one is fetched once",
+    "under Gloas the user's checkpoint is good for 7 days, and a stale one is fetched once",
     (s) => {
       const given = s.block(48);
       s.checkpoint = given.root;
-      const at = 48 + TWO_WEEKS;
-      const started = { ...only(given), stored: record(given), problem: 'STALLED', warnings: ['OLD_CHECKPOINT'] };
+      const at = 48 + 7 * DAY_SLOTS;
+      const started = { ...only(given), stored: record(given), problem: 'STALLED' };
       s.poll({ at, asks: [s.spec(), ...s.quietStart(given)], ...started });
-      s.poll({ at, seconds: 1, asks: [s.bootstrap(given)], heads: [], finalized: null, warnings: [], problem: STALE });
+      s.poll({ at, seconds: 1, asks: [s.bootstrap(given)], heads: [], finalized: null, problem: STALE });
       s.poll({ at: at + 1, asks: [], offers: [s.bootstrap(given)], problem: STALE });
     },
     ONE_PERIOD,

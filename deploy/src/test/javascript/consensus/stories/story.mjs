@@ -57,10 +57,14 @@ export const updates = (period, count, reply) => [
   `${LIGHT_CLIENT}/updates?start_period=${period}&count=${count}`,
   reply,
 ];
-/** @type {(block: Block) => Exchange} */
-export const serversCheckpoint = ({ root, slot }) => [
+/** @type {(block: Block) => object} */
+const checkpointOf = ({ root, slot }) => ({ epoch: `${slot >> 3}`, root });
+/** @type {(finalized: Block | number, justified?: Block) => Exchange} */
+export const serversCheckpoint = (finalized, justified) => [
   '/eth/v1/beacon/states/head/finality_checkpoints',
-  { data: { finalized: { epoch: `${slot >> 3}`, root } } },
+  typeof finalized === 'number'
+    ? finalized
+    : { data: { finalized: checkpointOf(finalized), current_justified: justified && checkpointOf(justified) } },
 ];
 
 /**

@@ -34,7 +34,6 @@ const node = createWalletClient({
   chain: chainAt(url),
   transport: http(url),
   pollingInterval: 20,
-  ccipRead: false,
 }).extend(publicActions);
 
 /**

@@ -16,6 +16,8 @@ import { payment } from './history.mjs';
 
 /** Two weeks less a day. */
 const SLEPT_DAYS = 13;
+/** From Gloas on, the default is 7. */
+const TWO_WEEKS = { maxCheckpointDays: 14 };
 /** A wallet refuses `latest` once its source of headers lags by this many blocks. */
 const MAX_LAG = 8;
 /** Each refused update makes a wallet pause for 4 s, so the short tier has only these. */
@@ -93,7 +95,8 @@ async function catchesUp(c, days, config) {
   const consensus = await pastMainnet(c, days + 0.01, config);
   await consensus.advance(2 * consensus.follower.chain.schedule.epochSlots);
   const { hash } = await newestOf(c);
-  const asleep = await c.another({ ...NO_EVM, consensus: consensus.setting });
+  const limit = days > 7 ? TWO_WEEKS : {};
+  const asleep = await c.another({ ...NO_EVM, consensus: { ...consensus.setting, ...limit } });
   await reaches(asleep, hash);
   await polled(consensus, { from: 0 });
   await asleep.stop();
@@ -103,7 +106,7 @@ async function catchesUp(c, days, config) {
   const today = await payer.pay();
   await c.settled();
   Object.assign(consensus, { isStepped: false, requests: [], fault: withoutBootstraps });
-  const awake = c.stopAtEnd(await asleep.again({ consensus: { url: consensus.url, config } }));
+  const awake = c.stopAtEnd(await asleep.again({ consensus: { url: consensus.url, config, ...limit } }));
   await agrees(c, awake, payer.reads, today);
   expect('bootstraps', bootstrapsOf(consensus), []);
   expect('a warning', TRUSTED.test(await awake.told()), false);
@@ -281,7 +284,8 @@ export const alone = {
   async 'consensus-stalls'(c) {
     const consensus = await pastMainnet(c, SLEPT_DAYS);
     // geth's blocks are ten days old, and pass for fresh.
-    const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting, maxAgeSeconds: 12 * DAY_SECONDS });
+    const setting = { ...consensus.setting, ...TWO_WEEKS };
+    const wallet = await c.another({ ...NO_EVM, consensus: setting, maxAgeSeconds: 12 * DAY_SECONDS });
     await says(wallet, STALLED);
     const payer = await newPayer(c);
     await payer.pay();
@@ -321,11 +325,10 @@ export const alone = {
 
   async 'consensus-warns-of-an-old-checkpoint'(c) {
     const consensus = Object.assign(await pastMainnet(c, 10, gloasSince(20)), { isStepped: false });
-    const strict = { ...consensus.setting, maxCheckpointDays: 7 };
-    const refusal = await c.another({ ...NO_EVM, consensus: strict }).catch((error) => error.message);
+    const refusal = await c.another({ ...NO_EVM, consensus: consensus.setting }).catch((error) => error.message);
     expect(refusal, /is more than 7 days old/.test(refusal), true);
 
-    const wallet = await c.another({ ...NO_EVM, consensus: consensus.setting });
+    const wallet = await c.another({ ...NO_EVM, consensus: { ...consensus.setting, ...TWO_WEEKS } });
     await agrees(c, wallet, (await newPayer(c)).reads, (await newestOf(c)).hash);
     await says(wallet, OLD);
     await logs(wallet, OLD);
@@ -347,7 +350,8 @@ export const alone = {
     utimesSync(file, written, written);
     const payer = await newPayer(c);
     const today = await payer.pay();
-    const options = { ...NO_EVM, consensus: { url: consensus.url }, env: { PATH: pathWithoutNodeJs(c.stack) } };
+    const setting = { url: consensus.url, ...TWO_WEEKS };
+    const options = { ...NO_EVM, consensus: setting, env: { PATH: pathWithoutNodeJs(c.stack) } };
     const gateway = c.stopAtEnd(await ENDPOINTS.gateway(c.stack, options, folder));
     await agrees(c, gateway, payer.reads, today);
     expect('bootstraps', bootstrapsOf(consensus), [consensus.checkpoint]);
@@ -375,7 +379,7 @@ export const alone = {
   async 'consensus-tells-the-remedy'(c) {
     const stale = await pastMainnet(c, 15);
     const refusal = await c.another({ ...NO_EVM, consensus: stale.setting }).catch((error) => error.message);
-    expect(refusal, /more than two weeks old.*finalized checkpoint/.test(refusal), true);
+    expect(refusal, /more than (two weeks|7 days) old.*finalized checkpoint/.test(refusal), true);
 
     const faults = [
       [namingFork('heze'), /the fork heze[^.]*\. Upgrade/],

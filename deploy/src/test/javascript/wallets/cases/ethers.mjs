@@ -7,7 +7,6 @@ function connect(c, url = c.url) {
   // A network without plugins, so that ethers knows no outside service; and no cache, whose effect depends on time.
   const Provider = url.startsWith('ws') ? WebSocketProvider : JsonRpcProvider;
   const provider = new Provider(url, new Network('test', 1n), { cacheTimeout: -1, pollingInterval: 300 });
-  provider.disableCcipRead = true;
   c.atEnd(() => provider.destroy());
   return provider;
 }

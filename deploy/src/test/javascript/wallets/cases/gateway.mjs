@@ -1,6 +1,15 @@
 // What only the gateway has: its health and its flags.
-import { execFileSync } from 'node:child_process';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawn } from 'node:child_process';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -55,6 +64,35 @@ export const alone = {
     const refusal = await c.another({ flags: ['--allow-origin=*'] }).catch((error) => error.message);
     expect(refusal, /--allow-origin: .*Specify each origin/.test(refusal), true);
   },
+  async 'gateway-moves-its-folder-beside-another'(c) {
+    const home = mkdtempSync(join(c.stack.folder, 'home-'));
+    // Shared memory is another file system than the home folder's.
+    const state = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : home, 'morphogen-state-'));
+    c.atEnd(() => rmSync(state, { recursive: true }));
+    const earlier = join(home, '.cache/morphogen');
+    const secret = 'ab'.repeat(16);
+    const names = Array.from({ length: 2000 }, (_, i) => `${i}.txt`).sort();
+    mkdirSync(join(earlier, 'private/a'), { recursive: true, mode: 0o700 });
+    names.forEach((name) => writeFileSync(join(earlier, 'private/a', name), name));
+    writeFileSync(join(earlier, 'private/url-secret'), secret);
+    writeFileSync(join(earlier, 'jdk-25'), '');
+    const env = { ...process.env, MORPHOGEN_NO_BUILD: '1', MORPHOGEN_JAVA_OPTS: `-Duser.home=${home}` };
+    const flags = [`--config=${c.stack.clientSettings}`, '--listen=127.0.0.1:0', '--secret-url', '--no-evm'];
+    const start = () => {
+      const child = spawn(c.stack.launcher, ['gateway', ...flags, `--exit-with=${process.pid}`], {
+        env: { ...env, XDG_STATE_HOME: state },
+      });
+      c.atEnd(() => child.kill());
+      let printed = '';
+      [child.stdout, child.stderr].forEach((out) => out.on('data', (data) => (printed += data)));
+      return until('the gateway', () => (child.exitCode !== null || /Dashboard/.test(printed)) && printed);
+    };
+
+    for (const printed of await Promise.all([start(), start()])) expect(printed, printed.includes(secret), true);
+    expect('moved', readdirSync(join(state, 'morphogen/private/a')).sort(), names);
+    const left = readdirSync(earlier, { withFileTypes: true }).map((one) => [one.name, one.isSymbolicLink()]);
+    expect('left', Object.fromEntries(left), { 'jdk-25': false, private: true });
+  },
   async 'gateway-answers-a-batch-of-a-thousand'(c) {
     const holders = Array.from({ length: 150 }, (_, i) => accountOf(i).address);
     const calls = Array.from({ length: 1000 }, (_, id) => ({
@@ -68,8 +106,8 @@ export const alone = {
     expect('a thousand balances', await answers(c.url), await answers(c.node));
     expectError('one more', await post(c.url, [...calls, calls[0]]), /1 to 1000 calls/, -32600);
   },
-  async 'gateway-with-released-parties-alone'(c) {
-    const gateway = await c.withReleasedParties({ relay: null });
+  async 'gateway-with-parties-that-serve-no-blocks'(c) {
+    const gateway = await c.withoutPartyBlocks({ relay: null });
     await c.sameAt(gateway.url, 'eth_call', c.tokenCall('balanceOf', alice), 'latest');
     expectError('a block', await ask(gateway.url, 'eth_getBlockByNumber', 'latest'), /--upstream URL/, -32601);
     const [evm] = children(gateway, 'evm-');
@@ -91,7 +129,7 @@ export const alone = {
       response.writeHead(200, { 'content-encoding': 'gzip' }).end(reply);
     });
     const { url } = c.stopAtEnd(await listen(server));
-    const gateway = await c.withReleasedParties({
+    const gateway = await c.withoutPartyBlocks({
       upstream: url,
       relay: url,
       env: { MORPHOGEN_JAVA_OPTS: '-Xmx256m' },

@@ -110,7 +110,7 @@ export const alone = {
     await same(c, helios, ['eth_call', { ...c.tokenCall('balanceOf', HOLDER), to: TOKENS[3] }, 'latest']);
     await helios.end();
   },
-  /** The control for the count of steps, with the empty access list that provider() gives. */
+  /** The control for the count of steps, with an empty access list. */
   async 'provider-helios-without-access-lists'(c) {
     const empty = { gasUsed: '0x0', accessList: [] };
     const { url } = await c.proxy((method, _params, result) => (method === 'eth_createAccessList' ? empty : result));

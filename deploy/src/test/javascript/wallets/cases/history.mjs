@@ -173,8 +173,10 @@ export const alone = {
     for (const method of ['eth_getTransactionByHash', 'eth_getTransactionReceipt']) {
       expectError(method, await ask(url, method, c.oldTransaction), /not in the last 64 blocks/);
     }
-    const refusal = c.kind === 'gateway' ? /Only the last 64 blocks.*--upstream/ : /more than 128 blocks old/;
+    const refusal = c.kind === 'gateway' ? /Only the last 64 blocks.*--upstream/ : /Only the last 64.*'upstream'/;
     expectError('block', await ask(url, 'eth_getBlockByNumber', '0x5', false), refusal);
+    const near = await c.another({ searchBlocks: 64, historyBlocks: 128, upstream: c.node });
+    expectError('old block', await ask(near.url, 'eth_getBlockByNumber', '0x5', false), /more than 128 blocks old/);
     const withUpstream = await c.another({ searchBlocks: 64, historyBlocks: 512, upstream: c.node });
     await c.sameAt(withUpstream.url, 'eth_getBlockByHash', blockHash, false);
     expectError('logs', await ask(url, 'eth_getLogs', { fromBlock: '0x0' }), /at most 64 blocks/, -32602);

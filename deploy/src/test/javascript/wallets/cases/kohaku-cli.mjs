@@ -25,7 +25,7 @@ function clientAt(url, batches = []) {
     retryCount: 0,
     fetchFn: (input, init) => (batches.push(JSON.parse(init.body).length), fetch(input, init)),
   });
-  return createPublicClient({ chain: mainnet, transport, cacheTime: 0, ccipRead: false });
+  return createPublicClient({ chain: mainnet, transport, cacheTime: 0 });
 }
 
 /**

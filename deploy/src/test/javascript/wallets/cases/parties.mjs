@@ -1,6 +1,6 @@
 // Parties that lie about change lists and blocks, or watch who needs them.
 import { expect, expectError } from '../lib/context.mjs';
-import { asReleased, emptyList, stateEmptyLists } from '../lib/party-proxy.mjs';
+import { emptyList, stateEmptyLists, withoutChainFacts } from '../lib/party-proxy.mjs';
 import { ask, hex, rpc, show, sleep, until } from '../lib/util.mjs';
 import { balanceSlot, PAYEE, TOKENS } from '../lib/world.mjs';
 import { payment } from './history.mjs';
@@ -73,7 +73,7 @@ export const alone = {
     }
     expect('the user is told', /different change lists of block/.test(await endpoint.told()), true);
     if (c.kind === 'gateway') {
-      const metrics = await (await fetch(`${endpoint.url}/metrics`)).text();
+      const metrics = await endpoint.metrics();
       expect('the metric', /morphogen_gateway_lists_total\{outcome="digests_differ"} (\S+)/.exec(metrics)[1], '2.0');
     }
   },
@@ -99,11 +99,11 @@ export const alone = {
     expect('lookups from then on', await trusting.needsLookups(), true);
   },
 
-  async 'one-released-party'(c) {
-    for (const released of [0, 1]) {
-      const { options, lies } = await c.parties({ view: (view, party) => party === released && asReleased(view) });
-      lies.GetBlock = (right, { party }) => (party === released ? undefined : right);
-      const endpoint = await c.another(options);
+  async 'one-party-serves-no-blocks'(c) {
+    for (const silent of [0, 1]) {
+      const { options, lies } = await c.parties({ view: (view, party) => party === silent && withoutChainFacts(view) });
+      lies.GetBlock = (right, { party }) => (party === silent ? undefined : right);
+      const endpoint = await c.another({ ...options, chainId: 1 });
       const wallet = await watching(c, endpoint);
       expect('lookups', await wallet.needsLookups(), c.stack.fork === 'osaka');
       await c.sameAt(endpoint.url, 'eth_getBlockReceipts', 'latest');

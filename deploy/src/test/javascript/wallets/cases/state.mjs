@@ -116,14 +116,14 @@ export const alone = {
       await c.same('eth_call', c.probeCall('blockNumber'), hex(number - 2));
     }
   },
-  /** geth finalizes nothing without a consensus client, and released parties name no block. So a proxy does. */
+  /** geth finalizes nothing without a consensus client, and these parties name no block. So a proxy does. */
   async 'state-finalized'(c) {
     const head = await c.mine(Math.max(1, BEYOND_WINDOW - (await c.chain.head())));
     const tags = { safe: hex(head - 2), finalized: hex(head - BEYOND_WINDOW + 1) };
     const upstream = await c.proxy((_, [name], result) =>
       name in tags ? rpc(c.node, 'eth_getBlockByNumber', tags[name], false) : result,
     );
-    const { url } = await c.withReleasedParties({ upstream: upstream.url });
+    const { url } = await c.withoutPartyBlocks({ upstream: upstream.url });
     expect('safe', await rpc(url, 'eth_call', c.probeCall('blockNumber'), 'safe'), pad(tags.safe));
     expectError('state', await ask(url, 'eth_getBalance', alice, 'finalized'), /finalized block, \d+, is outside/);
     const right = await rpc(c.node, 'eth_getBlockByNumber', tags.finalized, false);

@@ -1,4 +1,4 @@
-// An upstream that lies, one that listens, and one that limits its rate. With released parties it is asked for all blocks.
+// An upstream that lies, one that listens, and one that limits its rate. With parties that serve no blocks it is asked for all blocks.
 import { createServer } from 'node:http';
 
 import { pad } from 'viem';
@@ -112,7 +112,7 @@ export const alone = {
       forge(isBlock(method) ? result : undefined, method === 'eth_getBlockReceipts' ? result : undefined, result);
       return /gasPrice|maxPriority/.test(method) ? hex(10n ** 15n) : result;
     });
-    const { url } = await c.withReleasedParties({ upstream: upstream.url });
+    const { url } = await c.withoutPartyBlocks({ upstream: upstream.url });
     const user = await c.user();
     for (const [nonce, [name, forgery]] of Object.entries(FORGERIES).entries()) {
       forge = forgery;
@@ -136,7 +136,7 @@ export const alone = {
   },
   async 'upstream-is-ahead-with-a-lower-base-fee'(c) {
     const upstream = await c.proxy((method, _, result) => (method === 'eth_gasPrice' ? '0x1' : result));
-    const { url } = await c.withReleasedParties({ upstream: upstream.url });
+    const { url } = await c.withoutPartyBlocks({ upstream: upstream.url });
     const { baseFeePerGas } = await rpc(c.node, 'eth_getBlockByNumber', 'latest', false);
     expect('the price', await rpc(url, 'eth_gasPrice'), baseFeePerGas);
   },
@@ -152,7 +152,7 @@ export const alone = {
     const upstream = await c.proxy((method, [name], result) =>
       name !== orphan ? result : isBlock(method) ? block : receipts,
     );
-    const { url } = await c.withReleasedParties({ upstream: upstream.url });
+    const { url } = await c.withoutPartyBlocks({ upstream: upstream.url });
     expect('the block', await rpc(url, 'eth_getBlockByHash', orphan, true), null);
     expect('its receipts', await rpc(url, 'eth_getBlockReceipts', orphan), null);
     expectError('its logs', await ask(url, 'eth_getLogs', { blockHash: orphan }), /unknown block/);
@@ -162,7 +162,7 @@ export const alone = {
     const upstream = await c.proxy((method, _, result) =>
       isBlock(method) && result?.number === '0x9' ? { ...result, stateRoot: UNKNOWN } : result,
     );
-    const { url } = await c.withReleasedParties({ upstream: upstream.url });
+    const { url } = await c.withoutPartyBlocks({ upstream: upstream.url });
     for (const number of ['0x9', '0x8']) {
       expectError(number, await ask(url, 'eth_getBlockByNumber', number, false), /cannot be verified/);
     }
@@ -172,7 +172,7 @@ export const alone = {
     const send = async (to) => rpc(to, 'eth_sendRawTransaction', await payment(c, await c.user()));
     const watched = async () => {
       const upstream = await c.proxy();
-      const { url } = await c.withReleasedParties({ upstream: upstream.url });
+      const { url } = await c.withoutPartyBlocks({ upstream: upstream.url });
       await c.settled(url);
       return { url, asked: () => upstream.asked.toSorted((one, other) => one.localeCompare(other)) };
     };

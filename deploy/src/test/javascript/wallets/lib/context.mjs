@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { createPublicClient, createWalletClient, encodeFunctionData, http } from 'viem';
 import { ENDPOINTS } from './endpoints.mjs';
-import { asReleased, partyProxies } from './party-proxy.mjs';
+import { partyProxies, withoutChainFacts } from './party-proxy.mjs';
 import { accountOf, ask, jsonRpc, listen, rpc, show, until } from './util.mjs';
 import { built, chainAt, TOKENS } from './world.mjs';
 
@@ -46,8 +46,9 @@ export function essence(text) {
 export function comparable({ result, error }) {
   if (error)
     return {
-      code: error.code,
+      // The first difference is reported, and the words tell more than the code.
       message: error.code === -32602 ? '' : essence(error.message),
+      code: error.code,
       data: error.code === 3 && error.data,
     };
   return { result: result?.accessList && result.error ? { ...result, error: essence(result.error) } : result };
@@ -64,7 +65,6 @@ export function context(stack, kind, endpoint) {
     transport: http(at, { timeout: 600_000, retryCount: 0 }),
     pollingInterval: 200,
     cacheTime: 0,
-    ccipRead: false,
   });
   const c = {
     ...world,
@@ -134,9 +134,9 @@ export function context(stack, kind, endpoint) {
       return c.stopAtEnd(await partyProxies(stack, lies));
     },
 
-    /** Starts another endpoint, whose parties serve neither blocks nor change lists, as those of release 0.4.0. */
-    async withReleasedParties(settings = {}) {
-      return c.another({ ...(await c.parties({ view: asReleased })).options, ...settings });
+    /** Starts another endpoint, whose parties serve neither blocks nor change lists. */
+    async withoutPartyBlocks(settings = {}) {
+      return c.another({ ...(await c.parties({ view: withoutChainFacts })).options, chainId: 1, ...settings });
     },
 
     stopAtEnd(started) {

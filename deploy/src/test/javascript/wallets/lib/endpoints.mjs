@@ -88,6 +88,7 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
       `--exit-with=${process.pid}`,
       ...all.map(([name, value]) => `--${name}=${value}`),
       ...[options.consensus?.url ?? []].flat().map((url) => `--consensus=${url}`),
+      ...(options.ccipRead ? ['--ccip-read'] : []),
       ...(options.nullReceipts ? ['--null-receipts'] : []),
       ...(options.trustChangeLists ? ['--trust-change-lists'] : []),
       ...publicLogs.map((contract) => `--public-logs=${contract}`),
@@ -103,24 +104,29 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   await until('the gateway', () => hasEnded || /Answers rest on|The chain is unknown/.test(printed));
   if (hasEnded) throw new Error(`the gateway has ended: ${printed}`);
   const [, url] = /RPC URL for wallets: (\S+)/.exec(printed);
+  const [, dashboardUrl] = /Dashboard \(keep this URL secret\): (\S+)/.exec(printed);
+  /** Benchmarks also run the last release, which has its metrics beside the RPC URL. */
+  const metrics = async () => {
+    const response = await fetch(`${dashboardUrl}/metrics`);
+    return (response.ok ? response : await fetch(`${url}/metrics`)).text();
+  };
   return {
     url,
+    dashboardUrl,
+    metrics,
     folder,
     pid: child.pid,
     cover: options.isStepped && stepGateway(child, () => printed),
     printed: () => printed,
     /** Returns what the user is told. */
-    told: async () => (await fetch(url)).text(),
+    told: async () => (await fetch(dashboardUrl)).text(),
     /** Waits until no burst runs, and returns how many waves were sent. */
     async waves() {
-      const metrics = await until('the end of the burst', async () => {
-        const text = await (await fetch(`${url}/metrics`)).text();
+      const page = await until('the end of the burst', async () => {
+        const text = await metrics();
         return text.includes('morphogen_gateway_asking 0') && text;
       });
-      return [...metrics.matchAll(/lookups_seconds_count\S+ (\S+)/g)].reduce(
-        (sum, [, count]) => sum + Number(count),
-        0,
-      );
+      return [...page.matchAll(/lookups_seconds_count\S+ (\S+)/g)].reduce((sum, [, count]) => sum + Number(count), 0);
     },
     stop: () => (child.kill(), ended),
     again: (more = {}) => gateway(stack, { ...options, ...more }, folder, new URL(url).port),
@@ -182,8 +188,10 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     historyBlocks,
     blockMemory: options.blockMemory,
     nullReceipts: options.nullReceipts,
+    ccipRead: options.ccipRead,
     roundPause: options.roundPause,
     coverSeconds: options.coverSeconds,
+    evmWorker: false,
     rememberValues: options.rememberValues,
     chainId: options.chainId,
     trustChangeLists: options.trustChangeLists,

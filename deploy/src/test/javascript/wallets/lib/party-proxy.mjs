@@ -14,19 +14,22 @@ import { listen } from './util.mjs';
 
 const FRAME_HEAD = 5;
 const MAX_NODES = 4;
+const PIECE_BYTES = 16 << 10;
 const UNIMPLEMENTED = { 'content-type': 'application/grpc', 'grpc-status': '12' };
 const WIRE = `export * from './generated/morphogen/v1/cluster_view_pb.js';
   export * from './generated/morphogen/v1/block_archive_pb.js';
   export * from './generated/morphogen/v1/plain_read_pb.js';
   export * from './generated/morphogen/v1/query_pb.js';
+  export * from './generated/morphogen/v1/shared_calls_pb.js';
   export { create, fromBinary, toBinary } from '@bufbuild/protobuf';`;
 
-/** A party of release 0.4.0 states none of this, and so is never asked for it. */
-export function asReleased(view) {
+/** Makes a party state nothing of its chain, so that it is never asked for blocks or change lists. */
+export function withoutChainFacts(view) {
   Object.assign(view, {
     safeBlock: undefined,
     finalizedBlock: undefined,
     blobSchedule: undefined,
+    fork: undefined,
     servesBlocks: false,
     chainId: 0n,
   });
@@ -176,26 +179,76 @@ async function grpcProxy(target, treat) {
   return listen(server);
 }
 
-async function webProxy(target, treat) {
-  const server = createServer();
-  const sockets = new WebSocketServer({ server }).on('connection', (client, { url }) => {
-    const party = new WebSocket(target().replace('http', 'ws') + url, ['morphogen']).on('error', () => {});
-    let treated;
-    client.on('error', () => {}).on('close', () => party.terminate());
-    client.on('message', (request) => {
-      const method = url.split('/').at(-1);
+/** Passes on a WebSocket that is one call: a stream of queries, or a request that is too long to share one. */
+function singleCall(client, party, method, treat) {
+  let treated;
+  return {
+    request(request) {
       treated = treat(method, request);
-      party.send(forwarded(method, request));
-    });
-    party.on('message', (data, isBinary) => {
-      if (isBinary) treated.message(data).forEach((one) => client.send(one));
-      else client.send(data, { binary: false });
-    });
-    const end = async () => {
-      (await treated.end()).forEach((one) => client.send(one));
-      client.close(1000);
-    };
-    party.on('close', (code) => (code === 1000 && treated ? void end() : client.terminate()));
+      party.send(request);
+    },
+    reply: (bytes) => treated.message(bytes).forEach((one) => client.send(one)),
+    end: async () => (await treated?.end())?.forEach((one) => client.send(one)),
+  };
+}
+
+/** Passes on a WebSocket that calls share. Each has its own treatment, so a lie that takes time delays no other call. */
+function sharedCalls(wire, client, party, treat) {
+  const calls = new Map();
+  let ending = Promise.resolve();
+  const send = (fields) =>
+    client.send(wire.toBinary(wire.SharedReplySchema, wire.create(wire.SharedReplySchema, fields)));
+  function sendInPieces(callId, message) {
+    for (let at = 0; at === 0 || at < message.length; at += PIECE_BYTES) {
+      send({ callId, piece: message.subarray(at, at + PIECE_BYTES), endsMessage: at + PIECE_BYTES >= message.length });
+    }
+  }
+  async function endCall(callId, failure) {
+    const { end } = calls.get(callId);
+    calls.delete(callId);
+    if (!failure) (await end()).forEach((one) => sendInPieces(callId, one));
+    send({ callId, endsCall: true, failure });
+  }
+  return {
+    request(bytes) {
+      const call = wire.fromBinary(wire.SharedRequestSchema, bytes);
+      // A ping is answered here, for the same reason as over gRPC.
+      if (call.callId === 0n) return send({});
+      if (call.cancel) {
+        calls.delete(call.callId);
+      } else {
+        const method = call.method.split('/').at(-1);
+        calls.set(call.callId, { ...treat(method, call.request), pieces: [] });
+        call.request = forwarded(method, call.request);
+      }
+      return party.send(wire.toBinary(wire.SharedRequestSchema, call));
+    },
+    reply(bytes) {
+      const { callId, piece, endsMessage, endsCall, failure } = wire.fromBinary(wire.SharedReplySchema, bytes);
+      const call = calls.get(callId);
+      if (call === undefined) return;
+      call.pieces.push(piece);
+      if (endsMessage) call.message(Buffer.concat(call.pieces.splice(0))).forEach((one) => sendInPieces(callId, one));
+      if (endsCall) ending = Promise.all([ending, endCall(callId, failure)]);
+    },
+    end: () => ending,
+  };
+}
+
+async function webProxy(wire, target, treat) {
+  const server = createServer();
+  const sockets = new WebSocketServer({ server }).on('connection', (client, { url, headers }) => {
+    const offers = headers['sec-websocket-protocol'].split(/, */);
+    const party = new WebSocket(target().replace('http', 'ws') + url, offers).on('error', () => {});
+    const passed = offers.includes('morphogen.shared')
+      ? sharedCalls(wire, client, party, treat)
+      : singleCall(client, party, url.split('/').at(-1), treat);
+    client.on('error', () => {}).on('close', () => party.terminate());
+    client.on('message', (request) => passed.request(request));
+    party.on('message', (data, isBinary) => (isBinary ? passed.reply(data) : client.send(data, { binary: false })));
+    party.on('close', (code) =>
+      code === 1000 ? void passed.end().then(() => client.close(1000)) : client.terminate(),
+    );
   });
   const { url, stop } = await listen(server);
   return { url, stop: () => (sockets.clients.forEach((socket) => socket.terminate()), stop()) };
@@ -225,7 +278,7 @@ export async function partyProxies(stack, lies = {}, behind = async (proxy) => p
       treatment(wire, party, method, request, { asked, served, lies, redirect, changes });
     const pair = async (grpc, web) => ({
       grpc: await behind(await grpcProxy(grpc, treat)),
-      web: await behind(await webProxy(web, treat)),
+      web: await behind(await webProxy(wire, web, treat)),
     });
     const own = await Promise.all(
       Array.from({ length: lies.ReadPlain || lies.Query ? MAX_NODES : 0 }, (_, i) =>

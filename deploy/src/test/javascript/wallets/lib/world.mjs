@@ -124,7 +124,7 @@ export async function fill(chain) {
   await chain.rewind(0);
   const own = compile(new URL('Contracts.sol', import.meta.url));
   const owner = accountOf('owner');
-  const options = { chain: chainAt(chain.url), transport: http(chain.url), ccipRead: false };
+  const options = { chain: chainAt(chain.url), transport: http(chain.url) };
   const wallet = createWalletClient({ ...options, account: owner });
   const mined = async (sending) => {
     const hash = await sending;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class AnvilNode implements DemoNode {
         } catch (IOException e) {
             throw FailureReason.UNAVAILABLE.because("no live execution client: " + e.getMessage());
         }
-        this.anvil = Anvil.start(program, folder, listen);
+        this.anvil = Anvil.start(program, folder, listen, DemoChain.ID);
     }
 
     @Override
@@ -63,6 +64,11 @@ final class AnvilNode implements DemoNode {
     }
 
     @Override
+    public int tokenDecimals() {
+        return 0;
+    }
+
+    @Override
     public void mine(List<Map<String, Object>> transactions) {
         for (Map<String, Object> transaction : transactions) {
             Map<String, Object> fields = new HashMap<>(transaction);
@@ -75,8 +81,9 @@ final class AnvilNode implements DemoNode {
     }
 
     @Override
-    public void idle() {
-        // Does nothing: people make further blocks themselves.
+    public Optional<Duration> keepGoing() {
+        // People make further blocks themselves.
+        return Optional.empty();
     }
 
     @Override

@@ -67,7 +67,9 @@ final class BinaryTreeDemo {
         say(
                 "Block %d pays an account and writes a slot. Both parties apply it, and check the root against its header.",
                 block);
-        ClientSettings settings = SettingsFile.load(chain.cluster().clientSettings(), ClientSettings.class);
+        // This chain stands still.
+        ClientSettings settings = SettingsFile.load(chain.cluster().clientSettings(), ClientSettings.class)
+                .withMaxAge(Duration.ZERO);
         try (ExecutionClientHeaders headers =
                         new ExecutionClientHeaders(chain.geth().url(), MAX_WAIT);
                 MorphogenClient client = MorphogenClient.connect(settings, headers)) {
@@ -89,7 +91,7 @@ final class BinaryTreeDemo {
         if (isKept) {
             say("%nThe parties keep running until Ctrl-C. In another terminal, run:");
             say(
-                    "    ./morphogen query --config '%s' --headers %s --proof --slot 7 --slot 1000 --code %s",
+                    "    ./morphogen query --config '%s' --headers %s --max-age 0 --proof --slot 7 --slot 1000 --code %s",
                     chain.cluster().clientSettings(), chain.geth().url(), STORE);
         } else {
             say("%nTo read for yourself, run the demo with --keep.");

@@ -128,6 +128,7 @@ final class Demo implements AutoCloseable {
             story.printLookupCount(sequel.lookups());
             boolean lieNoticed = isLieNoticed(chain);
             story.printLie(lieNoticed);
+            keepGoing(chain);
             DemoReport report = new DemoReport(
                     MainnetGenesis.ACCOUNTS,
                     manifest.block().stateRoot().toString(),
@@ -177,8 +178,8 @@ final class Demo implements AutoCloseable {
                                 .map(account -> new DemoPage.Named(account.description(), account.address()))
                                 .toList(),
                         new DemoPage.Token(
-                                token.contract(), token.holder(), token.slot().toString())),
-                chain.headers());
+                                token.contract(), token.holder(), token.slot().toString(), token.decimals())),
+                chain);
         page = Optional.of(opened);
         return opened.url();
     }
@@ -202,16 +203,28 @@ final class Demo implements AutoCloseable {
     /** Adds the chain to the settings of both coordinators, so that both parties follow it, and names the other party. */
     private void follow(DemoChain chain) {
         for (int party = 0; party < 2; party++) {
-            Path settings = cluster.party(party).coordinatorSettings();
-            try {
-                String other = "otherParty:\n  coordinators: [\""
-                        + cluster.party(1 - party).coordinator() + "\"]\n";
-                Files.writeString(settings, chain.setting() + "\n" + other, StandardOpenOption.APPEND);
-            } catch (IOException e) {
-                throw FailureReason.STORAGE_FAILED
-                        .because("Cannot write " + settings + ".")
-                        .causedBy(e);
-            }
+            String other = "otherParty:\n  coordinators: [\""
+                    + cluster.party(1 - party).coordinator() + "\"]\n";
+            append(cluster.party(party).coordinatorSettings(), chain.setting() + "\n" + other);
+        }
+    }
+
+    /** Has the chain make blocks by itself, or else has the user's clients accept its last block at any age. */
+    private void keepGoing(DemoChain chain) {
+        chain.keepGoing()
+                .ifPresentOrElse(
+                        interval ->
+                                story.printBlockInterval(interval, chain.node().orElseThrow()),
+                        () -> append(cluster.clientSettings(), "maxAge: 0s\n"));
+    }
+
+    private static void append(Path settings, String lines) {
+        try {
+            Files.writeString(settings, lines, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("Cannot write " + settings + ".")
+                    .causedBy(e);
         }
     }
 
@@ -247,10 +260,14 @@ final class Demo implements AutoCloseable {
         }
     }
 
+    /** On a slow machine, one party may be many blocks behind while the story is told. */
+    private ClientSettings ofAnyAge() {
+        return SettingsFile.load(cluster.clientSettings(), ClientSettings.class).withMaxAge(Duration.ZERO);
+    }
+
     private MorphogenClient connect(DemoChain chain, ConcurrentLinkedQueue<ReceivedMessage> seen) {
-        ClientSettings settings = SettingsFile.load(cluster.clientSettings(), ClientSettings.class);
         return MorphogenClient.connect(
-                settings,
+                ofAnyAge(),
                 chain.headers(),
                 (party, node, request) ->
                         seen.add(ReceivedMessage.of(party, cluster.party(party).nodeAt(node), request)));
@@ -302,7 +319,7 @@ final class Demo implements AutoCloseable {
     private boolean isLieNoticed(DemoChain chain) {
         return LyingParty.isCaught(
                 cluster,
-                SettingsFile.load(cluster.clientSettings(), ClientSettings.class),
+                ofAnyAge(),
                 chain.headers(),
                 client ->
                         client.account(Address.parse(DemoAccount.ALL.getFirst().address())));

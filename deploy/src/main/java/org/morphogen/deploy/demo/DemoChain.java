@@ -2,6 +2,7 @@ package org.morphogen.deploy.demo;
 
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.proof.HeaderSource;
@@ -10,11 +11,17 @@ import org.morphogen.snapshot.BlockInfo;
 
 /** The chain that both parties follow in the demo. It starts from the genesis state. Thread-safe. */
 interface DemoChain extends AutoCloseable {
+    /** The id of development chains. With mainnet's, what a wallet signs here would be valid there. */
+    long ID = 1337;
+
     /** Returns the block at which the chain begins. Its state is Ethereum's genesis state. */
     BlockInfo base();
 
-    /** Returns the number of the chain's last block. */
+    /** Returns the number of the story's last block. */
     long last();
+
+    /** Returns the number of the newest block; fails with UNAVAILABLE if the execution client does not tell it. */
+    long head();
 
     /** Returns the line of the coordinators' settings that makes them follow this chain. */
     String setting();
@@ -45,6 +52,14 @@ interface DemoChain extends AutoCloseable {
 
     /** Starts to make the chain's blocks, unless they exist already. */
     void begin();
+
+    /**
+     * Has the chain make blocks by itself after {@link #last}, if it can, and then returns their interval. The execution
+     * client may be a new process afterwards.
+     */
+    default Optional<Duration> keepGoing() {
+        return Optional.empty();
+    }
 
     /** Returns the address of an account that changes in many blocks. */
     String watched();

@@ -50,7 +50,7 @@ final class DemoEndpoint implements AutoCloseable {
                 MorphogenClient::connect,
                 GatewaySettings.forTestChain(
                                 listen,
-                                chain.wallet().map(DemoWallet::chainId).orElse(1L),
+                                DemoChain.ID,
                                 new GatewaySettings.Peers(
                                         node, node, node, Optional.empty(), ExecutionClientProxy.NONE),
                                 plan.launcher(),

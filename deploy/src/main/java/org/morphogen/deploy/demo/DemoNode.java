@@ -2,6 +2,7 @@ package org.morphogen.deploy.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +23,14 @@ interface DemoNode extends AutoCloseable {
     /** Returns the creation code of the token. */
     String tokenCode();
 
+    /** Returns the decimals of the token's amounts. */
+    int tokenDecimals();
+
     /** Makes one block. The transactions lack sender and fees; the token's creator sends those with data. */
     void mine(List<Map<String, Object>> transactions);
 
-    /** Does what the chain needs after the story, until the thread is interrupted. */
-    void idle() throws InterruptedException;
+    /** See {@link DemoChain#keepGoing}. */
+    Optional<Duration> keepGoing();
 
     /** See {@link DemoChain#wallet}. */
     Optional<DemoWallet> wallet();

@@ -16,14 +16,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
 
 /**
  * Serves a page on which people ask both parties themselves. The page talks to the parties directly; this server gives it
- * its own files and the state roots in the headers of blocks, and never learns what is asked. Thread-safe.
+ * its own files, the newest block's number and the state roots in headers, and never learns what is asked. Thread-safe.
  */
 final class DemoPage implements AutoCloseable {
     private static final Map<String, String> FILES = Map.of(
@@ -31,14 +31,17 @@ final class DemoPage implements AutoCloseable {
             "/style.css", "text/css; charset=utf-8",
             "/page.js", "text/javascript; charset=utf-8");
     private static final Pattern HEADER = Pattern.compile("/header/(\\d{1,18})/(0x[0-9a-f]{64})");
+    private static final String POLICY = "default-src 'self'; img-src data:; connect-src 'self' ws://127.0.0.1:*;"
+            + " form-action 'none'; frame-ancestors 'none'";
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
+    private static final int UNAVAILABLE = 503;
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Path folder;
     private final byte[] questions;
-    private final HeaderSource headers;
+    private final DemoChain chain;
 
     /** What the page has to know, as JSON. */
     record Questions(List<List<String>> parties, List<String> liar, List<Named> names, Token token) {}
@@ -47,17 +50,17 @@ final class DemoPage implements AutoCloseable {
     record Named(String name, String address) {}
 
     /** Somebody who has tokens, and the slot in which the token's contract keeps their number. */
-    record Token(String contract, String holder, String slot) {}
+    record Token(String contract, String holder, String slot, int decimals) {}
 
     /**
      * Serves the page.
      *
      * @param folder has the page's files
-     * @param headers tells the state roots against which the page checks proofs
+     * @param chain tells the newest block, and the state roots against which the page checks proofs
      */
-    DemoPage(Path folder, Endpoint listen, Questions questions, HeaderSource headers) {
+    DemoPage(Path folder, Endpoint listen, Questions questions, DemoChain chain) {
         this.folder = folder;
-        this.headers = headers;
+        this.chain = chain;
         try {
             this.questions = new ObjectMapper().writeValueAsBytes(questions);
             this.server = HttpServer.create(new InetSocketAddress(listen.host(), listen.port()), 0);
@@ -77,28 +80,36 @@ final class DemoPage implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String path = exchange.getRequestURI().getPath();
-            String file = path.equals("/") ? "/index.html" : path;
-            exchange.getResponseHeaders()
-                    .set(
-                            "Content-Security-Policy",
-                            "default-src 'self'; img-src data:; connect-src 'self' ws://127.0.0.1:*; frame-ancestors 'none'");
-            Matcher header = HEADER.matcher(path);
-            if (FILES.containsKey(file)) {
-                send(exchange, FILES.get(file), Files.readAllBytes(folder.resolve(file.substring(1))));
-            } else if (path.equals("/demo.json")) {
-                send(exchange, "application/json", questions);
-            } else if (header.matches()) {
-                Optional<Bytes32> root =
-                        headers.stateRoot(Long.parseLong(header.group(1)), Bytes32.parse(header.group(2)));
-                send(
-                        exchange,
-                        "text/plain",
-                        root.map(Bytes32::toString).orElse("").getBytes(StandardCharsets.UTF_8));
-            } else {
-                exchange.sendResponseHeaders(NOT_FOUND, -1);
+            exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
+            try {
+                route(exchange);
+            } catch (MorphogenException _) {
+                exchange.sendResponseHeaders(UNAVAILABLE, -1);
             }
         }
+    }
+
+    private void route(HttpExchange exchange) throws IOException {
+        String path = exchange.getRequestURI().getPath();
+        String file = path.equals("/") ? "/index.html" : path;
+        Matcher header = HEADER.matcher(path);
+        if (FILES.containsKey(file)) {
+            send(exchange, FILES.get(file), Files.readAllBytes(folder.resolve(file.substring(1))));
+        } else if (path.equals("/demo.json")) {
+            send(exchange, "application/json", questions);
+        } else if (path.equals("/head")) {
+            sendText(exchange, Long.toString(chain.head()));
+        } else if (header.matches()) {
+            Optional<Bytes32> root =
+                    chain.headers().stateRoot(Long.parseLong(header.group(1)), Bytes32.parse(header.group(2)));
+            sendText(exchange, root.map(Bytes32::toString).orElse(""));
+        } else {
+            exchange.sendResponseHeaders(NOT_FOUND, -1);
+        }
+    }
+
+    private static void sendText(HttpExchange exchange, String text) throws IOException {
+        send(exchange, "text/plain", text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void send(HttpExchange exchange, String type, byte[] content) throws IOException {

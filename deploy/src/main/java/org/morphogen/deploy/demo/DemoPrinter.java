@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -119,8 +120,10 @@ final class DemoPrinter {
                 address, block, balance.map(wei -> ether(wei) + " ETH").orElse("no such account"));
     }
 
-    void printTokens(DemoToken token, long block, String amount) {
-        say("     %s at block %d: %s tokens, from storage of %s", token.holder(), block, amount, token.contract());
+    void printTokens(DemoToken token, long block, BigInteger units) {
+        say(
+                "     %s at block %d: %s tokens, from storage of %s",
+                token.holder(), block, decimal(units, token.decimals()), token.contract());
     }
 
     void printLie(boolean noticed) {
@@ -131,6 +134,11 @@ final class DemoPrinter {
                 noticed
                         ? "Detected: the answers do not match the block's state root, so the client rejects them."
                         : "WRONG: the client did not detect it.");
+        say("");
+    }
+
+    void printBlockInterval(Duration interval, DemoChain.LiveNode node) {
+        say("   From now on the execution client (%d) makes a block every %d s.", node.pid(), interval.toSeconds());
         say("");
     }
 
@@ -181,8 +189,9 @@ final class DemoPrinter {
         say("   %s", endpoint.url());
         wallet.ifPresentOrElse(
                 account -> printWallet(account, report.tokens().getFirst().contract()), () -> {
-                    say("This is a test chain that starts from mainnet's genesis block: remove the URL from"
-                            + " the wallet afterwards.");
+                    say(
+                            "It is a test chain with chain id %d, which starts from mainnet's genesis state.",
+                            DemoChain.ID);
                     say("To send from a wallet, install geth or Go, and run the demo with --keep alone.");
                 });
         say("The secret URL of the gateway's dashboard, with your pending transactions:");
@@ -209,7 +218,7 @@ final class DemoPrinter {
     private void printWallet(DemoWallet wallet, String token) {
         say(
                 "Add it as a network with chain id %d and currency ETH. Then import this account and this token:",
-                wallet.chainId());
+                DemoChain.ID);
         say("   private key   %s", wallet.key());
         say("   address       %s   100 ETH and 1,000 DEMO, on this chain only", wallet.address());
         say("   token         %s   DEMO", token);
@@ -223,8 +232,12 @@ final class DemoPrinter {
     }
 
     private static String ether(BigInteger wei) {
-        BigDecimal ether = new BigDecimal(wei, WEI_DIGITS).stripTrailingZeros();
-        return String.format(Locale.ROOT, "%,." + Math.max(0, ether.scale()) + "f", ether);
+        return decimal(wei, WEI_DIGITS);
+    }
+
+    private static String decimal(BigInteger units, int decimals) {
+        BigDecimal amount = new BigDecimal(units, decimals).stripTrailingZeros();
+        return String.format(Locale.ROOT, "%,." + Math.max(0, amount.scale()) + "f", amount);
     }
 
     private static String abbreviated(String hash) {

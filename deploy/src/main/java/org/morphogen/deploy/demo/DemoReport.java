@@ -75,6 +75,7 @@ record DemoReport(
     /**
      * How many tokens somebody had after a block, according to a proof.
      *
+     * @param amount decimal, in the contract's smallest unit
      * @param expected whether the answer matches what the execution client reports
      */
     record TokenBalance(String contract, String holder, long blockNumber, String amount, boolean expected) {}

@@ -9,11 +9,11 @@ import org.morphogen.gateway.blocks.Secp256k1;
  *
  * @param key new in each demo, so that it is worth nothing anywhere else
  */
-record DemoWallet(long chainId, String address, String key) {
+record DemoWallet(String address, String key) {
     private static final int KEY_BITS = 255;
 
-    static DemoWallet create(long chainId) {
+    static DemoWallet create() {
         BigInteger key = new BigInteger(KEY_BITS, new SecureRandom()).setBit(KEY_BITS - 1);
-        return new DemoWallet(chainId, Secp256k1.addressOf(key), "0x%064x".formatted(key));
+        return new DemoWallet(Secp256k1.addressOf(key), "0x%064x".formatted(key));
     }
 }

@@ -25,7 +25,7 @@ final class LiveChain implements DemoChain {
     private static final int BLOCKS = 12;
     private static final int TRANSFERS = 4;
     private static final Duration BLOCK_INTERVAL = Duration.ofMillis(250);
-    private static final BigInteger WALLET_TOKENS = BigInteger.TEN.pow(21);
+    private static final int WALLET_TOKENS = 1000;
     private static final BigInteger MILLIETHER = BigInteger.TEN.pow(15);
 
     /** Addresses that do not exist in the genesis state and receive a payment in every block. */
@@ -70,7 +70,6 @@ final class LiveChain implements DemoChain {
                 }
                 Thread.sleep(BLOCK_INTERVAL);
             }
-            node.idle();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
@@ -85,12 +84,16 @@ final class LiveChain implements DemoChain {
             return List.of(Map.of("data", node.tokenCode(), "gas", "0x1e8480"));
         }
         return Stream.concat(
-                        Stream.of(TokenContract.transfer(
-                                PAYEES.getFirst(), BigInteger.valueOf(1 + random.nextInt(1000)))),
+                        Stream.of(tokenTransfer(PAYEES.getFirst(), 1 + random.nextInt(1000))),
                         node.wallet().filter(_ -> block == BLOCKS).stream()
-                                .map(wallet -> TokenContract.transfer(wallet.address(), WALLET_TOKENS)))
+                                .map(wallet -> tokenTransfer(wallet.address(), WALLET_TOKENS)))
                 .map(data -> Map.<String, Object>of("to", contract, "data", data, "gas", "0x493e0"))
                 .toList();
+    }
+
+    private String tokenTransfer(String to, int tokens) {
+        return TokenContract.transfer(
+                to, BigInteger.TEN.pow(node.tokenDecimals()).multiply(BigInteger.valueOf(tokens)));
     }
 
     private Map<String, Object> transfer(String to) {
@@ -112,6 +115,11 @@ final class LiveChain implements DemoChain {
     @Override
     public long last() {
         return base.number() + BLOCKS;
+    }
+
+    @Override
+    public long head() {
+        return Anvil.quantity(node.call("eth_blockNumber")).longValueExact();
     }
 
     @Override
@@ -146,6 +154,17 @@ final class LiveChain implements DemoChain {
     }
 
     @Override
+    public Optional<Duration> keepGoing() {
+        try {
+            maker.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw FailureReason.UNAVAILABLE.because("The demo was stopped.");
+        }
+        return node.keepGoing();
+    }
+
+    @Override
     public String watched() {
         return PAYEES.getFirst();
     }
@@ -167,7 +186,7 @@ final class LiveChain implements DemoChain {
         if (contract == null) {
             throw FailureReason.UNAVAILABLE.because("The execution client has not created the token contract yet.");
         }
-        return new DemoToken(contract, PAYEES.getFirst());
+        return new DemoToken(contract, PAYEES.getFirst(), node.tokenDecimals());
     }
 
     @Override

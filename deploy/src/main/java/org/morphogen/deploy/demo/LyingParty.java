@@ -100,7 +100,7 @@ final class LyingParty implements AutoCloseable {
                     honest.maxKeysPerMessage(),
                     honest.roundPause(),
                     honest.maxCodeBytes());
-            try (MorphogenClient client = MorphogenClient.connect(settings, headers)) {
+            try (MorphogenClient client = MorphogenClient.connect(settings.withMaxAge(honest.maxAge()), headers)) {
                 read.accept(client);
                 return false;
             } catch (MorphogenException e) {

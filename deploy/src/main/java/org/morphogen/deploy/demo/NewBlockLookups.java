@@ -90,13 +90,13 @@ final class NewBlockLookups {
                     .slots()
                     .getFirst()
                     .value();
-            String tokens = new BigInteger(1, amount.bytes()).toString();
-            story.printTokens(token, block, tokens);
+            BigInteger units = new BigInteger(1, amount.bytes());
+            story.printTokens(token, block, units);
             found.add(new TokenBalance(
                     token.contract(),
                     token.holder(),
                     block,
-                    tokens,
+                    units.toString(),
                     amount.equals(chain.word(token.contract(), token.slot(), block))));
         }
         return found;

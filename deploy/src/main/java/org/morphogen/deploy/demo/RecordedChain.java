@@ -22,8 +22,8 @@ final class RecordedChain implements DemoChain {
     private static final int CHANGED = 3;
 
     /** Contract and receiver as {@code deploy/genesis/record.mjs} has made them. */
-    private static final DemoToken TOKEN =
-            new DemoToken("0x0054f2d756b45571888c4877a833f6acfc5c500d", "0x00000000000000000000000000000000000ace01");
+    private static final DemoToken TOKEN = new DemoToken(
+            "0x0054f2d756b45571888c4877a833f6acfc5c500d", "0x00000000000000000000000000000000000ace01", 0);
 
     private final Path file;
     private final RecordedBalances recorded;
@@ -58,6 +58,11 @@ final class RecordedChain implements DemoChain {
     @Override
     public long last() {
         return RecordedBlocks.LAST;
+    }
+
+    @Override
+    public long head() {
+        return last();
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.morphogen.deploy.genesis.MainnetGenesis;
@@ -41,6 +42,11 @@ public final class Anvil implements AutoCloseable {
      * @param listen loopback endpoint for JSON-RPC
      */
     public static Anvil start(Path program, Path folder, Endpoint listen) {
+        return start(program, folder, listen, 1);
+    }
+
+    /** Starts anvil with another chain id than mainnet's. */
+    public static Anvil start(Path program, Path folder, Endpoint listen, long chainId) {
         Path log = folder.resolve("anvil.log");
         Anvil anvil;
         try {
@@ -48,7 +54,7 @@ public final class Anvil implements AutoCloseable {
             Path genesis = folder.resolve("genesis.json");
             GenesisFileWriter.write(genesis);
             anvil = new Anvil(
-                    ExecutionClientProcess.start("anvil", program, options(folder, genesis, listen), log),
+                    ExecutionClientProcess.start("anvil", program, options(folder, genesis, listen, chainId), log),
                     URI.create("http://" + listen));
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
@@ -66,16 +72,18 @@ public final class Anvil implements AutoCloseable {
         }
     }
 
-    private static List<String> options(Path folder, Path genesis, Endpoint listen) {
+    private static List<String> options(Path folder, Path genesis, Endpoint listen, long chainId) {
         return List.of(
                 "--accounts=0",
                 "--disable-default-create2-deployer",
                 "--hardfork=london",
-                "--chain-id=1",
+                "--chain-id=" + chainId,
                 "--no-mining",
                 "--order=fifo",
                 "--silent",
                 "--init=" + genesis,
+                // Blocks would otherwise be dated 1970, like the genesis, and clients would refuse them as stale.
+                "--timestamp=" + Instant.now().getEpochSecond(),
                 "--cache-path=" + folder.resolve("states"),
                 "--host=" + listen.host(),
                 "--port=" + listen.port());

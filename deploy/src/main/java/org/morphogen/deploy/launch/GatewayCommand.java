@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
-import org.morphogen.client.consensus.LightClientSettings;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.failure.FailureReason;
@@ -70,7 +70,7 @@ final class GatewayCommand implements Callable<Integer> {
 
     private static final HelpGroups OPTION_GROUPS = new HelpGroups(
             Group.of("Parties and chain", "--config", "--party0", "--party1", "--chain-id"),
-            Group.of("RPC endpoint", "--listen", "--secret-url", "--allow-origin"),
+            Group.of("RPC endpoint", "--listen", "--secret-url", "--allow-origin", "--single-caller"),
             Group.of(
                     "Transactions and history",
                     "--relay",
@@ -91,8 +91,8 @@ final class GatewayCommand implements Callable<Integer> {
                     "--max-age",
                     "--refresh"),
             Group.of("Network privacy", "--proxy", "--proxy-except", "--cover"),
-            Group.of("Contracts", "--public-contracts", "--fork", "--no-evm"),
-            Group.of("Local storage", "--folder", "--no-remember", "--remember-values"));
+            Group.of("Contracts", "--public-contracts", "--fork", "--ccip-read", "--no-evm"),
+            Group.of("Local storage", "--folder", "--remember", "--no-remember", "--remember-values"));
 
     @Parameters(paramLabel = "PARTY", description = ClientOptions.NAMES)
     private List<String> names = new ArrayList<>();
@@ -104,8 +104,7 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--listen",
             defaultValue = "127.0.0.1:8545",
             paramLabel = "HOST:PORT",
-            description = "Address to listen on. Without --secret-url, whoever can connect can use the gateway."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "Address to listen on. Any but loopback needs --secret-url. Default: ${DEFAULT-VALUE}.")
     private String listen = "";
 
     @Option(
@@ -113,7 +112,7 @@ final class GatewayCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Chain id to report to wallets. Nothing is sent while a party or the relay reports a"
                     + " different one."
-                    + " Default: the one that both parties report, or else 1, mainnet.")
+                    + " Default: the one that both parties report; without one, calls and sending are refused.")
     private @Nullable Long chainId;
 
     @Option(
@@ -149,7 +148,7 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--consensus",
-            converter = NodeUrlConverter.class,
+            converter = NodeUrlConverter.Consensus.class,
             paramLabel = "URL",
             description = "Accept only blocks that the sync committee has signed. The built-in light client gets the"
                     + " signatures from this consensus client, which need not be trusted. Give up to eight: it moves on to"
@@ -160,15 +159,16 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--checkpoint",
             paramLabel = "ROOT",
             description = "Recent finalized checkpoint root from which the light client starts."
-                    + " Default: that of the previous run, or else the consensus client's, which is then trusted.")
+                    + " Default: that of the previous run, or else one on which the consensus clients agree, which is"
+                    + " then trusted.")
     private @Nullable String checkpoint;
 
     @Option(
             names = "--max-checkpoint-days",
             paramLabel = "DAYS",
-            description = "Refuse a given or stored checkpoint that is older than this. From Gloas on, one that is over"
-                    + " 7 days old causes a warning. Default: ${DEFAULT-VALUE}.")
-    private int maxCheckpointDays = LightClientSettings.DEFAULT_MAX_CHECKPOINT_DAYS;
+            description = "Refuse a given or stored checkpoint that is older than this. Default: the safe age, which is"
+                    + " 14, and 7 from Gloas on.")
+    private @Nullable Integer maxCheckpointDays;
 
     @Option(
             names = "--consensus-config",
@@ -181,8 +181,9 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--folder",
             paramLabel = "DIR",
             description = "Folder for your transactions, cached reads, contract code and checkpoints. Default:"
-                    + " ~/.cache/morphogen, or Morphogen in the application data of macOS and Windows.")
-    private Path folder = DefaultFolder.ofThisUser();
+                    + " morphogen in $XDG_STATE_HOME or ~/.local/state; Morphogen in the application data of macOS and"
+                    + " Windows.")
+    private @Nullable Path folder;
 
     @Option(
             names = "--refresh",
@@ -251,12 +252,25 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--fork",
             paramLabel = "NAME",
-            description = "Fork whose rules calls follow, such as prague. Default: the newest that fits the block's"
-                    + " header and time.")
+            description = "Fork whose rules calls follow, such as prague. Default: the block's fork on a known"
+                    + " chain, or else the one that both parties state.")
     private @Nullable String fork;
+
+    @Option(
+            names = "--ccip-read",
+            description = "Pass on a contract's request for an off-chain lookup, as some ENS names need. Your wallet"
+                    + " then calls a URL of the contract's choice, which may hold your address.")
+    private boolean ccipRead;
 
     @Option(names = "--no-evm", description = "Disable contract execution, so that the gateway runs without Node.js.")
     private boolean noEvm;
+
+    @Option(
+            names = "--remember",
+            description =
+                    "Cache reads and code on disk also behind a proxy. A wallet then opens faster, but the parties"
+                            + " can link your visits.")
+    private boolean remember;
 
     @Option(
             names = "--no-remember",
@@ -275,7 +289,7 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--secret-url",
             description = "Answer only at a URL with a secret, which keeps other users and extensions out."
-                    + " Metrics are then at that URL too.")
+                    + " Add /metrics to it for Prometheus.")
     private boolean secretUrl;
 
     @Option(
@@ -284,6 +298,12 @@ final class GatewayCommand implements Callable<Integer> {
             description = "Answer calls from the web pages of this origin, such as http://localhost:3000, or from a"
                     + " program that sends this word as its origin, such as frame. Repeatable.")
     private List<String> origins = new ArrayList<>();
+
+    @Option(
+            names = "--single-caller",
+            description = "One program is the only caller, and passes on no page's requests. Cached reads and your own"
+                    + " transactions are then never held back, so whoever can call could search them.")
+    private boolean singleCaller;
 
     @Mixin
     private ProxyOptions proxy = new ProxyOptions();
@@ -347,6 +367,7 @@ final class GatewayCommand implements Callable<Integer> {
         require(
                 !(rememberValues && noRemember),
                 "--remember-values: conflicts with --no-remember. Leave one of them out.");
+        require(!(remember && noRemember), "--remember: conflicts with --no-remember. Leave one of them out.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(
                 rules.stream().allMatch(EvmProcess.FORKS::contains),
@@ -354,23 +375,35 @@ final class GatewayCommand implements Callable<Integer> {
         require(
                 checkpoint == null || checkpoint.matches("(0x)?[0-9a-fA-F]{64}"),
                 "--checkpoint: must be 0x and 64 hex digits.");
+        Endpoint endpoint = Endpoint.parse(listen);
+        require(
+                secretUrl || endpoint.isLoopback(),
+                "--listen: other machines could use the gateway at " + endpoint + ", and test which accounts you read."
+                        + " Add --secret-url, or listen on 127.0.0.1.");
+        Optional<ConsensusSettings> lightClient = consensusSettings();
+        Path data = folder != null ? folder : DefaultFolder.ofThisUser().open();
         return new GatewaySettings(
-                Endpoint.parse(listen),
-                secretUrl ? Optional.of(UrlSecret.in(folder)) : Optional.empty(),
+                endpoint,
+                secretUrl ? Optional.of(UrlSecret.in(data)) : Optional.empty(),
                 origins.stream().map(WebOrigin::new).collect(Collectors.toUnmodifiableSet()),
                 chainId == null ? OptionalLong.empty() : OptionalLong.of(chainId),
                 new GatewaySettings.Peers(
                         Optional.ofNullable(upstream),
                         Optional.ofNullable(relay),
                         Optional.ofNullable(headers),
-                        consensusSettings(),
+                        lightClient,
                         proxy.forNodes(
                                 client,
                                 Stream.concat(Stream.of(upstream, relay, headers), consensus.stream())
                                         .toArray(URI[]::new))),
-                noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
-                folder,
-                Remembered.of(!noRemember, rememberValues),
+                noEvm
+                        ? Optional.empty()
+                        : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules, ccipRead)),
+                data,
+                client.proxy().isPresent() && !remember && !noRemember
+                        ? Remembered.UNLINKED
+                        : Remembered.of(!noRemember, rememberValues),
+                singleCaller,
                 client.roundPause(),
                 new HeadSettings(
                         Duration.ofSeconds(refresh),
@@ -386,13 +419,11 @@ final class GatewayCommand implements Callable<Integer> {
     private Optional<ConsensusSettings> consensusSettings() {
         if (consensus.isEmpty()) {
             require(consensusConfig == null, "--consensus-config: needs --consensus URL.");
+            require(maxCheckpointDays == null, "--max-checkpoint-days: needs --consensus URL.");
             require(
-                    maxCheckpointDays == LightClientSettings.DEFAULT_MAX_CHECKPOINT_DAYS,
-                    "--max-checkpoint-days: needs --consensus URL.");
-            if (checkpoint != null) {
-                // Earlier releases started with such a command, so this is no error.
-                spec.commandLine().getErr().println("Warning: --checkpoint has no effect without --consensus URL.");
-            }
+                    checkpoint == null,
+                    "--checkpoint: needs --consensus URL, without which no block is checked against it. Add that, or"
+                            + " leave --checkpoint out.");
             return Optional.empty();
         }
         require(
@@ -401,7 +432,7 @@ final class GatewayCommand implements Callable<Integer> {
         return Optional.of(new ConsensusSettings(
                 consensus,
                 Optional.ofNullable(checkpoint).map(Bytes32::parse),
-                maxCheckpointDays,
+                maxCheckpointDays == null ? OptionalInt.empty() : OptionalInt.of(maxCheckpointDays),
                 Optional.ofNullable(consensusConfig)));
     }
 

@@ -83,8 +83,19 @@ enum KeyList {
     private Optional<CsvHeader> header(BufferedReader in, String column) throws IOException {
         // Any title could be a round's key, so their header must come first.
         Pattern above = this == TEXT ? Pattern.compile("(?!)") : key;
-        return CsvHeader.find(in, new CsvColumns(List.of(column), List.of(), above))
-                .filter(header -> header.names().size() >= leastColumns && (this == HEX || header.line() == 1));
+        Optional<CsvHeader> found = CsvHeader.find(in, new CsvColumns(List.of(column), List.of(), above))
+                .filter(header -> header.names().size() >= leastColumns);
+        if (this == HEX || found.isEmpty() || found.get().line() == 1) {
+            return found;
+        }
+        // The rows of a publisher's file would be looked up whole, and all be absent.
+        if (found.get().place("value") >= 0) {
+            throw new BadText(
+                    found.get().line(),
+                    "looks like a header, but the lines above it could be keys. Remove them, or quote this line if"
+                            + " it is a key");
+        }
+        return Optional.empty();
     }
 
     private List<TypedKey> column(BufferedReader in, CsvHeader header, String column) throws IOException {

@@ -18,7 +18,6 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.server.cluster.LookupVerdict;
-import org.morphogen.snapshot.BlockInfo;
 
 /**
  * What came of a proven read by a new client; also the JSON of {@code morphogen probe}.
@@ -45,14 +44,14 @@ record OutsideProbe(
         byte[] address = new byte[ADDRESS_BYTES];
         new SecureRandom().nextBytes(address);
         long begin = System.nanoTime();
-        try (MorphogenClient client = parties.connect(settings)) {
-            BlockInfo block = read(client, Address.of(address)).block();
+        // A stale block is read all the same, so that its number and age are reported.
+        try (MorphogenClient client = parties.connect(settings.withMaxAge(Duration.ZERO))) {
+            StateVersion asOf = read(client, Address.of(address));
             double seconds = secondsSince(begin);
-            Optional<Duration> age = client.headers(List.of(block)).stream()
-                    .findFirst()
-                    .map(header -> Duration.between(header.time(), Instant.now()))
+            Optional<Duration> age = asOf.time()
+                    .map(time -> Duration.between(time, Instant.now()))
                     .map(since -> since.isNegative() ? Duration.ZERO : since);
-            return of(block.number(), age, maxAge, seconds);
+            return of(asOf.block().number(), age, maxAge, seconds);
         } catch (MorphogenException e) {
             if (e.reason() == FailureReason.SETTINGS_INVALID) {
                 throw e;

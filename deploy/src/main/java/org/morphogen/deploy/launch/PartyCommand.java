@@ -8,7 +8,7 @@ import org.apache.curator.framework.state.ConnectionStateManager;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.party.Party;
-import org.morphogen.party.PartyOptions;
+import org.morphogen.party.settings.PartyOptions;
 import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.transport.ReloadingFiles;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,10 @@
 package org.morphogen.deploy.launch;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +65,13 @@ final class QueryCommand implements Callable<Integer> {
     private @Nullable String block;
 
     @Option(
+            names = "--max-age",
+            paramLabel = "SECONDS",
+            description = "Refuse a newest block that is older than this; 0 sets no limit, for test chains."
+                    + " Default: 120, or 'maxAge' in --config.")
+    private @Nullable Integer maxAgeSeconds;
+
+    @Option(
             names = "--output",
             defaultValue = "text",
             paramLabel = "FORMAT",
@@ -87,9 +97,19 @@ final class QueryCommand implements Callable<Integer> {
     public Integer call() {
         BlockChoice choice = block == null || block.equals("latest") ? BlockChoice.LATEST : BlockChoice.parse(block);
         List<String> names = names();
-        ClientSettings settings = proxy.applyTo(parties.settings(names));
+        ClientSettings settings = withMaxAge(proxy.applyTo(parties.settings(names)));
         List<TypedKey> wanted = KeyList.HEX.of(arguments.subList(names.size(), arguments.size()), System.in);
         return table == null ? askForAccounts(settings, choice, wanted) : askTable(settings, table, choice, wanted);
+    }
+
+    private ClientSettings withMaxAge(ClientSettings settings) {
+        if (maxAgeSeconds == null) {
+            return settings;
+        }
+        if (maxAgeSeconds < 0) {
+            throw FailureReason.SETTINGS_INVALID.because("--max-age: must be a number of seconds, or 0 for no limit.");
+        }
+        return settings.withMaxAge(Duration.ofSeconds(maxAgeSeconds));
     }
 
     /** Returns the parties' names. A key in the place of a forgotten name must reach neither DNS nor a message. */
@@ -136,6 +156,7 @@ final class QueryCommand implements Callable<Integer> {
                 asOf.epoch(),
                 asOf.block().number(),
                 asOf.block().hash().toString(),
+                asOf.time().map(Instant::toString),
                 lines);
         new CommandOutput(spec.commandLine().getOut(), output).print(report, QueryCommand::text);
         return lines.stream().anyMatch(line -> line.outcome() == LookupLine.Outcome.UNREADABLE)
@@ -146,10 +167,18 @@ final class QueryCommand implements Callable<Integer> {
     private static String text(Report report) {
         TextTable lines = new TextTable("key", "found", "value");
         report.lookups().forEach(line -> lines.row(line.key(), line.outcome(), line.text()));
-        return lines + System.lineSeparator() + "block " + report.blockNumber() + " " + report.blockHash();
+        return lines
+                + System.lineSeparator()
+                + StateReport.blockLine(report.blockNumber(), report.blockHash(), report.blockTime());
     }
 
     /** The result of a query, as {@code --output json} prints it. */
     record Report(
-            String table, String snapshot, long epoch, long blockNumber, String blockHash, List<LookupLine> lookups) {}
+            String table,
+            String snapshot,
+            long epoch,
+            long blockNumber,
+            String blockHash,
+            Optional<String> blockTime,
+            List<LookupLine> lookups) {}
 }

@@ -26,6 +26,7 @@ import org.morphogen.runtime.cli.CommandOutput;
 import org.morphogen.runtime.cli.ExitCode;
 import org.morphogen.runtime.cli.OutputFormat;
 import org.morphogen.runtime.cli.TextTable;
+import org.morphogen.runtime.text.BadText;
 import org.morphogen.runtime.text.TextReader;
 import org.morphogen.settings.SettingsFile;
 import picocli.CommandLine.Command;
@@ -86,6 +87,8 @@ final class RoundCommand {
                 if (digits.matches("[0-9a-fA-F]{" + SECRET_DIGITS + "}")) {
                     return HexFormat.of().parseHex(digits);
                 }
+            } catch (BadText e) {
+                throw FailureReason.SETTINGS_INVALID.because("--secret: " + file + " " + e.reason() + ".");
             } catch (IOException e) {
                 throw FailureReason.SETTINGS_INVALID.because("--secret: cannot read " + file + ".");
             }

@@ -3,6 +3,7 @@ package org.morphogen.deploy.launch;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
+import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.client.proof.ExecutionClientHeaders;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
@@ -30,7 +32,6 @@ import org.morphogen.gateway.ethereum.ExecutionClientProxy;
 import org.morphogen.gateway.tokens.BalanceCheck;
 import org.morphogen.gateway.tokens.NamedToken;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Route;
 import org.morphogen.trie.AccountLeaf;
 import picocli.CommandLine.Option;
@@ -104,14 +105,15 @@ final class StateQuery {
         // time of closing whether a proof has failed, or how long a code is.
         Read read = connectAndAsk(parties, settings, nodes, choice, accounts, words, named);
         return new StateReport(
-                read.block().number(),
-                read.block().hash().toString(),
+                read.asOf().block().number(),
+                read.asOf().block().hash().toString(),
+                read.asOf().time().map(Instant::toString),
                 headers == null ? "both parties" : "header",
                 read.lines().apply(addresses));
     }
 
     /** A block, and what turns the answers at it into lines for the addresses as they were typed. */
-    private record Read(BlockInfo block, Function<List<String>, List<AccountLine>> lines) {}
+    private record Read(StateVersion asOf, Function<List<String>, List<AccountLine>> lines) {}
 
     /**
      * What the questions of one command have brought; each is empty if its answers proved nothing.
@@ -148,12 +150,12 @@ final class StateQuery {
         });
         try (MorphogenClient client =
                 node.map(source -> parties.connect(settings, source)).orElseGet(() -> parties.connect(settings))) {
-            BlockInfo block = client.atBlock(choice).asOf().block();
-            BlockLookups lookups = client.atBlock(block.hash());
+            StateVersion asOf = client.atBlock(choice).asOf();
+            BlockLookups lookups = client.atBlock(asOf.block().hash());
             List<AccountSlots> wanted = new ArrayList<>();
             accounts.forEach(account -> wanted.add(new AccountSlots(account, words)));
             if (client.stateTree() == StateTree.BINARY) {
-                return new Read(block, askBinaryTree(client, lookups, wanted)::lines);
+                return new Read(asOf, askBinaryTree(client, lookups, wanted)::lines);
             }
             named.forEach(one -> wanted.add(one.token().balancesOf(accounts)));
             Optional<List<ProvenAccount>> found = proven(client, () -> lookups.accounts(wanted));
@@ -163,7 +165,7 @@ final class StateQuery {
                             .toList()
                     : List.of();
             Answers answers = new Answers(found, codes, saidByContracts(nodes, lookups, accounts, named));
-            return new Read(block, addresses -> lines(answers, addresses, named));
+            return new Read(asOf, addresses -> lines(answers, addresses, named));
         } finally {
             node.ifPresent(ExecutionClientHeaders::close);
         }

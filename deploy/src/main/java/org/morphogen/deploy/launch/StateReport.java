@@ -16,11 +16,17 @@ import org.morphogen.runtime.cli.TextTable;
 /**
  * What {@code morphogen query} prints for accounts with proofs.
  *
+ * @param blockTime in ISO 8601; empty if no party serves the block's header
  * @param checkedAgainst where the state root comes from with which all proofs begin: {@code header} or {@code both
  *     parties}
  * @param accounts in the order of the command line
  */
-record StateReport(long blockNumber, String blockHash, String checkedAgainst, List<AccountLine> accounts) {
+record StateReport(
+        long blockNumber,
+        String blockHash,
+        Optional<String> blockTime,
+        String checkedAgainst,
+        List<AccountLine> accounts) {
     /**
      * One account.
      *
@@ -90,9 +96,15 @@ record StateReport(long blockNumber, String blockHash, String checkedAgainst, Li
             line.tokens().forEach((token, amount) -> details.add(token + " of " + line.address() + ": " + amount));
             line.code().ifPresent(code -> details.add("code of " + line.address() + ": " + code));
         }
-        details.add("block " + blockNumber + " " + blockHash + "; proofs checked against "
+        details.add(blockLine(blockNumber, blockHash, blockTime) + "; proofs checked against "
                 + (checkedAgainst.equals("header") ? "its header" : "the state root that both parties report"));
         return summary + System.lineSeparator() + String.join(System.lineSeparator(), details);
+    }
+
+    /** Returns the words that name the block of a result. */
+    static String blockLine(long number, String hash, Optional<String> time) {
+        return "block " + number + " " + hash
+                + time.map(known -> " of " + known).orElse("");
     }
 
     private static String value(AccountLine line) {

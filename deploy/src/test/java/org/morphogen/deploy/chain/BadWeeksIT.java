@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -201,8 +202,9 @@ class BadWeeksIT {
 
     private MorphogenClient connect() {
         return MorphogenClient.connect(ClientSettings.of(
-                PartySettings.onLoopback(List.of(cluster.party(0).coordinator())),
-                PartySettings.onLoopback(List.of(unlucky.coordinator()))));
+                        PartySettings.onLoopback(List.of(cluster.party(0).coordinator())),
+                        PartySettings.onLoopback(List.of(unlucky.coordinator())))
+                .withMaxAge(Duration.ZERO));
     }
 
     private void awaitBackup() {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -137,7 +138,8 @@ class CrowdedRowsTest {
     }
 
     private MorphogenClient connect() {
-        return MorphogenClient.connect(SettingsFile.load(cluster.clientSettings(), ClientSettings.class));
+        return MorphogenClient.connect(SettingsFile.load(cluster.clientSettings(), ClientSettings.class)
+                .withMaxAge(Duration.ZERO));
     }
 
     /** Searches for addresses all of whose rows are among the first of their way. */

@@ -3,6 +3,7 @@ package org.morphogen.deploy.chain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,8 @@ class FlatOutTest {
     private void run(int blocks) throws Exception {
         long begunNanos = System.nanoTime();
         try (MorphogenClient client =
-                        MorphogenClient.connect(SettingsFile.load(cluster.clientSettings(), ClientSettings.class));
+                        MorphogenClient.connect(SettingsFile.load(cluster.clientSettings(), ClientSettings.class)
+                                .withMaxAge(Duration.ZERO));
                 ExecutorService threads =
                         Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
             List<Future<?>> running = new ArrayList<>();

@@ -109,7 +109,8 @@ final class AgedParties implements AutoCloseable {
         start(b);
         awaitServing();
         MorphogenClient client = running.add(MorphogenClient.connect(
-                ClientSettings.named(a.listen().toString(), b.listen().toString())));
+                ClientSettings.named(a.listen().toString(), b.listen().toString())
+                        .withMaxAge(Duration.ZERO)));
         running.add(PeriodicTask.start("lookups", MonotonicClock.SYSTEM, Duration.ofMillis(500), () -> lookUp(client)));
     }
 

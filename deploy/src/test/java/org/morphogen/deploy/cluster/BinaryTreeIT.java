@@ -247,14 +247,18 @@ class BinaryTreeIT {
         assertThat(gateway.err()).contains("binary tree").doesNotContain("Correct the settings");
         String released = System.getProperty("released");
         if (released != null) {
-            Process old = new ProcessBuilder(released + "/morphogen", "query", config, FILLER)
+            Process old = new ProcessBuilder(
+                            released + "/morphogen",
+                            "query",
+                            config,
+                            "--headers=" + parties.geth().url(),
+                            "--code",
+                            "--output=json",
+                            FILLER)
                     .redirectErrorStream(true)
                     .start();
-            assertThat(old.getInputStream())
-                    .asString(StandardCharsets.UTF_8)
-                    .contains("error: ", "eip8297")
-                    .doesNotContain("ETH");
-            assertThat(old.waitFor()).isNotZero();
+            assertThat(old.getInputStream()).asString(StandardCharsets.UTF_8).contains("binaryProof", FILLER_CODE);
+            assertThat(old.waitFor()).isZero();
         }
     }
 

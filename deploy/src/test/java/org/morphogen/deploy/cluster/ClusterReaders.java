@@ -95,7 +95,8 @@ final class ClusterReaders {
 
     private ClosingStack startJava(String reader, String name) {
         readers.add(reader);
-        ClientSettings settings = ClientSettings.of(party(name), party(ManualCluster.OTHER_PARTY));
+        ClientSettings settings =
+                ClientSettings.of(party(name), party(ManualCluster.OTHER_PARTY)).withMaxAge(Duration.ZERO);
         ClosingStack parts = new ClosingStack(_ -> {});
         AtomicBoolean isClosing = new AtomicBoolean();
         Optional<MorphogenClient> lasting =

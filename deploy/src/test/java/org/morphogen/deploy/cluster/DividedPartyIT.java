@@ -95,7 +95,7 @@ class DividedPartyIT {
     @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     @EnabledIfSystemProperty(named = "released", matches = ".+")
-    void theLastReleasesClusterIsUpgradedAndDivided() throws Exception {
+    void theLastReleasesDividedClusterIsUpgraded() throws Exception {
         Path launcher = folder.resolve("launcher");
         TestScript.write(launcher, "exec '%s' \"$@\"\n".formatted(released()));
         Set<String> processes = Stream.of("0", "1")
@@ -107,7 +107,7 @@ class DividedPartyIT {
         try (GethParties parties = start(launcher, processes, settings)) {
             RunningCluster cluster = parties.cluster();
             LocalParty party = cluster.party(0);
-            assertThat(shards(cluster, 0)).hasSize(2);
+            awaitShards(cluster, NODES, 2);
             TestScript.write(launcher, "exec '%s' \"$@\"\n".formatted(TestLauncher.path()));
             Endpoint metrics = cluster.freeEndpoint();
             Files.writeString(

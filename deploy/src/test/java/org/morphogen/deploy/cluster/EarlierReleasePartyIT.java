@@ -32,7 +32,7 @@ class EarlierReleasePartyIT {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
     void theSameCommandsServeFromTheSameFolders(String release) throws IOException {
         try (InputStream archive = Files.newInputStream(archiveOf(release))) {
             FolderArchive.read(archive, folder);
@@ -47,7 +47,7 @@ class EarlierReleasePartyIT {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
     void aPartyThatHasJoinedGrowsToFourMachinesAndLosesOne(String release) throws IOException {
         try (InputStream archive = Files.newInputStream(archiveOf(release))) {
             FolderArchive.read(archive, folder);

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,6 +104,8 @@ class GatewayIT {
                 .orElseThrow()
                 .getKey();
         cluster.follow("ethereumNode", chain.url().toString());
+        // The chain stands still between the cases.
+        Files.writeString(cluster.clientSettings(), "maxAge: 0s\n", StandardOpenOption.APPEND);
         Path genesis = folder.resolve("genesis.json");
         GenesisFileWriter.write(genesis);
         cluster.publish(MainnetGenesis.statePlan(chain.base(), genesis, RunningCluster.CHUNK_ROWS));
@@ -169,7 +172,7 @@ class GatewayIT {
 
     @Test
     void thePartiesCannotTellCallsApart() {
-        callsLookAlike(seen, gateway.url(), wallet, chain, rich, proxy);
+        callsLookAlike(seen, gateway.dashboardUrl(), wallet, chain, rich, proxy);
     }
 
     @Test
@@ -237,7 +240,8 @@ class GatewayIT {
         try (Liar liar = new Liar(cluster.party(1).coordinator(), cluster::freeEndpoint)) {
             String honest = "--party0=" + cluster.party(0).coordinator();
             String lying = "--party1=" + liar.coordinator();
-            Launched query = Launched.run(folder, Map.of(), "query", honest, lying, "--code", rich, proxy, ABSENT);
+            Launched query = Launched.run(
+                    folder, Map.of(), "query", honest, lying, "--max-age=0", "--code", rich, proxy, ABSENT);
 
             assertThat(query.code()).as(query.err()).isEqualTo(ExitCode.UNREADABLE);
         }
@@ -299,7 +303,7 @@ class GatewayIT {
 
     /** A party must not learn whether a token is a contract of its own, stands behind a proxy, or does not exist. */
     private static void callsLookAlike(
-            SeenByParty seen, URI gateway, EthereumNodeClient wallet, Anvil chain, String rich, String proxy) {
+            SeenByParty seen, URI dashboard, EthereumNodeClient wallet, Anvil chain, String rich, String proxy) {
         String plain = create(chain, rich, TokenContract.creationCode());
         String code = create(chain, rich, TokenContract.creationCode());
         String proxied = create(chain, rich, PROXY + code.substring(2) + PROXY_END);
@@ -311,7 +315,7 @@ class GatewayIT {
             await().until(() -> wallet.call("eth_blockNumber")
                     .asText()
                     .equals(Anvil.hex(chain.head().number())));
-            return seen.during(gateway, () -> wallet.call("eth_call", balanceOf(contract, ABSENT), "latest"));
+            return seen.during(dashboard, () -> wallet.call("eth_call", balanceOf(contract, ABSENT), "latest"));
         };
         List<Map<Integer, Integer>> first = contracts.stream().map(call).toList();
         List<Map<Integer, Integer>> again = contracts.stream().map(call).toList();

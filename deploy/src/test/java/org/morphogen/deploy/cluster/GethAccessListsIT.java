@@ -51,6 +51,7 @@ class GethAccessListsIT {
             assertThat(report.lacks()).isEmpty();
             assertThat(report.facts()).containsEntry("access lists", "by eth_getBlockAccessList");
             assertThat(probe.chainFacts().isPastAmsterdam()).isFalse();
+            assertThat(probe.chainFacts().fork().orElseThrow().getName()).isEqualTo("amsterdam");
             BlockChanges changes = ((FeedStep.Append) step).changes();
             assertThat(changes.raw().accessList()).isPresent();
             assertThat(changes.codes()).containsExactly(ContractCode.of(new byte[] {0x33}));

@@ -33,7 +33,7 @@ import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.fixture.Waits;
 
-/** Blocks whose traces are incomplete: as the last release has kept them, and as other makes of client tell them. */
+/** Blocks whose traces are incomplete: as release 0.3.0 kept them, and as other makes of client tell them. */
 class GethRepairIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FORK_BLOCK = 7;
@@ -58,7 +58,7 @@ class GethRepairIT {
             geth.mine(List.of(HardTransactions.call(HardTransactions.HIDES_A_CHILD), pays));
             geth.mine(List.of(HardTransactions.call(HardTransactions.CREATES_BEYOND_MEMORY)));
             recordingsAreComplete(geth);
-            keepAsTheLastReleaseDid(parties);
+            keepAsAnEarlyReleaseDid(parties);
 
             parties.follow(otherMake.url()).awaitHead();
 
@@ -85,7 +85,7 @@ class GethRepairIT {
     }
 
     /** Party 0 gets an archive with the bare traces of both blocks, and party 1 a recording. */
-    private void keepAsTheLastReleaseDid(GethParties parties) throws IOException, InterruptedException {
+    private void keepAsAnEarlyReleaseDid(GethParties parties) throws IOException, InterruptedException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (JsonRpcFeed feed = new JsonRpcFeed(parties.geth().url(), FeedLimits.DEFAULT)) {
             for (long parent = 0; parent < 2; parent++) {

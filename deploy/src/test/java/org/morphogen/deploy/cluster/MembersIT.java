@@ -108,16 +108,20 @@ class MembersIT {
         @Override
         public void play(Path folder) throws Exception {
             MemberHosts hosts = new MemberHosts(folder);
-            hosts.install(FIRST, Path.of(Files.readString(folder.resolve("released"))));
+            Path released = Path.of(Files.readString(folder.resolve("released")));
+            hosts.install(FIRST, released);
             String alone = firstCommand().replace(" --member-address 10.0.0.10", "");
             hosts.start(FIRST, alone + " --state " + hosts.chain.genesis).awaitOutput("waiting for the other party");
             Steps steps = new Steps(hosts, hosts.startOtherPartyAndWallet(), Files.readString(folder.resolve("steps")));
 
             steps.optIn();
             steps.optional("mistakes", steps::makeMistakes);
+            // Members of both releases work together until the party has three.
+            hosts.install(SECOND, released);
             steps.add(SECOND, "It survives the loss of " + SECOND, FIRST, SECOND);
             steps.optional("restart-two", () -> steps.restartEach("It survives", FIRST, SECOND));
             steps.add(THIRD, ANY_ONE, FIRST, SECOND, THIRD);
+            steps.upgrade(SECOND);
             steps.optional("restart-three", () -> steps.restartEach(ANY_ONE, FIRST, SECOND, THIRD));
             steps.optional("switch-off", steps::switchOffEach);
             steps.optional("power-cut", steps::cutPower);
@@ -198,16 +202,25 @@ class MembersIT {
             assertThat(hosts.service(FIRST).log()).content().doesNotContain("publishing");
         }
 
+        void upgrade(String name) throws Exception {
+            hosts.install(name, MemberHosts.CHECKOUT);
+            restart(name, ANY_ONE, FIRST, SECOND, THIRD);
+        }
+
         void restartEach(String survives, String... names) throws Exception {
             for (String name : names) {
-                hosts.stop(name);
-                hosts.startAgain(name).awaitOutput(survives);
-                hosts.awaitMachines(survives, names);
-                wallet.awaitFresh();
-                assertThat(wallet.takeFailures())
-                        .as("around the restart of %s", name)
-                        .isEmpty();
+                restart(name, survives, names);
             }
+        }
+
+        private void restart(String name, String survives, String... all) throws Exception {
+            hosts.stop(name);
+            hosts.startAgain(name).awaitOutput(survives);
+            hosts.awaitMachines(survives, all);
+            wallet.awaitFresh();
+            assertThat(wallet.takeFailures())
+                    .as("around the restart of %s", name)
+                    .isEmpty();
         }
 
         void switchOffEach() throws Exception {

@@ -98,6 +98,7 @@ class PartitionsIT {
             stage.readers.startTypeScript(
                     released,
                     List.of("released=" + ManualCluster.list(8443), "released-new=" + ManualCluster.list(8443)));
+            stage.awaitDividedWays();
             for (String host : Iterables.concat(ManualCluster.NODES, ManualCluster.COORDINATORS)) {
                 stage.awaitHealth();
                 stage.cluster.stop(host);
@@ -175,11 +176,7 @@ class PartitionsIT {
             chain = new PaymentChain(folder.resolve("geth"), ManualCluster.GETH);
             cluster.setUp(chain.genesis);
             var _ = PeriodicTask.start("blocks", MonotonicClock.SYSTEM, Duration.ofSeconds(3), chain::pay);
-            // A party of 0.7.0 takes only one of the other's names.
-            cluster.startOtherParty(
-                    release.equals(ManualCluster.CHECKOUT)
-                            ? ManualCluster.list(443)
-                            : ManualCluster.nameOf("coordinator-a"));
+            cluster.startOtherParty(ManualCluster.list(443));
             readers = new ClusterReaders(cluster, chain);
             readers.startWithTheList();
         }

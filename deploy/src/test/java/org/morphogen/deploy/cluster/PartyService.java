@@ -39,9 +39,14 @@ final class PartyService implements AutoCloseable {
     }
 
     PartyService(Path folder, Path log, FreePorts ports) {
+        this(folder, log, ports.consecutive(1 + PRIVATE_PORTS));
+    }
+
+    /** The party also takes the ports that follow {@code listen}. */
+    PartyService(Path folder, Path log, Endpoint listen) {
         this.folder = folder;
         this.log = log;
-        this.listen = ports.consecutive(1 + PRIVATE_PORTS);
+        this.listen = listen;
     }
 
     Endpoint listen() {

@@ -71,7 +71,7 @@ class PlatformsIT {
 
         useWallet("'My Äpps/bin/morphogen'");
 
-        assertThat(folder.resolve("home/.cache/morphogen")).isNotEmptyDirectory();
+        assertThat(folder.resolve("home/.local/state/morphogen")).isNotEmptyDirectory();
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
@@ -130,15 +131,21 @@ final class ProxiedWallet {
 
     String call(String method, String parameters) throws IOException, InterruptedException {
         String body = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"%s\",\"params\":[%s]}".formatted(method, parameters);
-        return fetch("{ method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '" + body + "' }");
+        return fetch(URL, "{ method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '" + body + "' }");
     }
 
     String page() throws IOException, InterruptedException {
-        return fetch("{}");
+        String url = Pattern.compile("http://\\S+/dashboard/\\w+")
+                .matcher(Files.readString(folder.resolve("gateway.log")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+        return fetch(url, "{}");
     }
 
-    private String fetch(String options) throws IOException, InterruptedException {
-        String script = "fetch('" + URL + "', " + options + ").then((reply) => reply.text()).then(console.log)";
+    private String fetch(String url, String options) throws IOException, InterruptedException {
+        String script = "fetch('" + url + "', " + options + ").then((reply) => reply.text()).then(console.log)";
         return ClosedNetwork.run(with(inNamespace, "node", "-e", script));
     }
 }

@@ -59,7 +59,12 @@ class ProxyIT implements ClosedNetwork.Scenario {
         wallet.opensAndSends();
         assertThat(wallet.page()).contains("Every connection goes through the proxy " + PROXY);
         assertThat(run(wallet.morphogen(
-                        "query", "--config=" + settings, "--proxy=" + PROXY, "--headers=" + geth, ACCOUNT)))
+                        "query",
+                        "--config=" + settings,
+                        "--proxy=" + PROXY,
+                        "--headers=" + geth,
+                        "--max-age=0",
+                        ACCOUNT)))
                 .contains(ACCOUNT);
 
         proxy.destroy();

@@ -274,12 +274,17 @@ final class RunningCluster implements AutoCloseable {
     }
 
     MorphogenClient connect(HeaderSource headers, QueryObserver observer) {
-        return MorphogenClient.connect(SettingsFile.load(clientSettings(), ClientSettings.class), headers, observer);
+        return MorphogenClient.connect(ofAnyAge(), headers, observer);
     }
 
     /** Connects a client that believes both parties. */
     MorphogenClient connect() {
-        return MorphogenClient.connect(SettingsFile.load(clientSettings(), ClientSettings.class));
+        return MorphogenClient.connect(ofAnyAge());
+    }
+
+    /** The chains of tests stand still for minutes, or leave a party behind on purpose. */
+    private ClientSettings ofAnyAge() {
+        return SettingsFile.load(clientSettings(), ClientSettings.class).withMaxAge(Duration.ZERO);
     }
 
     @Override

@@ -31,18 +31,18 @@ final class SeenByParty implements QueryObserver {
         return taken;
     }
 
-    /** Returns how many requests of each size a wallet's question causes, until the gateway at this address is quiet again. */
-    Map<Integer, Integer> during(URI gateway, Runnable question) {
-        awaitQuiet(gateway);
+    /** Returns how many requests of each size a wallet's question causes, until the gateway with this dashboard is quiet again. */
+    Map<Integer, Integer> during(URI dashboard, Runnable question) {
+        awaitQuiet(dashboard);
         take();
         question.run();
-        awaitQuiet(gateway);
+        awaitQuiet(dashboard);
         return take();
     }
 
-    private static void awaitQuiet(URI gateway) {
+    private static void awaitQuiet(URI dashboard) {
         HttpRequest metrics =
-                HttpRequest.newBuilder(gateway.resolve("/metrics")).build();
+                HttpRequest.newBuilder(URI.create(dashboard + "/metrics")).build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             await().ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> http.send(metrics, HttpResponse.BodyHandlers.ofString())

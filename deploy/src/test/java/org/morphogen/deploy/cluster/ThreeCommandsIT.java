@@ -102,6 +102,7 @@ class ThreeCommandsIT implements ClosedNetwork.Scenario {
                 "GETH_URL=http://127.0.0.1:" + GETH.port(),
                 "MORPHOGEN_ACME_DIRECTORY=" + pebble.directory(),
                 "MORPHOGEN_ACME_TRUSTED=" + pebble.directoryCa(),
+                "XDG_STATE_HOME=",
                 "MORPHOGEN_JAVA_OPTS=" + javaOptions + " -Duser.home=" + home + " " + pebble.javaOptions());
         machine.forward(GETH.port());
         return machine;

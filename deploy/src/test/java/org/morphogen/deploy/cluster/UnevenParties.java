@@ -226,7 +226,9 @@ final class UnevenParties implements AutoCloseable {
 
     MorphogenClient connect(HeaderSource headers) {
         return MorphogenClient.connect(
-                SettingsFile.load(clientSettings(), ClientSettings.class), headers, QueryObserver.NONE);
+                SettingsFile.load(clientSettings(), ClientSettings.class).withMaxAge(Duration.ZERO),
+                headers,
+                QueryObserver.NONE);
     }
 
     Anvil chain() {

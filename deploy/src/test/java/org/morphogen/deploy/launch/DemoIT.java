@@ -23,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,23 +101,14 @@ class DemoIT {
     }
 
     @Test
-    void aWalletSendsEtherAndAllItsTokens() throws Exception {
-        assumeTrue(Geth.program().isPresent(), "needs geth, which ./morphogen test --all installs where Go is");
-        assumeTrue(Files.isExecutable(PageVisit.anvil()), "not installed: npm ci --prefix deploy/src/test/javascript");
-        Path out = folder.resolve("story.txt");
-        Process demo = Launched.start(temporaryFiles(), out, folder.resolve("err"), "demo", "--keep", "--nodes=1");
-        try {
-            await().atMost(TIMEOUT)
-                    .until(() -> !demo.isAlive() || Files.readString(out).contains("execution client is at"));
-            String story = Files.readString(out);
+    void aWalletSendsEtherAndAllItsTokensBesideATransactionBelowTheBaseFee() throws Exception {
+        onGeth(story -> {
             Matcher told = Pattern.compile(
                             "RPC URL.*?(http\\S+).*chain id (\\d+).*private key +(\\w+).*token +(0x\\w+)",
                             Pattern.DOTALL)
                     .matcher(story);
-            assertThat(told.find())
-                    .as(story + Files.readString(folder.resolve("err")))
-                    .isTrue();
-            assertThat(story).contains("execution client, geth").doesNotContain("WRONG");
+            assertThat(told.find()).as(story).isTrue();
+            requirePauseWithCheapTransaction(URI.create(PageVisit.nodeUrl(story)));
             requireReadmeExample(told.group(1));
             Process wallet = new ProcessBuilder(
                             "node", "demo.mjs", told.group(1), told.group(2), told.group(3), told.group(4))
@@ -128,6 +120,45 @@ class DemoIT {
                     .asString(StandardCharsets.UTF_8)
                     .isEqualToIgnoringNewLines(
                             "[\"DEMO\",\"100000000000000000000\",\"1000000000000000000000\",\"success\",\"success\",\"5\",\"0\"]");
+        });
+    }
+
+    /** Between three blocks lie two pauses of 2 s. A slow machine only makes them longer. */
+    private static void requirePauseWithCheapTransaction(URI url) {
+        try (EthereumNodeClient geth = new EthereumNodeClient(url)) {
+            geth.call(
+                    "eth_sendTransaction",
+                    Map.of("from", Geth.SENDER, "to", Geth.SENDER, "gas", "0x5208", "gasPrice", "0x1"));
+            long began = System.nanoTime();
+            long third = Long.decode(geth.call("eth_blockNumber").asText()) + 3;
+            await().atMost(TIMEOUT)
+                    .until(() -> Long.decode(geth.call("eth_blockNumber").asText()) >= third);
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(4));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void thePageTellsOfAFrozenPartyAndRecovers() throws Exception {
+        assumeTrue(PageVisit.isPossible(), "needs chromium, and the packages that ./morphogen test --all installs");
+        onGeth(PageVisit::makeDuringOutages);
+    }
+
+    /** Runs the demo on geth, has it used once it has told its story, and ends it. */
+    private void onGeth(ThrowingConsumer<String> use) throws Exception {
+        assumeTrue(Geth.program().isPresent(), "needs geth, which ./morphogen test --all installs where Go is");
+        assumeTrue(Files.isExecutable(PageVisit.anvil()), "not installed: npm ci --prefix deploy/src/test/javascript");
+        Path out = folder.resolve("story.txt");
+        Process demo = Launched.start(temporaryFiles(), out, folder.resolve("err"), "demo", "--keep", "--nodes=1");
+        try {
+            await().atMost(TIMEOUT)
+                    .until(() -> !demo.isAlive() || Files.readString(out).contains("execution client is at"));
+            String story = Files.readString(out);
+            assertThat(story)
+                    .as(Files.readString(folder.resolve("err")))
+                    .contains("execution client, geth", "execution client is at")
+                    .doesNotContain("WRONG");
+            use.accept(story);
             demo.destroy();
             assertThat(demo.waitFor(3, TimeUnit.MINUTES)).isTrue();
             await().atMost(TIMEOUT).until(() -> pids(story).stream().allMatch(DemoIT::isGone));
@@ -243,12 +274,13 @@ class DemoIT {
             assertThat(wallet.call("eth_getBalance", "0x5abfec25f74cd88437631a7731906932776356f9", "latest")
                             .asText())
                     .startsWith("0x9");
+            assertThat(Long.decode(wallet.call("eth_chainId").asText())).isEqualTo(1337);
         }
     }
 
     private static List<Long> pids(String story) {
         return Pattern.compile("\\((\\d+)\\)")
-                .matcher(story.substring(story.indexOf("2. The clusters"), story.indexOf(QUESTIONS)))
+                .matcher(story.substring(story.indexOf("2. The clusters")))
                 .results()
                 .map(match -> Long.valueOf(match.group(1)))
                 .toList();

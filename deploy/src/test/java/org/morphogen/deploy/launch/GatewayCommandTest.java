@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -50,6 +51,19 @@ class GatewayCommandTest {
                         flag);
 
         assertThatThrownBy(command::call).hasMessageContainingAll("--remember-values: ", "Leave one of them out.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--listen=0.0.0.0:0, Add --secret-url",
+        "--listen=[::]:0, Add --secret-url",
+        "--checkpoint=0x0000000000000000000000000000000000000000000000000000000000000001, needs --consensus URL"
+    })
+    void anOptionThatIsUnsafeAloneIsRefused(String flag, String advice, @TempDir Path folder) {
+        GatewayCommand command = new GatewayCommand();
+        new CommandLine(command).parseArgs("--party0=127.0.0.1:2", "--party1=127.0.0.1:3", "--folder=" + folder, flag);
+
+        assertThatThrownBy(command::call).hasMessageContaining(advice);
     }
 
     private static String listOf(int chainId) {

@@ -50,6 +50,15 @@ final class KeyListTest {
     }
 
     @Test
+    void aTitleAboveARoundsPairsIsNotTakenForKeys() {
+        assertThatThrownBy(() -> read(KeyList.TEXT, "Votes\nkey,value\nSmith,3\n"))
+                .hasMessageContaining("line 2: looks like a header");
+        assertThat(read(KeyList.TEXT, "a\n\"key,value\"\n"))
+                .extracting(TypedKey::text)
+                .containsExactly("a", "key,value");
+    }
+
+    @Test
     void aTableIsReadAsItWasPublishedOrBuilt() {
         assertThat(read(KeyList.TEXT, "key,value\nb ,1,2\n"))
                 .extracting(TypedKey::text)

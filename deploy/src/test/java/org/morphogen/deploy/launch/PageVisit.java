@@ -9,6 +9,8 @@ import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +22,7 @@ final class PageVisit {
     /** The client for web pages, as its own tests leave it. */
     private static final Path LIBRARY = Path.of("../client-lib/typescript/build/src/index.js");
 
+    private static final String PAGE_URL = "Try it yourself.*\n +(http\\S+)";
     private static final int ID_BYTES = 9;
     private static final Path BROWSER = Path.of("/usr/bin/chromium");
 
@@ -36,14 +39,18 @@ final class PageVisit {
                 || "true".equals(System.getenv("CI"));
     }
 
+    static String nodeUrl(String story) {
+        return find("The execution client is at (http\\S+)\\.", story);
+    }
+
     /** Looks accounts and tokens up while blocks come and one is replaced, and has a party lie. */
     static void make(String story) throws IOException {
         Files.createDirectories(PICTURES);
         Process process = new ProcessBuilder(
                         "node",
                         "demo-page.mjs",
-                        find("Try it yourself.*\n +(http\\S+)", story),
-                        find("The execution client is at (http\\S+)\\.", story),
+                        find(PAGE_URL, story),
+                        nodeUrl(story),
                         PICTURES.toString(),
                         BROWSER.toString())
                 .directory(SCRIPTS.toFile())
@@ -66,6 +73,30 @@ final class PageVisit {
         } finally {
             process.destroy();
         }
+    }
+
+    /** Freezes and thaws party 1 before and while the page is open, and in the end kills it. */
+    static void makeDuringOutages(String story) throws IOException, InterruptedException {
+        String party = find("party 1   (.*coordinator.*)", story);
+        List<String> command = new ArrayList<>(List.of(
+                "node",
+                "demo-outages.mjs",
+                find(PAGE_URL, story),
+                Files.createDirectories(PICTURES).toString(),
+                BROWSER.toString(),
+                find("coordinator[^(]*\\((\\d+)\\)", party)));
+        Pattern.compile("\\((\\d+)\\)")
+                .matcher(party)
+                .results()
+                .map(pid -> pid.group(1))
+                .filter(pid -> !command.contains(pid))
+                .forEach(command::add);
+        Process process = new ProcessBuilder(command)
+                .directory(SCRIPTS.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
     /**

@@ -22,7 +22,7 @@ final class StateReportTest {
     }
 
     private static List<String> lines(AccountLine... accounts) {
-        return new StateReport(1, "0x01", "header", List.of(accounts))
+        return new StateReport(1, "0x01", Optional.empty(), "header", List.of(accounts))
                 .text(false)
                 .lines()
                 .toList();

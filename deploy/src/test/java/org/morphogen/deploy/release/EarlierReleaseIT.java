@@ -94,9 +94,11 @@ class EarlierReleaseIT {
         }
     }
 
-    /** The short form leaves out 0.4.0, whose kinds of files 0.3.0 and 0.5.0 also have. */
+    /** The short form leaves out those whose kinds of files the others also have. */
     static List<String> releases() {
-        return Tier.IS_LONG ? List.of("0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0") : List.of("0.3.0", "0.5.0", "0.7.0");
+        return Tier.IS_LONG
+                ? List.of("0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0")
+                : List.of("0.3.0", "0.5.0", "0.8.0");
     }
 
     @ParameterizedTest

@@ -161,7 +161,7 @@ class ReleaseIT {
                     until grep -qs "Answers rest on" log; do kill -0 $!; sleep 1; done
                     busybox wget -q -Y off -O - --header 'Content-Type: application/json' http://%3$s --post-data \\
                       '{"jsonrpc":"2.0","id":1,"method":"eth_getBalance","params":["%2$s","latest"]}'
-                    busybox wget -q -Y off -O - http://%3$s/metrics | grep morphogen_build_version
+                    busybox wget -q -Y off -O - "$(sed -n 's/^Dashboard.*: //p' log)/metrics" | grep morphogen_build_version
                     """.formatted(cluster.clientSettings(), SmallChain.CONTRACT, cluster.freeEndpoint()));
             assertThat(read.code()).as(read.out()).isZero();
             assertThat(read.out()).contains("\"result\":\"0xa\"");
