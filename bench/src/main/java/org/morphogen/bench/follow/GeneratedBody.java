@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.block.HeaderRlp;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.runtime.ethereum.ListTrie;
 
@@ -38,10 +38,8 @@ record GeneratedBody(String block, List<String> receipts) {
                 .limit(count)
                 .toArray(byte[][]::new);
         return new GeneratedBody(
-                JsonHex.ofBytes(Rlp.list(header, Rlp.list(transactions), Rlp.list(), Rlp.list())),
-                rawReceipts(block.info().number(), count).stream()
-                        .map(JsonHex::ofBytes)
-                        .toList());
+                Hex.of(Rlp.list(header, Rlp.list(transactions), Rlp.list(), Rlp.list())),
+                rawReceipts(block.info().number(), count).stream().map(Hex::of).toList());
     }
 
     static Bytes32 receiptsRoot(long number, int count) {

@@ -55,7 +55,7 @@ final class StateReads implements AutoCloseable {
     StateReads(GeneratedChain chain, ClientSettings parties) {
         this.chain = chain;
         this.client = MorphogenClient.connect(
-                parties,
+                parties.withMaxAge(Duration.ZERO),
                 (number, hash) -> Optional.of(chain.head())
                         .filter(head -> head.hash().equals(hash))
                         .map(BlockInfo::stateRoot));

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.LongSupplier;
-import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.failure.FailureReason;
@@ -31,7 +30,6 @@ public final class HostShareBench {
     private static final double MAX_SHARE_OF_GPU = 0.4;
 
     private static final int WARM_UPS = 6;
-    private static final double RELEASE_GOAL = 0.5;
 
     private HostShareBench() {}
 
@@ -67,7 +65,7 @@ public final class HostShareBench {
                     "the host's processor time for a portfolio's wave, to "
                             + (releaseJars.isPresent() ? "the release's" : "reading its rows"),
                     times.subjectInBaselines(),
-                    releaseJars.map(_ -> Goal.atMost(RELEASE_GOAL)),
+                    Optional.empty(),
                     GpuBench.detail(times) + ", for " + new ByteSize(bytes).display()));
         }
     }

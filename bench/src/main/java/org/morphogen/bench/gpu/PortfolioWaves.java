@@ -31,7 +31,7 @@ import org.morphogen.snapshot.ChunkGeometry;
 
 /**
  * A process that scans a portfolio's waves on a GPU for each line that it reads, and prints its threads' processor time for
- * one wave, in nanoseconds. It also runs on the jars of 0.6.0, so it may use only classes that those have.
+ * one wave, in nanoseconds. It also runs on the jars of the last release, so it may use only classes that those have.
  */
 public final class PortfolioWaves {
     static final int WAVES = 10;

@@ -27,7 +27,6 @@ import picocli.CommandLine.Command;
             SizingCommand.class,
             ShardsCommand.class,
             BrowserCommand.class,
-            TransportCommand.class,
             RoundsCommand.class,
             GenerateStateCommand.class,
             BuildCommand.class,

@@ -19,7 +19,7 @@ final class ReportOptions {
     private static final int FEW_ROUNDS = 7;
 
     @Option(
-            names = {"--iterations", "--rounds"},
+            names = "--iterations",
             paramLabel = "<iterations>",
             description = "Measured iterations (${DEFAULT-VALUE}).")
     private int rounds;

@@ -106,7 +106,7 @@ final class ShardsCommand implements Callable<Integer> {
     @Option(
             names = "--against",
             paramLabel = "LAUNCHER",
-            description = "Another build, from 0.7.0 on. Also count with its client library, and time its single node.")
+            description = "Another build. Also count with its client library, and time its single node.")
     private Optional<Path> against = Optional.empty();
 
     @Option(names = "--servers", paramLabel = "LAUNCHER", description = "Count and time the parties of another build.")

@@ -148,7 +148,7 @@ final class WalletCommand implements Callable<Integer> {
                     pass,
                     bench.passBytes());
         }
-        report.show(baseline(results, line, own.build()), results.all());
+        report.show(baseline(results, line), results.all());
         if (results.hasFailures()) {
             report.progress("some requests failed; see their rows for the cause");
         }
@@ -212,14 +212,13 @@ final class WalletCommand implements Callable<Integer> {
         }
     }
 
-    private String baseline(WalletResults results, Optional<Line> line, GatewayBuild build) {
+    private String baseline(WalletResults results, Optional<Line> line) {
         return String.format(
                 Locale.ROOT,
-                "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms; the fork is %s%s%s",
+                "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms; the fork is %s%s",
                 results.passBytes() / 1e9,
                 results.passNanos() / 1e6,
                 fork.name().toLowerCase(Locale.ROOT),
-                line.map(one -> "; the line has " + one.text()).orElse(""),
-                build.takesList() ? "" : "; this gateway takes no list");
+                line.map(one -> "; the line has " + one.text()).orElse(""));
     }
 }

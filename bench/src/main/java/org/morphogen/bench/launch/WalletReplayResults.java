@@ -5,12 +5,10 @@ import java.util.DoubleSummaryStatistics;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
-import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
@@ -20,12 +18,10 @@ import org.morphogen.bench.wallet.Replayed;
 import org.morphogen.bench.wallet.Replayed.Estimate;
 import org.morphogen.bench.wallet.Traffic;
 
-/** Turns replayed transactions into results. If one has a problem, no ratio has a goal. */
+/** Turns replayed transactions into results. */
 record WalletReplayResults(List<Replayed> replayed) {
     private static final int VIEM_TIMEOUT_SECONDS = 10;
-    /** The most that a mean may be of release 0.7.0's, under Amsterdam. */
-    private static final Map<Figure, Double> GOALS =
-            Map.of(Figure.WAVES, 1.0, Figure.MAINNET_BYTES, 0.72, Figure.MAINNET_TIME, 0.92);
+    private static final List<Figure> COMPARED = List.of(Figure.WAVES, Figure.MAINNET_BYTES, Figure.MAINNET_TIME);
 
     List<String> problems() {
         return replayed.stream().flatMap(one -> one.problem().stream()).toList();
@@ -59,10 +55,7 @@ record WalletReplayResults(List<Replayed> replayed) {
                 complete(false).stream().filter(one -> one.other().isPresent()).toList();
         return compared.isEmpty()
                 ? List.of()
-                : GOALS.keySet().stream()
-                        .sorted()
-                        .map(figure -> ratio(figure, compared))
-                        .toList();
+                : COMPARED.stream().map(figure -> ratio(figure, compared)).toList();
     }
 
     private Result ratio(Figure figure, List<Replayed> compared) {
@@ -73,12 +66,7 @@ record WalletReplayResults(List<Replayed> replayed) {
                 .mapToDouble(one -> figure.of(one.other().orElseThrow().traffic()))
                 .sum();
         return Result.ratio(
-                "  over the other build's: " + figure.text(),
-                Spread.of(List.of(own / other)),
-                Optional.ofNullable(GOALS.get(figure))
-                        .filter(_ -> problems().isEmpty())
-                        .map(Goal::atMost),
-                "the goal is for 0.7.0 under Amsterdam");
+                "  over the other build's: " + figure.text(), Spread.of(List.of(own / other)), Optional.empty(), "");
     }
 
     private Result named(String name, Predicate<Replayed> which) {

@@ -118,7 +118,7 @@ record WalletResults(
                     costs(journey),
                     played.loopback().of(journey),
                     cost -> cost.evmNanos(),
-                    Goal.atMost(0.5),
+                    Optional.empty(),
                     ""));
         }
         if (!journey.parts().isEmpty()) {
@@ -151,7 +151,7 @@ record WalletResults(
                     costs(journey),
                     costs(Journey.EVM_THOUSAND),
                     cost -> cost.evmNanos(),
-                    Goal.atMost(2.2),
+                    Optional.of(Goal.atMost(2.2)),
                     ""));
         }
         return Optional.empty();
@@ -194,15 +194,15 @@ record WalletResults(
                     whole,
                     withLists,
                     WalletResults::workOf,
-                    Goal.atMost(1.1),
+                    Optional.of(Goal.atMost(1.1)),
                     "with access lists: " + detail(withLists)));
         }
         other.map(played -> played.loopback().of(Journey.SESSION)).ifPresent(theirs -> {
             ToDoubleFunction<Cost> bytes =
                     cost -> cost.usage().nodeBytes() + cost.usage().coordinatorBytes();
             rows.add(
-                    ratio("  the other build's over this", theirs, whole, WalletResults::workOf, Goal.atLeast(20), ""));
-            rows.add(ratio("  the other build's bytes over these", theirs, whole, bytes, Goal.atLeast(5), ""));
+                    ratio("  the other build's over this", theirs, whole, WalletResults::workOf, Optional.empty(), ""));
+            rows.add(ratio("  the other build's bytes over these", theirs, whole, bytes, Optional.empty(), ""));
         });
         return rows;
     }
@@ -212,14 +212,19 @@ record WalletResults(
     }
 
     private static Result ratio(
-            String name, List<Cost> costs, List<Cost> base, ToDoubleFunction<Cost> figure, Goal goal, String detail) {
+            String name,
+            List<Cost> costs,
+            List<Cost> base,
+            ToDoubleFunction<Cost> figure,
+            Optional<Goal> goal,
+            String detail) {
         double divisor = Math.max(1, median(base, figure));
         return row(
                 name,
                 costs,
                 cost -> figure.applyAsDouble(cost) / divisor,
                 Unit.RATIO,
-                unlessFailed(base, Optional.of(goal)),
+                unlessFailed(base, goal),
                 detail);
     }
 

@@ -1,5 +1,6 @@
 package org.morphogen.bench.measure;
 
+import com.google.common.html.HtmlEscapers;
 import java.util.Locale;
 
 /**
@@ -78,6 +79,6 @@ final class BarPlot {
     }
 
     private static String escaped(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+        return HtmlEscapers.htmlEscaper().escape(text);
     }
 }

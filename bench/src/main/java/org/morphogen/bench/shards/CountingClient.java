@@ -3,6 +3,7 @@ package org.morphogen.bench.shards;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ import org.morphogen.transport.Endpoint;
 
 /**
  * Reads from two parties, and counts what the busiest node of one scans in each round trip. It runs in a process of its own,
- * so that it can have another release's client library, and so it uses only what release 0.7.0 has.
+ * so that it can have another release's client library, and so it uses only what the last release has.
  */
 public final class CountingClient implements QueryObserver {
     private static final int READS = 4;
@@ -52,7 +53,8 @@ public final class CountingClient implements QueryObserver {
                 .map(Endpoint::parse)
                 .map(monitoring -> new MeteredNode(0, monitoring, monitoring))
                 .toList());
-        ClientSettings settings = SettingsFile.load(Path.of(arguments[0]), ClientSettings.class);
+        ClientSettings settings =
+                SettingsFile.load(Path.of(arguments[0]), ClientSettings.class).withMaxAge(Duration.ZERO);
         HeaderSource headers = (_, _) -> Optional.of(Bytes32.of(HexFormat.of().parseHex(arguments[1])));
         try (MorphogenClient client = MorphogenClient.connect(settings, headers, counter)) {
             IntConsumer account = _ -> client.account(Address.of(new byte[20]));

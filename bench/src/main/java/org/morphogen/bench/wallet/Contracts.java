@@ -17,8 +17,8 @@ import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.AccountValue;
 import org.morphogen.coordinator.feed.account.ContractCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 
 /** What {@code portfolio.mjs} has compiled, and deployed on anvil. */
 record Contracts(JsonNode printed) {

@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.morphogen.bench.measure.ProcessMemory;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 /** A gateway as users start it, and a wallet's connection to it. Not thread-safe. */
 final class GatewayProcess implements AutoCloseable {
     private static final Pattern URL = Pattern.compile("RPC URL for wallets: (\\S+)");
+    private static final Pattern DASHBOARD = Pattern.compile("/dashboard/\\w+");
+    private static final String ASKING = "morphogen_gateway_asking";
     private static final Duration MIN_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(50);
     /** Longer than the time between two bursts. */
@@ -25,6 +27,7 @@ final class GatewayProcess implements AutoCloseable {
     private final Process process;
     private final URI url;
     private final WalletConnection wallet;
+    private final String metricsPath;
     private final Duration timeout;
     private Optional<Long> frozenPeak = Optional.empty();
 
@@ -48,12 +51,11 @@ final class GatewayProcess implements AutoCloseable {
                 "--config=" + settings,
                 "--listen=127.0.0.1:0",
                 "--max-age=0",
+                "--chain-id=1",
                 "--folder=" + folder,
+                "--public-contracts=" + list,
                 "--exit-with=" + ProcessHandle.current().pid()));
         command.addAll(flags);
-        if (build.takesList()) {
-            command.add(GatewayBuild.LIST_FLAG + "=" + list);
-        }
         process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -67,6 +69,18 @@ final class GatewayProcess implements AutoCloseable {
                 .group(1));
         wallet = new WalletConnection(url);
         await("the EVM", () -> !wallet.page("/readyz").matches("(?s).*(EVM|no block yet).*"));
+        // Release 0.8.0, which may be the other build, has its metrics beside the RPC URL.
+        metricsPath = wallet.page("/metrics").contains(ASKING) ? "/metrics" : dashboardPath(log) + "/metrics";
+    }
+
+    private String dashboardPath(Path log) throws IOException, InterruptedException {
+        await("the dashboard", () -> DASHBOARD.matcher(Files.readString(log)).find());
+        return DASHBOARD
+                .matcher(Files.readString(log))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
     }
 
     URI url() {
@@ -105,7 +119,7 @@ final class GatewayProcess implements AutoCloseable {
     }
 
     private boolean isQuiet() throws IOException, InterruptedException {
-        return wallet.page("/metrics").contains("morphogen_gateway_asking 0");
+        return wallet.page(metricsPath).contains(ASKING + " 0");
     }
 
     /** As {@link WalletConnection#ask}. */

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.SlotChange;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 /**
  * Plays the chosen journeys once. Each is a first call, of users whom its gateway has not read. Journeys share

@@ -74,8 +74,7 @@ record LibraryJourneys(Stage stage, GatewayBuild build, Costs costs) {
             head = stage.addBlock(List.of());
         } while (head < FIRST_RESTORABLE_BLOCK);
         Holdings holdings = Holdings.of(0, 0, MANY);
-        String[] flags = build.remembersValues() ? new String[] {GatewayBuild.VALUES_FLAG} : new String[0];
-        try (Visit visit = Visit.withListRead(stage, build, costs, MANY, flags)) {
+        try (Visit visit = Visit.withListRead(stage, build, costs, MANY, "--remember-values")) {
             Cost first = visit.ask(stage.portfolio().byMulticall(holdings));
             visit.restartAfter(BLOCKS_AWAY, stage.portfolio().change(holdings));
             var _ = visit.readList();

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.SlotChange;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 import org.morphogen.hash.Keccak256;
 
 /** A wallet's requests, with the results that are right when they are made. Not thread-safe. */

@@ -14,8 +14,8 @@ import org.morphogen.bench.follow.SharedHolders;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.AccountValue;
 import org.morphogen.coordinator.feed.account.ContractCode;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
 
 /**
  * A real transaction with the state before it.

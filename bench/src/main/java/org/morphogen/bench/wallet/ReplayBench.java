@@ -21,7 +21,6 @@ import org.morphogen.bench.follow.RealAccount;
 import org.morphogen.bench.wallet.RecordedTransaction.Account;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.gateway.contracts.ContractList;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.runtime.disk.WorkFolder;
 
 /**
@@ -31,8 +30,11 @@ import org.morphogen.runtime.disk.WorkFolder;
 public final class ReplayBench implements AutoCloseable {
     private static final int MADE_LEAVES = 1000;
     private static final String DEFAULT_LIST = "default";
-    private static final String LISTED =
-            Hex.of(ContractList.load(List.of(DEFAULT_LIST)).apply(1).addresses().getFirst());
+    private static final String LISTED = ContractList.load(List.of(DEFAULT_LIST))
+            .apply(1)
+            .addresses()
+            .getFirst()
+            .secretHex();
 
     private final Map<AccountAddress, Account> state = new HashMap<>();
     private final Meter meter = new Meter();

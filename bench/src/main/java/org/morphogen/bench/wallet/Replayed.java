@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 /**
  * What the estimate of a real transaction gave and took.

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -27,8 +28,10 @@ import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.ContractCode;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Hex;
+import org.morphogen.runtime.text.BadText;
+import org.morphogen.runtime.text.TextReader;
 
 /** Reads a file of recorded transactions, whose format is in {@code docs/input-files.md}. */
 public final class TransactionFile {
@@ -89,11 +92,13 @@ public final class TransactionFile {
             if (text.length > MAX_BYTES) {
                 throw invalid("it has over " + (MAX_BYTES >> 20) + " MiB of text; split it");
             }
-            return JSON.readTree(text);
+            return JSON.readTree(TextReader.open(new ByteArrayInputStream(text), MAX_BYTES));
         } catch (JsonProcessingException e) {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
             throw invalid("it must be one JSON list, but has an error" + line + ": " + e.getOriginalMessage());
+        } catch (BadText e) {
+            throw invalid("it " + e.reason());
         } catch (NoSuchFileException e) {
             throw invalid("there is no such file");
         } catch (IOException e) {

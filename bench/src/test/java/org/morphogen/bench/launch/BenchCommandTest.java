@@ -44,7 +44,7 @@ class BenchCommandTest {
                 "scan",
                 "--memory=3MiB",
                 "--row-bytes=32,1024",
-                "--rounds=1",
+                "--iterations=1",
                 "--engine=scalar",
                 "--json=" + json,
                 "--svg=" + svg);
@@ -83,7 +83,7 @@ class BenchCommandTest {
 
     @Test
     void cuckooPlacesAllKeys() {
-        int code = run("cuckoo", "--keys=20000", "--load=0.88", "--threads=1,2", "--rounds=1");
+        int code = run("cuckoo", "--keys=20000", "--load=0.88", "--threads=1,2", "--iterations=1");
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString()).contains("20000 keys at load 0.880, 2 threads, finding rows alone");
@@ -94,19 +94,10 @@ class BenchCommandTest {
     @Test
     @Tag("slow")
     void dpfPrintsItsGoal() {
-        int code = run("dpf", "--no-share", "--rounds=1");
+        int code = run("dpf", "--no-share", "--iterations=1");
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString()).contains("2^20 leaves").contains("goal at most 2.20");
-    }
-
-    @Test
-    @Tag("slow")
-    void transportLoadsAGenerationInBothWays() {
-        int code = run("transport", "--memory=30MiB", "--rounds=1");
-
-        assertThat(code).as(err.toString()).isZero();
-        assertThat(out.toString()).contains("30MiB to 4 nodes, time").contains("sent by the coordinator");
     }
 
     /** The parties' processes need the jars that Maven's phase {@code package} makes. */
@@ -118,7 +109,7 @@ class BenchCommandTest {
                                 .allMatch(needed -> Files.isDirectory(Path.of("..", needed)))
                         || "true".equals(System.getenv("CI")),
                 "needs ./morphogen test, and: npm ci --ignore-scripts --prefix client-lib/typescript");
-        int code = run("browser", "--accounts=2000", "--slots=100", "--rounds=1");
+        int code = run("browser", "--accounts=2000", "--slots=100", "--iterations=1");
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString())

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
@@ -41,10 +40,7 @@ class WalletReplayResultsTest {
                                 Optional.empty(),
                                 "the other build: 22.00"),
                         Result.ratio(
-                                "  over the other build's: waves",
-                                Spread.of(List.of(16.0 / 22)),
-                                Optional.of(Goal.atMost(1)),
-                                "the goal is for 0.7.0 under Amsterdam"),
+                                "  over the other build's: waves", Spread.of(List.of(16.0 / 22)), Optional.empty(), ""),
                         Result.ratio(
                                 "  share beyond viem's 10 s, computed",
                                 new Spread(0, 0.5, 1),
@@ -60,7 +56,6 @@ class WalletReplayResultsTest {
                 new Replayed(SWAP, error("no party answers"), Optional.empty(), Optional.empty(), false)));
 
         assertThat(String.join("; ", results.problems())).contains("1/2 DIFFERS", "1/2 FAILED: no party answers");
-        assertThat(results.of("calls.json")).allMatch(row -> row.goal().isEmpty());
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Hex;
 
 class RecordedTransactionTest {
     private static final long TIME = 1_716_000_000;

@@ -1,5 +1,0 @@
-/** How a new generation comes to the nodes. */
-@NullMarked
-package org.morphogen.bench.transport;
-
-import org.jspecify.annotations.NullMarked;
