@@ -13,6 +13,7 @@ import org.morphogen.coordinator.health.probe.ProbeSettings;
 import org.morphogen.coordinator.round.RoundSettings;
 import org.morphogen.coordinator.upkeep.backup.BackupSettings;
 import org.morphogen.coordinator.upkeep.join.JoinRules;
+import org.morphogen.coordinator.upkeep.recovery.RecoverFrom;
 import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.server.listener.ListenerSettings;
 import org.morphogen.server.web.WebSocketSettings;
@@ -178,7 +179,16 @@ public record CoordinatorSettings(
                 value =
                         "How long a party with room for one generation puts off its renewal for another party that does not answer. Keep it well below keepBlocks.",
                 byDefault = "2d")
-        Duration renewAloneAfter)
+        Duration renewAloneAfter,
+
+        @Setting(
+                value = "What the leader recovers lost rows and records from by itself: any source; the party's own"
+                        + " nodes, snapshots and backups; or none.",
+                byDefault = "any")
+        RecoverFrom recoverFrom,
+
+        @Setting("File with the other party's join token, so that this party can rejoin it after a loss.")
+        Optional<Path> otherJoinToken)
         implements ListenerSettings {
 
     private static final int MAX_REPLICAS = 8;

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator;
 
 import java.util.Optional;
+import java.util.Set;
 import org.morphogen.coordinator.admin.MachineListFile;
 import org.morphogen.protocol.v1.MachineList;
 
@@ -29,6 +30,16 @@ final class PartyMachines {
 
     boolean areSeveral() {
         return last.filter(list -> list.getMachinesCount() > 1).isPresent();
+    }
+
+    /** Returns the ids of the nodes that the party has, which recovery waits for; none for a cluster of one's own. */
+    Set<String> nodeIds() {
+        return Set.of();
+    }
+
+    /** Whether the party is known to have served, whatever ZooKeeper's records of generations say. */
+    boolean hasPublished() {
+        return false;
     }
 
     int replicas() {

@@ -125,7 +125,9 @@ class LostRowsTest {
                         usual.rounds(),
                         Optional.empty(),
                         Optional.empty(),
-                        usual.renewAloneAfter()),
+                        usual.renewAloneAfter(),
+ usual.recoverFrom(),
+ Optional.empty()),
                 party.timings(),
                 ChainStepListener.NONE);
     }

@@ -39,6 +39,7 @@ import org.morphogen.coordinator.following.epoch.ChainStepListener;
 import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.health.probe.ProbeSettings;
 import org.morphogen.coordinator.round.RoundSettings;
+import org.morphogen.coordinator.upkeep.recovery.RecoverFrom;
 import org.morphogen.fixture.TestZooKeeper;
 import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
@@ -88,6 +89,7 @@ public final class TestParty implements AutoCloseable {
     private Optional<Path> blockFile = Optional.empty();
     private Optional<WebSocketSettings> web = Optional.empty();
     private int windowEpochs = 64;
+    private RecoverFrom recoverFrom = RecoverFrom.NONE;
     private final LeaderClock clock = new LeaderClock();
     private Duration pollDeadline = Waits.TIMEOUT;
     private Duration retiredGrace = Duration.ofSeconds(1);
@@ -193,6 +195,11 @@ public final class TestParty implements AutoCloseable {
     /** Makes coordinators that start from now on wait that long for a node that gets nothing more while they publish. */
     public void awaitRowsFor(Duration time) {
         loadTimeout = time;
+    }
+
+    /** Makes coordinators that start from now on recover by themselves. */
+    public void recoverFrom(RecoverFrom sources) {
+        recoverFrom = sources;
     }
 
     LeaderTimings timings() {
@@ -420,7 +427,9 @@ public final class TestParty implements AutoCloseable {
                 RoundSettings.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                Duration.ofDays(2));
+                Duration.ofDays(2),
+                recoverFrom,
+                Optional.empty());
     }
 
     @Override

@@ -26,8 +26,8 @@ import org.morphogen.party.machines.SeveralMachines;
 import org.morphogen.party.member.LocalMember;
 import org.morphogen.party.notify.Notifier;
 import org.morphogen.party.notify.PartyHealth;
+import org.morphogen.party.recovery.EarlierRemedy;
 import org.morphogen.party.recovery.SelfHealing;
-import org.morphogen.party.recovery.ServerData;
 import org.morphogen.party.servers.PartyServers;
 import org.morphogen.party.servers.PartySettings;
 import org.morphogen.party.servers.PublicPort;
@@ -199,11 +199,8 @@ public final class Party implements AutoCloseable {
         }
         progress.say((source.isPresent() ? "Setting up a party in " : "Starting the party in ") + folder.root() + ".");
         WorkFolder.remove(folder.scratch());
-        if (Files.exists(folder.rejoined())) {
-            new ServerData(folder).settle(progress::say);
-        }
+        EarlierRemedy.migrate(folder);
         if (source.isEmpty()) {
-            new ServerData(folder).makeRoom();
             awaitRoom();
         }
         options.ports().requireFree(options.listen());
@@ -314,17 +311,15 @@ public final class Party implements AutoCloseable {
         progress.phase("Starting the servers of party " + record.party() + ".");
         PartyServers servers =
                 new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
-        servers.start(() -> new ServerData(folder).settle(progress::say));
+        servers.start();
         Optional<SeveralMachines> several =
                 member.isPresent() ? Optional.of(startMember(member.get(), servers)) : Optional.empty();
         Machines all = several.isPresent()
                 ? several.get()
                 : Machines.alone(SettingsFile.load(folder.adminSettings(), AdminSettings.class));
         healing = Optional.of(parts.add(new SelfHealing(
-                options, new SnapshotCommands(supervisor, folder), servers, all, progress, metrics.registry())));
+                options, folder, servers, all, progress, metrics.registry())));
         healing.get().start();
-        // A healing that waits for a command ends only with that.
-        parts.add(supervisor);
         parts.add(servers, PartyServers::shutDown);
         several.ifPresent(others -> parts.add(others, SeveralMachines::awaitReplicas));
         progress.say("For details: morphogen admin --config " + folder.adminSettings() + " status");
@@ -371,8 +366,7 @@ public final class Party implements AutoCloseable {
         machines = Optional.of(all);
         PartyWatch watch = new PartyWatch(all, folder, progress);
         while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-            Optional<PartyStatus> status =
-                    healing.filter(SelfHealing::hasStoppedServers).isPresent() ? Optional.empty() : watch.poll();
+            Optional<PartyStatus> status = watch.poll();
             healing.filter(_ -> watch.hasPublished()).ifPresent(own -> own.observe(status));
             PartyHealth health = status.map(now -> PartyHealth.of(now.getCondition()))
                     .orElse(PartyHealth.down(PartyHealth.Code.COORDINATOR_UNREACHABLE));

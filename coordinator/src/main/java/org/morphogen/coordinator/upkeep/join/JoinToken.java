@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.runtime.disk.DurableFile;
@@ -98,6 +100,13 @@ public final class JoinToken {
     /** Returns where a coordinator keeps the token that the other party has handed over. */
     public static Path receivedIn(Path snapshots) {
         return snapshots.resolve(".other-join-token");
+    }
+
+    /** Returns the usable files with the other party's token: the one that it has handed over, and the one that the operator names. */
+    public static List<Path> ofOtherParty(Path snapshots, Optional<Path> named) {
+        return Stream.concat(Stream.of(receivedIn(snapshots)), named.stream())
+                .filter(JoinToken::isUsable)
+                .toList();
     }
 
     /** Stores a token in a file that only this user can read. */

@@ -28,6 +28,9 @@ public record PartyHealth(boolean isDown, SortedSet<String> reasons) {
         condition
                 .getProblemsList()
                 .forEach(problem -> reasons.add(problem.getKind().name()));
+        if (!condition.getRecovery().getSource().isEmpty()) {
+            reasons.add(Code.REJOINING.name());
+        }
         // The operators have chosen their engines, so that is no trouble to call them about.
         condition.getWarningsList().stream()
                 .filter(warning -> warning.getKind() != PartyWarning.Kind.FOLDS_OFF)

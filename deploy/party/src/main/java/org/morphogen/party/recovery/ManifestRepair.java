@@ -60,10 +60,6 @@ record ManifestRepair(PartyFolder folder, Consumer<String> out) {
                 // Under such a name, the coordinator deletes it after the next renewal.
                 String name = "renewed-" + manifest.get().block().number() + "-"
                         + digest.hex().substring(0, 8);
-                Optional<Path> aside = find(new ServerData(folder).snapshotsAside(), digest);
-                if (aside.isPresent()) {
-                    DurableFile.move(aside.get(), folder.snapshots().resolve(name));
-                }
                 repair(name, digest);
             }
         }

@@ -1,77 +1,76 @@
 package org.morphogen.party.recovery;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.party.machines.Machines;
 import org.morphogen.party.notify.PartyHealth;
 import org.morphogen.party.servers.PartyServers;
-import org.morphogen.party.servers.SnapshotCommands;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.settings.PartyOptions;
-import org.morphogen.party.status.Loss;
 import org.morphogen.party.status.PartyProgress;
+import org.morphogen.protocol.v1.GenerationInfo;
+import org.morphogen.protocol.v1.GenerationsRequest;
+import org.morphogen.protocol.v1.NodeInfo;
+import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
-import org.morphogen.runtime.disk.WorkFolder;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.RecoveryNotice;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
 
-/** Runs {@link Healing} and the exchange of tokens beside a party's servers. Thread-safe. */
+/** Mends what only this machine can, and tells the operator what its coordinator does to recover. Thread-safe. */
 public final class SelfHealing implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    private static final Duration BETWEEN_OFFERS = Duration.ofMinutes(1);
-    private static final int STEPS_BETWEEN_WARNINGS = 150;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
+    /** For this long, the coordinator may still have the report of a node's old process. */
+    private static final Duration AFTER_RESTART = Duration.ofSeconds(20);
 
     private final PartyOptions options;
     private final PartyFolder folder;
     private final PartyServers servers;
     private final Machines machines;
     private final PartyProgress progress;
-    private final AdminRemedies remedies;
-    private final Download download;
-    private final ServerData data;
-    private final Healing healing;
+    private final ManifestRepair manifests;
+    private final Counter rejoins;
     private final ClosingStack tasks = new ClosingStack(_ -> {});
 
     /** Holds nothing, so that no step acts on a status from before its own remedy. */
-    private final BlockingQueue<Optional<PartyStatus>> statuses = new SynchronousQueue<>();
+    private final BlockingQueue<PartyStatus> statuses = new SynchronousQueue<>();
 
     private volatile boolean hasRestartLoop;
-    private final AtomicInteger failedSteps = new AtomicInteger();
+    private List<RecoveryNotice> told = List.of();
+
     /** The cluster and the generation whose manifests were last checked. */
     private String repaired = "";
 
-    private long offerNanos = System.nanoTime();
-
     public SelfHealing(
             PartyOptions options,
-            SnapshotCommands commands,
+            PartyFolder folder,
             PartyServers servers,
             Machines machines,
             PartyProgress progress,
             MeterRegistry metrics) {
         this.options = options;
-        this.folder = commands.folder();
+        this.folder = folder;
         this.servers = servers;
         this.machines = machines;
         this.progress = progress;
-        this.data = new ServerData(folder);
-        this.download = new Download(commands, data, progress);
-        this.remedies = new AdminRemedies(machines, new ManifestRepair(folder, progress::say), progress);
-        Rejoin rejoin = new Rejoin(options, commands, servers, download, progress, metrics);
-        this.healing = new Healing(
-                remedies,
-                new WaysBack(remedies, rejoin, download, data, commands, servers, progress)::list,
-                progress::warnOnce,
-                MonotonicClock.SYSTEM);
+        this.manifests = new ManifestRepair(folder, progress::say);
+        this.rejoins = Counter.builder("morphogen.supervisor.rejoins")
+                .description("Attempts to rejoin the other party.")
+                .register(metrics);
     }
 
     public void start() {
@@ -91,45 +90,36 @@ public final class SelfHealing implements AutoCloseable {
         }
     }
 
-    /** Takes the status of a party that has served, and never waits for a rejoin. */
+    /** Takes the status of a party that has served, and never waits. One thread calls this. */
     public void observe(Optional<PartyStatus> status) {
         Optional<String> failing =
                 servers.loops().observe(status.filter(SelfHealing::answers).isPresent());
         hasRestartLoop = failing.isPresent();
         failing.ifPresent(server -> progress.warnOnce("The " + server + " keeps failing, and restarts do not help. See "
                 + folder.logs().resolve(server + ".log") + "."));
-        if (data.haveRowsTurnedUp()) {
-            download.abort();
-        } else if (status.filter(SelfHealing::isWell).isPresent()) {
-            download.cancel();
-        } else if (download.isRunning()
-                && status.flatMap(Loss::of).equals(Optional.of(Loss.RECORDS))
-                && remedies.isNodeReady()) {
-            // The node had a problem while it loaded, and has overcome it.
-            try {
-                remedies.adopt();
-                download.cancel();
-            } catch (MorphogenException e) {
-                progress.warnOnce(String.valueOf(e.getMessage()));
+        status.filter(machines::isOwn)
+                .ifPresent(own -> tell(own.getCondition().getRecovery().getNoticesList()));
+        status.filter(_ -> !folder.isFull()).ifPresent(statuses::offer);
+    }
+
+    private void tell(List<RecoveryNotice> notices) {
+        for (RecoveryNotice notice : notices) {
+            if (!told.contains(notice)) {
+                progress.say(notice.getText());
+                rejoins.increment(notice.getRejoins() ? 1 : 0);
             }
         }
-        var _ = statuses.offer(status.filter(_ -> !folder.isFull()));
+        told = notices;
     }
 
     /** Adds what the coordinator does not know. */
     public PartyHealth complete(PartyHealth health) {
-        return servers.areStopped()
-                ? PartyHealth.down(failedSteps.get() > 0 ? PartyHealth.Code.CANNOT_HEAL : PartyHealth.Code.REJOINING)
-                : health.with(PartyHealth.Code.CANNOT_HEAL, healing.isBlocked() || hasRestartLoop);
-    }
-
-    public boolean hasStoppedServers() {
-        return servers.areStopped();
+        return health.with(PartyHealth.Code.CANNOT_HEAL, hasRestartLoop);
     }
 
     private static boolean isWell(PartyStatus status) {
         return answers(status)
-                && Loss.of(status).isEmpty()
+                && !hasLostRecords(status)
                 && status.getView().getServing().getStalled().isEmpty();
     }
 
@@ -139,71 +129,36 @@ public final class SelfHealing implements AutoCloseable {
                 && status.getCondition().getSilentCount() == 0;
     }
 
+    private static boolean hasLostRecords(PartyStatus status) {
+        return status.getCondition().getProblemsList().stream()
+                .anyMatch(problem -> problem.getKind() == Problem.Kind.RECORDS_LOST);
+    }
+
     private void step() throws InterruptedException {
-        Optional<PartyStatus> status = statuses.take();
+        PartyStatus status = statuses.take();
         try {
-            if (data.haveRowsTurnedUp()) {
-                servers.stop();
-                status = Optional.empty();
-            } else if (data.noteDisk()) {
-                status = Optional.empty();
+            restartFailedNode();
+            if (machines.isOwn(status)) {
+                repairManifests(status);
             }
-            data.makeRoom();
-            if (status.filter(machines::isOwn).isPresent()) {
-                repairManifests(status.orElseThrow());
+            if (isWell(status) && status.getCondition().hasCommonBlock()) {
+                EarlierRemedy.removeLeftovers(folder);
             }
-            if (status.filter(now -> !isWell(now) || folder.member().isMember()).isPresent() && restartFailedNode()) {
-                // It is of the old process.
-                status = Optional.empty();
-            }
-            heal(status);
-            if (servers.areStopped()) {
-                if (failedSteps.get() == 0) {
-                    progress.phase("Starting the servers again.");
-                }
-                servers.start(() -> data.settle(progress::say));
-            } else if (status.filter(SelfHealing::isWell).isPresent()) {
-                tidy(status.orElseThrow());
-            }
-            failedSteps.set(0);
         } catch (IOException | UncheckedIOException e) {
-            noteFailure("The party cannot access its files: " + e + ".");
-        } catch (MorphogenException e) {
-            noteFailure(e.explain());
-        }
-    }
-
-    private void heal(Optional<PartyStatus> status) throws IOException, InterruptedException {
-        Optional<String> offered = data.offered();
-        if (offered.isEmpty()) {
-            healing.step(status.filter(machines::heals));
-        } else if (status.filter(SelfHealing::isWell).isPresent()) {
-            data.withdrawOffer();
-        } else if (status.filter(machines::heals).isPresent()
-                && System.nanoTime() - offerNanos >= 0
-                && remedies.hasNodeLoaded()) {
-            // The snapshot has taken hours to fetch, so a failure keeps it for the next attempt.
-            offerNanos = System.nanoTime() + BETWEEN_OFFERS.toNanos();
-            if (Files.exists(folder.snapshots().resolve(offered.get()))) {
-                remedies.recover(offered.get());
-            }
-            data.withdrawOffer();
-        }
-    }
-
-    /** A start is tried at every step, and each failure may name another file. So the cause is told only every few minutes. */
-    private void noteFailure(String problem) {
-        if (failedSteps.getAndIncrement() % STEPS_BETWEEN_WARNINGS == 0 || !servers.areStopped()) {
-            progress.warnOnce(problem);
+            progress.warnOnce("The party cannot access its files: " + e + ".");
+        } catch (MorphogenException _) {
+            // The coordinator is away, which the status shows. The next step asks again.
         }
     }
 
     private void repairManifests(PartyStatus status) throws IOException {
-        if (folder.member().isMember() && !servers.hasRowsOf(status.getReloadableSnapshot())) {
-            // A manifest alone keeps the coordinator from copying the snapshot, so it is only for a leader that can get
-            // no more.
+        if (hasLostRecords(status)) {
+            manifests.repairWithoutRecords();
+        }
+        // A manifest alone keeps the coordinator from copying the snapshot, so it is only for a leader that can get no more.
+        if (!servers.hasRowsOf(status.getReloadableSnapshot())) {
             if (!machines.heals(status) && machines.othersHaveSnapshot()) {
-                remedies.manifests().dropStub(status.getReloadableSnapshot());
+                manifests.dropStub(status.getReloadableSnapshot());
             }
             if (!machines.heals(status) || machines.othersHaveSnapshot()) {
                 return;
@@ -211,31 +166,35 @@ public final class SelfHealing implements AutoCloseable {
         }
         String served = status.getView().getClusterId() + " "
                 + status.getView().getServing().getGeneration();
-        if ((!isWell(status) || !served.equals(repaired)) && remedies.repairManifests()) {
+        if (!isWell(status) || !served.equals(repaired)) {
+            for (GenerationInfo generation : machines.client(CALL_TIMEOUT)
+                    .ask(party -> party.generations(GenerationsRequest.getDefaultInstance()))
+                    .getGenerationsList()) {
+                if (generation.getState() == GenerationInfo.State.SERVING) {
+                    manifests.repair(
+                            generation.getSnapshot(), DeltaCodec.snapshotDigest(generation.getSnapshotDigest()));
+                }
+            }
             repaired = served;
         }
     }
 
-    private void tidy(PartyStatus status) throws IOException {
-        if (status.getCondition().hasCommonBlock()) {
-            WorkFolder.remove(folder.unverified());
-        }
-        if (!status.hasStaged() && status.getCondition().getCatchUpsCount() == 0) {
-            data.dropWhatIsAside();
-        }
-    }
-
     /** Only a new process can use a GPU again, or a disk that was mounted late. It loads the rows from disk. */
-    private boolean restartFailedNode() throws InterruptedException {
-        Optional<String> fault = remedies.nodeFault();
-        // Rows that a remedy has passed over need new records first, which the next step sees to.
-        if (fault.isPresent() && !data.haveRowsTurnedUp()) {
+    private void restartFailedNode() throws InterruptedException {
+        Optional<String> fault = machines
+                .client(CALL_TIMEOUT)
+                .ask(party -> party.nodes(NodesRequest.getDefaultInstance()))
+                .getNodesList()
+                .stream()
+                .filter(node -> node.getNodeId().equals(machines.nodeId()) && node.getState() == NodeInfo.State.DEGRADED)
+                .map(NodeInfo::getFault)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        if (fault.isPresent()) {
             progress.say("warning: The party is restarting its node, which reports: " + fault.get());
             servers.restartNode();
-            // The coordinator may still have the old process's report.
-            Thread.sleep(Healing.CONFIRMATION);
+            Thread.sleep(AFTER_RESTART);
         }
-        return fault.isPresent();
     }
 
     @Override

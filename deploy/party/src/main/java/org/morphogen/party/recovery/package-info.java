@@ -1,4 +1,4 @@
-/** Brings a party back after a loss: from its own data, from a backup, or from the other party. */
+/** Keeps a machine fit for its leader's recovery: its node, its manifests and the other party's token. */
 @NullMarked
 package org.morphogen.party.recovery;
 

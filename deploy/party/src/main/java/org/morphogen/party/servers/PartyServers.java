@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.coordinator.following.epoch.ChainStepListener.Step;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.member.LocalMember;
 import org.morphogen.party.member.LocalServers;
@@ -61,13 +62,8 @@ public final class PartyServers implements LocalServers {
         this.metrics = metrics;
     }
 
-    /**
-     * Starts all servers or none. A member starts its coordinator if the roster says so.
-     *
-     * @param prepareData runs first, while no other thread can start or stop a server
-     */
-    public synchronized void start(Step prepareData) throws IOException, InterruptedException {
-        prepareData.run();
+    /** Starts all servers or none. A member starts its coordinator if the roster says so. */
+    public synchronized void start() throws IOException, InterruptedException {
         Path node = PartySettings.file(folder.run(), PartySettings.NODE);
         try {
             startZooKeeper();
@@ -79,7 +75,7 @@ public final class PartyServers implements LocalServers {
                 startCoordinator();
             }
         } catch (IOException | RuntimeException e) {
-            stop();
+            stopAll();
             throw e;
         }
     }
@@ -211,23 +207,9 @@ public final class PartyServers implements LocalServers {
         return loops;
     }
 
-    /** Whether the servers wait to be started again. */
-    public boolean areStopped() {
-        return !running.containsKey(PartySettings.NODE) && !shutDown;
-    }
-
     public void shutDown() {
         shutDown = true;
         stopAll();
-    }
-
-    /** Frees the servers' memory and data for a remedy. A member keeps its vote and its leadership, or the next would begin the same remedy. */
-    public synchronized void stop() {
-        if (member.isPresent()) {
-            stop(PartySettings.NODE);
-        } else {
-            stopAll();
-        }
     }
 
     private synchronized void stopAll() {

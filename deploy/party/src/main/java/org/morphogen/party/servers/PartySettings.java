@@ -176,6 +176,11 @@ public record PartySettings(
         if (options.isPublic()) {
             trustPublicCas(settings, "probe");
         }
+        if (options.noRejoin()) {
+            settings.put("recoverFrom", "own");
+        }
+        options.tokenFile()
+                .ifPresent(file -> settings.put("otherJoinToken", file.toAbsolutePath().toString()));
         options.other().ifPresent(name -> {
             ObjectNode other = settings.putObject("otherParty");
             for (Endpoint host : name.endpoints()) {

@@ -28,10 +28,6 @@ public record SnapshotCommands(Supervisor supervisor, PartyFolder folder) {
                 : supervisor.runWatched(command, MonotonicClock.SYSTEM);
     }
 
-    public void stop() {
-        supervisor.stop("snapshot");
-    }
-
     /** Fails with the command's own message unless it has succeeded. */
     public static void requireDone(String step, Supervisor.Exit exit) {
         if (exit.code() != ExitCode.OK) {

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
+import org.morphogen.coordinator.upkeep.recovery.RejoinRules;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -16,9 +17,6 @@ import org.morphogen.snapshot.SnapshotDirectory;
 public record ChainCheck(PartyOptions options, Consumer<String> out) {
     /** Even the state that geth has just exported is over 128 blocks old. */
     private static final long MIN_FED_BLOCKS = 256;
-
-    /** Three weeks, of the 30 days that the other party's block archive keeps by default. */
-    public static final long MAX_ARCHIVED_BLOCKS = 151_200;
 
     /**
      * Returns the chain as {@link PartyRecord} has it. Fails with SETTINGS_INVALID for another chain than the known one,
@@ -75,7 +73,7 @@ public record ChainCheck(PartyOptions options, Consumer<String> out) {
         long block = SnapshotDirectory.open(snapshot).manifest().block().number();
         try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true);
                 StateLookup chain = new StateLookup(url)) {
-            long fed = Math.max(probe.report().fedBlocks(), joined ? MAX_ARCHIVED_BLOCKS : 0);
+            long fed = Math.max(probe.report().fedBlocks(), joined ? RejoinRules.MAX_ARCHIVED_BLOCKS : 0);
             if (fed < Long.MAX_VALUE && chain.block(block + fed + 1).isPresent()) {
                 throw FailureReason.SETTINGS_INVALID
                         .because("The snapshot is at block " + block + ", but only the last " + fed
@@ -89,45 +87,18 @@ public record ChainCheck(PartyOptions options, Consumer<String> out) {
         }
     }
 
-    /** Returns a client that answers, is on this chain, and is not syncing. */
-    public Optional<URI> inSync(String chain) throws InterruptedException {
-        return find(chain, true);
-    }
-
     /** Whether some client answers, and is on this chain. */
     public boolean reaches(String chain) throws InterruptedException {
-        return find(chain, false).isPresent();
-    }
-
-    private Optional<URI> find(String chain, boolean inSync) throws InterruptedException {
         for (URI url : options.executionClients()) {
             try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
-                if (!(inSync && probe.isSyncing())
-                        && probe.chainId().map(String::valueOf).equals(Optional.of(id(chain)))) {
-                    return Optional.of(url);
+                if (probe.chainId().map(String::valueOf).equals(Optional.of(id(chain)))) {
+                    return true;
                 }
             } catch (MorphogenException _) {
                 // A spare may do.
             }
         }
-        return Optional.empty();
-    }
-
-    /** Whether the main client answers, all that answer are in sync, and none can feed the block after this one any more. */
-    public boolean isBeyondHistory(long block) throws InterruptedException {
-        for (URI url : options.executionClients()) {
-            try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
-                long behind = probe.newestBlock() - block;
-                if (behind <= 0 || probe.isSyncing() || probe.report().fedBlocks() >= behind) {
-                    return false;
-                }
-            } catch (MorphogenException _) {
-                if (url.equals(options.executionClients().getFirst())) {
-                    return false;
-                }
-            }
-        }
-        return true;
+        return false;
     }
 
     private static String id(String chain) {

@@ -166,24 +166,11 @@ public record PartyFolder(Path root) {
         return disk.toFile().getTotalSpace() > 0 && disk.toFile().getUsableSpace() < MIN_FREE_BYTES;
     }
 
-    /** Returns the disk that a download can have: what is free, and what it has taken already. */
-    public long roomAt(Path download) throws IOException {
-        return Files.getFileStore(root).getUsableSpace()
-                + (Files.exists(download) ? FileUtils.sizeOfDirectory(download.toFile()) : 0);
-    }
-
     public static void removeFrom(Path folder, Predicate<Path> unwanted) throws IOException {
         for (Path file : list(folder).stream().filter(unwanted).toList()) {
             WorkFolder.remove(file);
             DurableFile.syncFolderOf(file);
         }
-    }
-
-    /** Returns all manifests that the coordinator and the node have, but for damaged ones. */
-    public List<Manifest> manifests() throws IOException {
-        return Stream.concat(list(snapshots()).stream(), list(generations()).stream())
-                .flatMap(folder -> manifest(folder).stream())
-                .toList();
     }
 
     public static Optional<Manifest> manifest(Path folder) {
@@ -215,11 +202,6 @@ public record PartyFolder(Path root) {
         return Files.isDirectory(folder) ? MoreFiles.listFiles(folder) : List.of();
     }
 
-    /** Returns where a backup or the other party's snapshot lies once it is verified, until it has replaced the servers' data. */
-    public Path rejoined() {
-        return root.resolve("rejoined");
-    }
-
     public Path notified() {
         return root.resolve("notified.json");
     }
@@ -235,10 +217,6 @@ public record PartyFolder(Path root) {
     /** Returns where a fetched snapshot stays until it is verified, out of the coordinator's sight. */
     public Path unverified() {
         return root.resolve("unverified");
-    }
-
-    public Path unverifiedBackup() {
-        return unverified().resolve("backup");
     }
 
     /** Returns a folder that every start deletes. */
@@ -268,11 +246,6 @@ public record PartyFolder(Path root) {
 
     public Path memberToken() {
         return root.resolve("member-token");
-    }
-
-    /** Returns the file that names a verified snapshot which a member has yet to publish. */
-    public Path recovering() {
-        return root.resolve("recovering");
     }
 
     Path acme() {

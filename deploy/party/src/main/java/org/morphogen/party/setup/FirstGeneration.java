@@ -1,7 +1,6 @@
 package org.morphogen.party.setup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -20,7 +19,7 @@ import org.morphogen.runtime.disk.WorkFolder;
 
 /** Does for the first snapshot what an administrator would: publishes it, and deletes it after a renewal. For one thread. */
 public final class FirstGeneration {
-    /** The snapshots that the party has made for itself: the first, and those that members recover from. */
+    /** The snapshots that the party has made for itself: the first, and those that members of 0.8.0 have recovered from. */
     private static final Pattern OWN = Pattern.compile(PartyFolder.FIRST_SNAPSHOT + "(-[0-9a-f-]{36})?");
 
     private final PartyFolder folder;
@@ -60,7 +59,7 @@ public final class FirstGeneration {
                 .map(snapshot -> String.valueOf(snapshot.getFileName()))
                 .filter(OWN.asMatchPredicate())
                 .toList();
-        if (own.isEmpty() || Files.exists(folder.recovering())) {
+        if (own.isEmpty()) {
             return;
         }
         PruneRequest dryRun = PruneRequest.newBuilder().setDryRun(true).build();

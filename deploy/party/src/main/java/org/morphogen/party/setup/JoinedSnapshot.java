@@ -1,6 +1,5 @@
 package org.morphogen.party.setup;
 
-import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +25,7 @@ import org.morphogen.transport.Backoff;
 import org.morphogen.transport.PartyName;
 
 /** A snapshot that is fetched from the other party, and verified against the operator's own execution client. */
-public record JoinedSnapshot(
+record JoinedSnapshot(
         PartyName first, Path token, Optional<URI> client, SnapshotCommands commands, PartyProgress progress)
         implements FirstSnapshot {
     private static final Backoff WAITING = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
@@ -59,7 +58,7 @@ public record JoinedSnapshot(
         }
     }
 
-    public void requireOnChain(BlockInfo block, URI url) {
+    private void requireOnChain(BlockInfo block, URI url) {
         try (StateLookup lookup = new StateLookup(url)) {
             if (!lookup.block(block.number()).equals(Optional.of(block))) {
                 throw FailureReason.SETTINGS_INVALID
@@ -88,22 +87,22 @@ public record JoinedSnapshot(
         DurableFile.move(fetched(), folder.firstSnapshot());
     }
 
-    public Path fetched() {
+    private Path fetched() {
         return commands.folder().unverified().resolve(PartyFolder.FIRST_SNAPSHOT);
     }
 
-    public void fetch(String... options) throws IOException, InterruptedException {
+    private void fetch() throws IOException, InterruptedException {
         Files.createDirectories(commands.folder().unverified());
         if (!Files.exists(fetched())) {
             progress.phase("Fetching the snapshot.");
             String[] command = {"fetch", first.toString(), "--token-file=" + token, "--out=" + fetched()};
             SnapshotCommands.requireDone(
-                    "The fetch", commands.run(Optional.empty(), ObjectArrays.concat(command, options, String.class)));
+                    "The fetch", commands.run(Optional.empty(), command));
         }
     }
 
     /** Returns what is wrong with the snapshot. Fails if the check could not be made. */
-    public Optional<String> verify() throws IOException, InterruptedException {
+    private Optional<String> verify() throws IOException, InterruptedException {
         progress.phase("Verifying the snapshot.");
         List<String> verify = new ArrayList<>(List.of(
                 "verify",
@@ -119,13 +118,10 @@ public record JoinedSnapshot(
         return Optional.empty();
     }
 
-    public MorphogenException refusal(String why) {
-        return FailureReason.SNAPSHOT_INVALID.because(
-                "The snapshot from " + first + " is forged or damaged and will not be served: " + why);
-    }
-
     private MorphogenException lastingRefusal(Path verdict) throws IOException {
-        return refusal(Files.readString(verdict))
+        return FailureReason.SNAPSHOT_INVALID
+                .because("The snapshot from " + first + " is forged or damaged and will not be served: "
+                        + Files.readString(verdict))
                 .advising("Tell the other operator. To fetch it again, delete "
                         + commands.folder().unverified() + ".");
     }

@@ -7,13 +7,16 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.morphogen.coordinator.following.epoch.LoadTrend;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.RecoveryStatus;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StagedGeneration;
 import org.morphogen.server.cluster.CatchUpText;
+import org.morphogen.server.cluster.RecoveryText;
 
 /** Turns a party's status into a line for each change, and one a minute while something makes progress. For one thread. */
 public final class StatusReporter {
@@ -56,7 +59,7 @@ public final class StatusReporter {
                 .filter(problem -> !loading || problem.getKind() == Problem.Kind.NODE_DEGRADED)
                 .filter(problem -> problem.getKind() != Problem.Kind.NO_GENERATION || !status.hasStaged())
                 .forEach(problem -> lines.put(
-                        problem.getKind() + problem.getSubject(),
+                        key(problem),
                         "  " + problem.getKind() + ": " + problem.getDescription() + " "
                                 + (!paired && problem.getKind() == Problem.Kind.OTHER_PARTY_AWAY
                                         ? "That is normal until it has joined."
@@ -96,8 +99,19 @@ public final class StatusReporter {
         reported = lines.keySet();
     }
 
+    /** One obstacle to a recovery follows another, and the operator must hear of each. */
+    private static String key(Problem problem) {
+        return problem.getKind()
+                + problem.getSubject()
+                + (problem.getKind() == Problem.Kind.CANNOT_HEAL
+                        ? problem.getDescription().replaceAll("\\d", "")
+                        : "");
+    }
+
     private static boolean isStarting(PartyStatus status) {
-        if (Loss.of(status).equals(Optional.of(Loss.ROWS))) {
+        if (StallReason.of(status.getView().getServing()) == StallReason.ROWS_LOST
+                || status.getCondition().getProblemsList().stream()
+                        .anyMatch(problem -> problem.getKind() == Problem.Kind.CANNOT_HEAL)) {
             return false;
         }
         return !status.getView().hasServing()
@@ -132,6 +146,10 @@ public final class StatusReporter {
     }
 
     private static Optional<String> progress(PartyStatus status) {
+        RecoveryStatus recovery = status.getCondition().getRecovery();
+        if (!recovery.getSource().isEmpty()) {
+            return Optional.of("  recovering: " + RecoveryText.of(recovery));
+        }
         RenewalStatus renewal = status.getRenewal();
         boolean moves = status.hasStaged()
                 || status.getCondition().getProblemsList().stream()

@@ -1,13 +1,10 @@
-package org.morphogen.party.recovery;
+package org.morphogen.coordinator.upkeep.recovery;
 
 import java.util.Comparator;
 import java.util.List;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.party.settings.ChainCheck;
-import org.morphogen.party.status.Loss;
-import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.Manifest;
 
 /**
@@ -15,15 +12,12 @@ import org.morphogen.snapshot.Manifest;
  *
  * @param own the manifests that the party still has
  */
-record RejoinRules(List<Manifest> own) {
-    /** The snapshot, and half as much for its verification. */
-    private static final double COPIES = 1.5;
-
-    /** For the servers, which run during the fetch. */
-    private static final long RESERVE_BYTES = 64 << 20;
+public record RejoinRules(List<Manifest> own) {
+    /** Three weeks, of the 30 days that the other party's block archive keeps by default. */
+    public static final long MAX_ARCHIVED_BLOCKS = 151_200;
 
     private static final String ANEW =
-            "To take the other party's snapshot as it is, start with --join and a new --folder.";
+            "To take the other party's snapshot as it is, join it anew in an empty folder.";
 
     void requireReplaceable() {
         if (own.isEmpty()) {
@@ -40,24 +34,9 @@ record RejoinRules(List<Manifest> own) {
         }
     }
 
-    static void requireDisk(long matrixBytes, long freeBytes) {
-        requireDiskForBackup((long) (matrixBytes * COPIES), freeBytes);
-    }
-
-    /** A backup is verified as it arrives, without further files. */
-    static void requireDiskForBackup(long bytes, long freeBytes) {
-        long needed = bytes + RESERVE_BYTES;
-        if (freeBytes < needed) {
-            throw FailureReason.CAPACITY_LACKING
-                    .because("It keeps its data until the new snapshot is verified, which needs "
-                            + new ByteSize(needed).display() + " of free disk.")
-                    .advising("Free up space; the party then resumes automatically.");
-        }
-    }
-
     /** A true snapshot can still be too old to catch up. */
     static void requireRecent(Manifest offered, Loss loss, long head) {
-        if (offered.block().number() <= head - (loss.leavesRows() ? 0 : ChainCheck.MAX_ARCHIVED_BLOCKS)) {
+        if (offered.block().number() <= head - (loss.leavesRows() ? 0 : MAX_ARCHIVED_BLOCKS)) {
             throw FailureReason.SNAPSHOT_INVALID
                     .because("That party's snapshot is at block "
                             + offered.block().number() + ", which is too old to help.")

@@ -1,4 +1,4 @@
-package org.morphogen.party.recovery;
+package org.morphogen.coordinator.upkeep.recovery;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,6 @@ import org.morphogen.addressing.TableSeeds;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.party.status.Loss;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.ChunkEntry;
 import org.morphogen.snapshot.ChunkId;
@@ -58,8 +57,8 @@ class RejoinRulesTest {
 
     @Test
     void theNewSnapshotMustFitBesideTheOldData() {
-        RejoinRules.requireDisk(10L << 30, 16L << 30);
-        assertThatThrownBy(() -> RejoinRules.requireDisk(10L << 30, 15L << 30)).hasMessageContaining("of free disk");
+        RecoveryFolders.requireDisk(15L << 30, 16L << 30);
+        assertThatThrownBy(() -> RecoveryFolders.requireDisk(15L << 30, 15L << 30)).hasMessageContaining("of free disk");
     }
 
     private static Manifest manifest(String name, long block, long renewBlocks, long renewAt, long checkBlocks) {
