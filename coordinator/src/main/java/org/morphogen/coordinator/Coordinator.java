@@ -17,7 +17,6 @@ import org.morphogen.coordinator.admin.AdminEndpoint;
 import org.morphogen.coordinator.admin.AdmissionReader;
 import org.morphogen.coordinator.admin.ChangeHistory;
 import org.morphogen.coordinator.admin.ChangeRecorder;
-import org.morphogen.coordinator.admin.FallbackSearch;
 import org.morphogen.coordinator.admin.PartyReport;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.admin.StatusPage;
@@ -149,6 +148,7 @@ public final class Coordinator implements AutoCloseable {
                     state,
                     library,
                     leader::commands,
+                    machines,
                     codeLimit,
                     chainFacts,
                     new NextBlock(settings.chain(), archiving.sources()),
@@ -318,11 +318,7 @@ public final class Coordinator implements AutoCloseable {
                 report,
                 maintenance.saver(),
                 maintenance.renewal(),
-                new FallbackSearch(
-                        state,
-                        library,
-                        maintenance.backupFetch(),
-                        new NextBlock(settings.chain(), archiving.sources())),
+                maintenance.backupFetch(),
                 history);
         return List.of(
                 ChangeRecorder.recording(settings.coordinatorId(), history, admin),

@@ -251,6 +251,11 @@ public record CoordinatorSettings(
         return snapshots.resolve(".join-" + party + "-" + coordinatorId);
     }
 
+    /** Returns the folder in which this coordinator fetches a snapshot to recover from. */
+    Path recoveryFolder() {
+        return snapshots.resolve(".recovery-" + party + "-" + coordinatorId);
+    }
+
     /** Returns whether a coordinator with this id has stored something beside the snapshots. */
     public boolean hasFilesOf(String id) {
         return Files.exists(lastViewFile(id)) || Files.exists(archiveFolder(id));

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -32,6 +33,13 @@ import org.morphogen.coordinator.upkeep.backup.BackupStart;
 import org.morphogen.coordinator.upkeep.backup.Backups;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
+import org.morphogen.coordinator.upkeep.recovery.OwnChain;
+import org.morphogen.coordinator.upkeep.recovery.OwnCopies;
+import org.morphogen.coordinator.upkeep.recovery.RecoverFrom;
+import org.morphogen.coordinator.upkeep.recovery.Recovery;
+import org.morphogen.coordinator.upkeep.recovery.RecoveryFolders;
+import org.morphogen.coordinator.upkeep.recovery.Rejoin;
+import org.morphogen.coordinator.upkeep.recovery.WaysBack;
 import org.morphogen.coordinator.upkeep.renewal.LoadHistory;
 import org.morphogen.coordinator.upkeep.renewal.MissedRenewal;
 import org.morphogen.coordinator.upkeep.renewal.Renewal;
@@ -49,7 +57,7 @@ import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.transport.GrpcChannels;
 
 /**
- * What a coordinator does to keep its party alive, beside blocks and placement: it renews generations, makes backups,
+ * What a coordinator does to keep its party alive, beside blocks and placement: it renews generations, recovers lost rows, makes backups,
  * compares rows, tries its execution clients, and takes snapshots that it lacks. Thread-safe.
  */
 final class Maintenance implements AutoCloseable {
@@ -69,6 +77,7 @@ final class Maintenance implements AutoCloseable {
     private final Switchover switchover;
     private final LoadHistory loads;
     private final Renewal renewal;
+    private final Recovery recovery;
     private final SnapshotReach reach;
     private final ReplicaAuditor comparison;
     private final MissingSnapshots missing;
@@ -86,6 +95,7 @@ final class Maintenance implements AutoCloseable {
             PartyStateReader state,
             SnapshotLibrary library,
             Supplier<Optional<LeaderCommands>> control,
+            PartyMachines machines,
             CodeLimit codeLimit,
             ChainFactsWatch chainFacts,
             NextBlock nextBlock,
@@ -117,6 +127,7 @@ final class Maintenance implements AutoCloseable {
                 nextBlock::problem);
         this.loads = new LoadHistory(settings.loadHistoryFile());
         this.renewal = new Renewal(renewalContext(), settings.snapshots(), clock);
+        this.recovery = recovery(machines, nextBlock);
         this.comparison = new ReplicaAuditor(
                 settings.party(),
                 cluster.view(),
@@ -156,18 +167,46 @@ final class Maintenance implements AutoCloseable {
                 control);
     }
 
+    private Recovery recovery(PartyMachines machines, NextBlock nextBlock) {
+        RecoveryFolders folders = new RecoveryFolders(library, settings.recoveryFolder());
+        Rejoin rejoin = new Rejoin(
+                settings.recoverFrom(),
+                settings.party(),
+                settings.otherParty(),
+                this::otherTokens,
+                new OwnChain(settings.chain().executionClients()),
+                folders,
+                () -> renewal.status().getPhase() == RenewalStatus.Phase.BUILDING
+                        && renewal.status().getProblem().isEmpty());
+        return new Recovery(
+                () -> state.situation(clock.nanos(), machines.nodeIds(), machines.hasPublished()),
+                control,
+                new WaysBack(
+                        new OwnCopies(folders, backupFetch(), nextBlock::problem),
+                        rejoin,
+                        cluster.view()::known,
+                        state.newestBlock(),
+                        state.replicas()),
+                clock.nanos());
+    }
+
+    private List<Path> otherTokens() {
+        return JoinToken.ofOtherParty(settings.snapshots(), settings.otherJoinToken());
+    }
+
     private MissedRenewal missedRenewal() {
         if (settings.otherParty().isEmpty() || settings.ethereumNode().isEmpty()) {
             return MissedRenewal.NO_SOURCE;
         }
         OtherPartySettings other = settings.otherParty().get();
-        Path token = JoinToken.receivedIn(settings.snapshots());
         return new MissedRenewal(
                 (block, maxBytes, out, progress) -> {
-                    if (Files.notExists(token)) {
+                    List<Path> tokens = otherTokens();
+                    if (tokens.isEmpty()) {
                         return Optional.empty();
                     }
-                    try (JoinClient client = new JoinClient(other.coordinators(), other.newDialer(), token)) {
+                    try (JoinClient client =
+                            new JoinClient(other.coordinators(), other.newDialer(), tokens.getFirst())) {
                         return client.fetchRenewal(block, maxBytes, out, progress);
                     }
                 },
@@ -250,7 +289,9 @@ final class Maintenance implements AutoCloseable {
                 load,
                 executionClients.unknownFork(),
                 chainFacts.warnings(),
-                fallbacks());
+                fallbacks(),
+                recovery.status(),
+                recovery.problems());
     }
 
     /** Synchronized, so that no thread notes an older check after a newer one. */
@@ -312,6 +353,9 @@ final class Maintenance implements AutoCloseable {
         tasks.add(PeriodicTask.start("missing-snapshots", clock, INTERVAL, missing::fetchAll));
         tasks.add(PeriodicTask.start("renewal", clock, Renewal.INTERVAL, renewal::tryStep));
         tasks.add(PeriodicTask.start("snapshot-reach", clock, SnapshotReach.INTERVAL, reach::poll));
+        if (settings.recoverFrom() != RecoverFrom.NONE) {
+            tasks.add(PeriodicTask.start("recovery", clock, Recovery.INTERVAL, recovery::step));
+        }
         Duration every = settings.compareEvery();
         if (every.isPositive()) {
             tasks.add(PeriodicTask.start("compare-rows", clock, every, every, comparison::audit));
@@ -324,5 +368,6 @@ final class Maintenance implements AutoCloseable {
         renewal.close();
         backups.ifPresent(Backups::close);
         tasks.close();
+        recovery.close();
     }
 }

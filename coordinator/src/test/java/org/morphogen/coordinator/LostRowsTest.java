@@ -126,8 +126,8 @@ class LostRowsTest {
                         Optional.empty(),
                         Optional.empty(),
                         usual.renewAloneAfter(),
- usual.recoverFrom(),
- Optional.empty()),
+                        usual.recoverFrom(),
+                        Optional.empty()),
                 party.timings(),
                 ChainStepListener.NONE);
     }

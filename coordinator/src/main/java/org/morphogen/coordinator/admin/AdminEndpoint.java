@@ -34,13 +34,11 @@ import org.morphogen.protocol.v1.DigestsRequest;
 import org.morphogen.protocol.v1.DrainRequest;
 import org.morphogen.protocol.v1.DrainResponse;
 import org.morphogen.protocol.v1.EpochBinding;
-import org.morphogen.protocol.v1.FallbackList;
 import org.morphogen.protocol.v1.FetchBackupProgress;
 import org.morphogen.protocol.v1.FetchBackupRequest;
 import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.GenerationList;
 import org.morphogen.protocol.v1.GenerationsRequest;
-import org.morphogen.protocol.v1.ListFallbacksRequest;
 import org.morphogen.protocol.v1.NodeList;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -74,7 +72,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
     private final PartyReport report;
     private final SnapshotSaver saver;
     private final Renewal renewal;
-    private final FallbackSearch fallbacks;
+    private final Optional<BackupFetch> backups;
     private final SnapshotPruning pruning;
     private final ChangeHistory history;
     private final Semaphore digestPermit = new Semaphore(1);
@@ -91,7 +89,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
             PartyReport report,
             SnapshotSaver saver,
             Renewal renewal,
-            FallbackSearch fallbacks,
+            Optional<BackupFetch> backups,
             ChangeHistory history) {
         this.party = report.party();
         this.library = library;
@@ -99,7 +97,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
         this.report = report;
         this.saver = saver;
         this.renewal = renewal;
-        this.fallbacks = fallbacks;
+        this.backups = backups;
         this.history = history;
         this.pruning = new SnapshotPruning(report, library, saver.work());
     }
@@ -214,11 +212,9 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void fetchBackup(FetchBackupRequest request, StreamObserver<FetchBackupProgress> reply) {
         leading();
-        BackupFetch fetch = fallbacks
-                .backups()
-                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
-                        "backups.to is not set at this coordinator. Download the backup with 'morphogen snapshot"
-                                + " fetch', then publish it."));
+        BackupFetch fetch = backups.orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
+                "backups.to is not set at this coordinator. Download the backup with 'morphogen snapshot"
+                        + " fetch', then publish it."));
         ((ServerCallStreamObserver<FetchBackupProgress>) reply)
                 .setOnCancelHandler(
                         () -> LOG.info("The caller stopped waiting for the backup; the download continues"));
@@ -227,11 +223,6 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
                 .setSnapshot(fetch.fetch(request.getBackup(), new FetchedPercent(reply)))
                 .build());
         reply.onCompleted();
-    }
-
-    @Override
-    public void listFallbacks(ListFallbacksRequest request, StreamObserver<FallbackList> reply) {
-        answer(reply, fallbacks::list);
     }
 
     @Override
@@ -301,7 +292,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
         return AdoptResponse.newBuilder()
                 .setClusterId(records.cluster().hex())
                 .setServing(PartyReport.info(records.served()))
-                .setHead(records.serving().window().getLast().binding())
+                .setHead(records.serving().orElseThrow().window().getLast().binding())
                 .addAllNodes(records.nodes())
                 .build();
     }

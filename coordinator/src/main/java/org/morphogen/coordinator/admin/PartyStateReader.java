@@ -28,6 +28,7 @@ import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
 import org.morphogen.coordinator.generation.records.GoalRecord;
 import org.morphogen.coordinator.generation.records.PartyRecords;
+import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.morphogen.coordinator.generation.records.ServingRecord;
 import org.morphogen.coordinator.generation.records.WindowRecord;
 import org.morphogen.coordinator.generation.retirement.AnsweredGeneration;
@@ -36,9 +37,12 @@ import org.morphogen.coordinator.health.condition.MaintenanceState;
 import org.morphogen.coordinator.health.condition.ObservedParty;
 import org.morphogen.coordinator.health.probe.BlockAge;
 import org.morphogen.coordinator.health.probe.ProbeResults;
+import org.morphogen.coordinator.upkeep.recovery.Situation;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.NodeStatus;
+import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.zookeeper.RecordCodec;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -125,8 +129,9 @@ public record PartyStateReader(
                 .filter(served -> served.first().block().number() > block)
                 .isPresent();
         return (passedOver || states.contains(GenerationState.RETIRED))
-                && !states.contains(GenerationState.SERVING)
-                && !states.contains(GenerationState.STAGING);
+                && generations.stream()
+                        .noneMatch(generation ->
+                                generation.digest().equals(snapshot.digest()) && generation.needsSnapshot());
     }
 
     /** Returns the view with all epochs that a reorg can reach. */
@@ -273,6 +278,58 @@ public record PartyStateReader(
                 connected.getAsBoolean() ? cluster.membership().links() : Map.of(),
                 probes.get(),
                 blockAge.get());
+    }
+
+    /**
+     * Returns what recovery decides by; fails with UNAVAILABLE until ZooKeeper has been read once.
+     *
+     * @param members ids of the nodes in the party's roster; none for a cluster of one's own
+     */
+    public Situation situation(long nanos, Set<String> members, boolean hasPublished) {
+        ObservedParty now = observe(MaintenanceState.NONE);
+        boolean recordsLost = now.recordsContradiction().isPresent();
+        List<GenerationRecord> generations = List.copyOf(generations());
+        Optional<ServingRecord> serving = cluster.mirror().read(cluster.paths().serving(), SERVING);
+        Optional<PlacedGeneration> served = serving.flatMap(head -> generations.stream()
+                .filter(record -> record.generation() == head.generation())
+                .findFirst()
+                .flatMap(record -> cluster.mirror()
+                        .read(cluster.paths().assignment(record.generation()), ASSIGNMENT)
+                        .map(nodes -> new PlacedGeneration(record, nodes, head.window()))));
+        Map<String, NodeStatus> nodes = new TreeMap<>();
+        now.nodes()
+                .forEach((id, node) -> node.status()
+                        .filter(_ -> node.missed() == 0)
+                        .filter(_ -> recordsLost
+                                || now.records().stream()
+                                        .allMatch(records ->
+                                                node.mayServe(records.cluster().clusterId())))
+                        .ifPresent(status -> nodes.put(id, status)));
+        return new Situation(
+                nanos,
+                leads.getAsBoolean() && now.zooKeeperConnected(),
+                recordsLost,
+                generations,
+                served,
+                serving.map(head -> StallReason.withCode(head.stallCode())).orElse(StallReason.NONE),
+                staged()
+                        .flatMap(PublicationReport::window)
+                        .filter(window -> !window.stalled().isEmpty())
+                        .stream()
+                        .mapToLong(window -> window.head().block().number())
+                        .findFirst(),
+                members.isEmpty() && recordsLost ? nodesOf(now.lastView()) : members,
+                drained(),
+                nodes,
+                hasPublished);
+    }
+
+    private static Set<String> nodesOf(Optional<ClusterView> view) {
+        return view.stream()
+                .flatMap(last -> last.getServing().getShardsList().stream())
+                .flatMap(shard -> shard.getReplicasList().stream())
+                .map(Replica::getNodeId)
+                .collect(Collectors.toSet());
     }
 
     /** Prefers the record's code, since the view is written after it. */

@@ -91,7 +91,7 @@ final class SnapshotPruning {
             throw FailureReason.RECORDS_LOST.because(why + " Nothing is deleted.");
         });
         List<GenerationRecord> recorded = party.generationsNow().stream()
-                .filter(generation -> !generation.state().isFinal())
+                .filter(GenerationRecord::needsSnapshot)
                 .toList();
         if (recorded.stream().noneMatch(generation -> generation.state() == GenerationState.SERVING)) {
             throw FailureReason.NOT_SERVING.because("This party serves nothing, so nothing is deleted.");

@@ -59,7 +59,8 @@ class PartyStateReaderTest {
     private GenerationRecord record(long generation, GenerationState state, long block, Optional<EpochRecord> began) {
         EpochRecord base = EpochRecord.of(at(block));
         String problem = state == FAILED ? "No room." : "";
-        return new GenerationRecord(generation, state, "", base.digest(), base, began, "", problem, Optional.empty());
+        return new GenerationRecord(
+                generation, state, "", base.digest(), base, began, "", problem, Optional.empty(), Optional.empty());
     }
 
     private SnapshotDirectory at(long block) {

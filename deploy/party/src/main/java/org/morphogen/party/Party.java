@@ -317,8 +317,7 @@ public final class Party implements AutoCloseable {
         Machines all = several.isPresent()
                 ? several.get()
                 : Machines.alone(SettingsFile.load(folder.adminSettings(), AdminSettings.class));
-        healing = Optional.of(parts.add(new SelfHealing(
-                options, folder, servers, all, progress, metrics.registry())));
+        healing = Optional.of(parts.add(new SelfHealing(options, folder, servers, all, progress, metrics.registry())));
         healing.get().start();
         parts.add(servers, PartyServers::shutDown);
         several.ifPresent(others -> parts.add(others, SeveralMachines::awaitReplicas));

@@ -70,6 +70,21 @@ public final class SnapshotVerifier {
     }
 
     /**
+     * Proves a snapshot from somebody else by its state root, and refuses all that the root does not prove. Whether that root is
+     * the chain's is left to the caller.
+     *
+     * @param scratch a folder that is replaced, for up to half of the snapshot's size
+     */
+    public static void proveForeign(SnapshotDirectory snapshot, Path scratch, int threads, BuildListener listener)
+            throws IOException {
+        ManifestChecks.requireStateAlone(snapshot);
+        var _ = verify(snapshot, threads);
+        WorkFolder.remove(scratch);
+        var _ = proveState(snapshot, Files.createDirectory(scratch), threads, listener)
+                .orElseThrow();
+    }
+
+    /**
      * Computes the state root from the rows, and compares all tables of the state with what it leads to. Returns empty
      * for a snapshot without a state; fails with SNAPSHOT_INVALID if the rows do not have the state with the manifest's
      * root.

@@ -34,6 +34,8 @@ import org.morphogen.protocol.v1.ChunkDigestsRequest;
 import org.morphogen.protocol.v1.ChunkDigestsResponse;
 import org.morphogen.protocol.v1.CopyPart;
 import org.morphogen.protocol.v1.CopyRequest;
+import org.morphogen.protocol.v1.DiscardRequest;
+import org.morphogen.protocol.v1.DiscardResponse;
 import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.DropResponse;
 import org.morphogen.protocol.v1.DropRoundRequest;
@@ -135,6 +137,11 @@ public final class NodeLink implements AutoCloseable {
     /** Commands the node to drop a generation. */
     public CompletableFuture<DropResponse> drop(DropRequest request, Duration deadline) {
         return explained(FutureReply.to(reply -> within(deadline).drop(request, reply)));
+    }
+
+    /** Commands the node to delete the files of a generation that it has set aside. */
+    public CompletableFuture<DiscardResponse> discard(DiscardRequest request, Duration deadline) {
+        return explained(FutureReply.to(reply -> within(deadline).discard(request, reply)));
     }
 
     /**

@@ -93,6 +93,11 @@ public final class ChainSettings {
                         InstantSource.system()));
     }
 
+    /** Returns the addresses of the execution clients, the main one first. They may contain passwords. */
+    public List<URI> executionClients() {
+        return nodes;
+    }
+
     /** Opens a probe of each execution client. */
     public List<ExecutionClientProbe> probes() {
         return nodes.stream()

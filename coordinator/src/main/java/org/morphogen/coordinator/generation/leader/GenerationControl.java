@@ -41,6 +41,7 @@ public final class GenerationControl implements AutoCloseable {
     private final Retirement retirement;
     private final PartyObserver party;
     private final Publications publications;
+    private final KeptGenerations kept;
     private final LeaderCommands commands;
     private final PlacementKeeper placement;
     private final Approvals approvals;
@@ -73,6 +74,8 @@ public final class GenerationControl implements AutoCloseable {
         this.approvals = new Approvals(store, context.admission());
         this.party = new PartyObserver(context, store, approvals);
         this.publications = new Publications(context, store, party, instructions, statuses, nodeHealth);
+        this.kept = new KeptGenerations(
+                store, publications, retirement, context.chain().isFollowed());
         this.commands = new LeaderCommands(
                 context,
                 term,
@@ -84,6 +87,7 @@ public final class GenerationControl implements AutoCloseable {
                 placement,
                 approvals,
                 unrecorded,
+                kept,
                 this::windowChanged);
         loop.repeat(this::tick, context.timings().tick());
     }
@@ -127,13 +131,14 @@ public final class GenerationControl implements AutoCloseable {
                 followers.ifPresent(all -> all.follow(List.of()));
                 return;
             }
+            kept.step(party.observe());
             store.staging().ifPresent(publications::step);
             retirement.step(context.timings().clock().nanos(), party.common());
             approvals.approveHolders(party.observe());
             placement.step(party.observe());
             follow();
             PartyObservation now = party.observe();
-            instructions.send(now, context.sources());
+            instructions.send(now, context.sources(), kept.policy(now));
             unrecorded.warn(now);
             views.update(now, statuses());
             problems.resolved("the leader's loop");

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.generation.leader;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -15,6 +16,7 @@ import org.morphogen.coordinator.generation.publication.PublishOptions;
 import org.morphogen.coordinator.generation.publication.Room;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
+import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.morphogen.coordinator.generation.records.RebuiltRecords;
 import org.morphogen.coordinator.generation.recovery.NodeHoldings;
 import org.morphogen.coordinator.generation.recovery.RecordRebuilder;
@@ -22,6 +24,7 @@ import org.morphogen.coordinator.generation.recovery.UnrecordedGenerations;
 import org.morphogen.coordinator.generation.retirement.Retirement;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -45,6 +48,7 @@ public final class LeaderCommands {
     private final PlacementKeeper placement;
     private final Approvals approvals;
     private final UnrecordedGenerations unrecorded;
+    private final KeptGenerations kept;
     private final Runnable windowChanged;
 
     LeaderCommands(
@@ -58,6 +62,7 @@ public final class LeaderCommands {
             PlacementKeeper placement,
             Approvals approvals,
             UnrecordedGenerations unrecorded,
+            KeptGenerations kept,
             Runnable windowChanged) {
         this.context = context;
         this.term = term;
@@ -69,6 +74,7 @@ public final class LeaderCommands {
         this.placement = placement;
         this.approvals = approvals;
         this.unrecorded = unrecorded;
+        this.kept = kept;
         this.windowChanged = windowChanged;
     }
 
@@ -132,7 +138,7 @@ public final class LeaderCommands {
                     .or(() -> giveUpUnrecorded(generation))
                     .orElseThrow(() -> invalidGeneration(generation, "is not known"));
             switch (record.state()) {
-                case STAGING -> publications.abandon(record);
+                case STAGING -> publications.abandon(record, "An administrator abandoned the generation.");
                 case SERVING -> {
                     if (!store.superseded().contains(record)) {
                         throw invalidGeneration(generation, "is the one that is served; publish another one first");
@@ -220,12 +226,42 @@ public final class LeaderCommands {
         RebuiltRecords found = adoption.records(
                 NodeHoldings.ask(context.watch(), context.timings().callDeadline()),
                 context.view().known());
-        return loop.ask(() -> {
-            store.replace(found, replaceable);
-            LOG.warn("The records were rebuilt from nodes {} of cluster {}", found.nodes(), found.cluster());
-            loop.endTerm(
-                    FailureReason.UNAVAILABLE.because("The records were rebuilt; the next term starts with them."));
-            return found;
+        return loop.ask(() -> replace(found, replaceable));
+    }
+
+    /** Like {@link #adopt}, for nodes that hold no whole generation: nothing is served afterwards, and they keep what they have. */
+    public void giveUpRecords(Map<String, NodeStatus> nodes) {
+        RecordRebuilder rebuilder =
+                new RecordRebuilder(context.library(), context.chain().windowEpochs());
+        var _ = loop.ask(() ->
+                replace(rebuilder.givenUp(store.cluster(), nodes, context.view().known()), Optional.empty()));
+    }
+
+    private RebuiltRecords replace(RebuiltRecords found, Optional<ClusterId> replaceable) {
+        store.replace(found, replaceable);
+        LOG.warn("The records were rebuilt from nodes {} of cluster {}", found.nodes(), found.cluster());
+        loop.endTerm(FailureReason.UNAVAILABLE.because("The records were rebuilt; the next term starts with them."));
+        return found;
+    }
+
+    /** Gives up a generation if it is still being published. */
+    public void abandonStaged(long generation, String why) {
+        var _ = change(() -> {
+            store.staging()
+                    .filter(staging -> staging.generation() == generation)
+                    .ifPresent(staging -> publications.abandon(staging, why));
+            return generation;
+        });
+    }
+
+    /** Serves a generation again, if nodes still keep its files and nothing is served. */
+    public void returnTo(long generation) {
+        var _ = change(() -> {
+            store.record(generation)
+                    .filter(_ -> store.served().isEmpty())
+                    .flatMap(PlacedGeneration::kept)
+                    .ifPresent(rows -> kept.returnTo(rows, party.observe()));
+            return generation;
         });
     }
 

@@ -24,7 +24,10 @@ sealed interface NodeInstruction {
 
     /**
      * Commands a node to delete a generation from its memory and disk; {@code failed} if its publication has failed,
-     * and may be tried again.
+     * and may be tried again; {@code setAside} if the node is to keep its files.
      */
-    record Drop(String nodeId, long generation, boolean failed) implements NodeInstruction {}
+    record Drop(String nodeId, long generation, boolean failed, boolean setAside) implements NodeInstruction {}
+
+    /** Commands a node to delete the files that it has set aside. */
+    record Discard(String nodeId, long generation) implements NodeInstruction {}
 }

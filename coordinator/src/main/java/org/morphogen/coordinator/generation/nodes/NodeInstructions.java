@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.cluster.membership.NodeLink;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
@@ -23,6 +24,7 @@ import org.morphogen.coordinator.generation.view.ViewBuilder;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.DiscardRequest;
 import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.RoutingTable;
 import org.morphogen.server.cluster.EntryShards;
@@ -70,7 +72,10 @@ public final class NodeInstructions {
      * Sends each node the next command that it needs to hold or drop a generation. {@code sources} are the addresses of
      * coordinators from which nodes can copy snapshots.
      */
-    public void send(PartyObservation now, List<String> sources) {
+    public void send(PartyObservation now, List<String> sources, KeptRowsPolicy kept) {
+        if (kept.awaitsLateRows()) {
+            return;
+        }
         sentNanos.values().removeIf(sent -> now.nanos() - sent >= resendPause.toNanos());
         sentSources.keySet().removeIf(key -> isObsolete(key, now));
         refusals.keySet().removeIf(key -> isObsolete(key, now));
@@ -80,7 +85,10 @@ public final class NodeInstructions {
         for (NodeObservation observation : now.nodes().values()) {
             String nodeId = observation.registration().nodeId();
             if (observation.status().isPresent() && !busy.contains(nodeId)) {
-                due(now, observation, sources).stream()
+                Stream.concat(
+                                due(now, observation, sources).stream(),
+                                kept.discards(nodeId).stream()
+                                        .map(generation -> new NodeInstruction.Discard(nodeId, generation)))
                         .filter(instruction -> !sentNanos.containsKey(instruction))
                         .findFirst()
                         .ifPresent(instruction -> send(instruction, now.nanos()));
@@ -109,7 +117,10 @@ public final class NodeInstructions {
         now.assignments()
                 .unwanted(observation)
                 .forEach(generation -> instructions.add(new NodeInstruction.Drop(
-                        nodeId, generation, now.assignments().hasFailed(generation))));
+                        nodeId,
+                        generation,
+                        now.assignments().hasFailed(generation),
+                        now.assignments().isKept(generation))));
         for (NodeAssignment assignment : now.assignments().forNode(nodeId)) {
             RoutingTable routes = ViewBuilder.routingTable(assignment.whole(), holder -> endpoint(holder, now));
             if (needsHold(assignment, observation, sources) || lacks(routes, assignment, observation)) {
@@ -170,6 +181,15 @@ public final class NodeInstructions {
                                 .setParty(party)
                                 .setGeneration(drop.generation())
                                 .setFailed(drop.failed())
+                                .setSetAside(drop.setAside())
+                                .build(),
+                        deadline);
+            case NodeInstruction.Discard discard ->
+                link.discard(
+                        DiscardRequest.newBuilder()
+                                .setTerm(term)
+                                .setParty(party)
+                                .setGeneration(discard.generation())
                                 .build(),
                         deadline);
         };

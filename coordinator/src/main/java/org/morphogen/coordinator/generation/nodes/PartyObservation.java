@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.GenerationStatus;
+import org.morphogen.protocol.v1.NodeStatus;
 
 /**
  * The party as its leader sees it at one moment.
@@ -30,6 +32,13 @@ public record PartyObservation(
         if (!nodes.containsKey(nodeId) && assignments.forNode(nodeId).isEmpty()) {
             throw FailureReason.REQUEST_INVALID.because("node: this party has no node '" + nodeId + "'.");
         }
+    }
+
+    /** Returns by id the status of each node that answers. */
+    public Map<String, NodeStatus> statuses() {
+        Map<String, NodeStatus> statuses = new TreeMap<>();
+        nodes.forEach((id, node) -> node.status().ifPresent(status -> statuses.put(id, status)));
+        return statuses;
     }
 
     /** Whether every registered node has been asked for its status. */

@@ -85,8 +85,7 @@ public final class Publications {
         if (!options.older()) {
             requireNotOlder(manifest.block().number());
         }
-        GenerationRecord record =
-                store.stage(nameOf(snapshot), snapshot, options.attempt(), UnrecordedGenerations.newest(now));
+        GenerationRecord record = store.stage(snapshot, options.attempt(), UnrecordedGenerations.newest(now));
         if (options.strategy() != PublishStrategy.SIDE_BY_SIDE
                 && !new NodeChoice(record.generation(), context.replicas().getAsInt())
                         .haveRoom(now, SizedChunk.of(manifest))) {
@@ -169,10 +168,6 @@ public final class Publications {
         };
     }
 
-    private static String nameOf(SnapshotDirectory snapshot) {
-        return String.valueOf(snapshot.folder().getFileName());
-    }
-
     private static Broadcast<PublishProgress> ended(GenerationRecord served, String note) {
         Broadcast<PublishProgress> progress = new Broadcast<>(1);
         progress.publish(PublishProgress.newBuilder()
@@ -228,8 +223,8 @@ public final class Publications {
         publication = Optional.empty();
     }
 
-    public void abandon(GenerationRecord staging) {
-        fail(publicationOf(staging), FailureReason.UNAVAILABLE.because("An administrator abandoned the generation."));
+    public void abandon(GenerationRecord staging, String why) {
+        fail(publicationOf(staging), FailureReason.UNAVAILABLE.because(why));
     }
 
     /** Tells those who wait for the publication that the term is over. */

@@ -5,6 +5,7 @@ import org.morphogen.coordinator.cluster.placement.SizedChunk;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
+import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,17 +30,16 @@ record ServicePause(GenerationStore store, long generation, NodeChoice nodes, Ne
             return false;
         }
         nodes.requireRoomAlone(now, chunks);
-        long servedBlock =
-                store.serving().orElseThrow().window().getLast().block().number();
-        if (!nextBlock.hasPassed(servedBlock)) {
+        PlacedGeneration served = store.served().flatMap(store::placed).orElseThrow();
+        if (!nextBlock.hasPassed(served.block())) {
             return true;
         }
         List<GenerationRecord> earlier = store.superseded();
         if (earlier.isEmpty()) {
             LOG.warn("The party is paused until generation {} is loaded", generation);
-            store.endService();
+            store.endService(served.toKeep(now.statuses()));
         }
-        earlier.forEach(store::retire);
+        earlier.forEach(served.isWhole(now.statuses()) ? store::retire : store::retireKeeping);
         return true;
     }
 }

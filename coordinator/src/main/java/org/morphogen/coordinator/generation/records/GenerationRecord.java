@@ -6,6 +6,8 @@ import com.fasterxml.jackson.annotation.Nulls;
 import java.util.Optional;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /**
  * The record of a generation in ZooKeeper.
@@ -19,6 +21,7 @@ import org.morphogen.hash.Bytes32;
  * @param attempt id that the administrator gave to the attempt to publish the generation; empty if there is none
  * @param problem why the generation FAILED; empty otherwise
  * @param load how full its tables were found last
+ * @param kept present while the generation is RETIRED and its replacement does not serve yet
  */
 public record GenerationRecord(
         long generation,
@@ -34,7 +37,10 @@ public record GenerationRecord(
         String problem,
 
         @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        Optional<TableLoad> load) {
+        Optional<TableLoad> load,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Optional<KeptRows> kept) {
     /** Largest length in characters of the id that an administrator gives to an attempt to publish. */
     public static final int MAX_ATTEMPT_CHARS = 64;
 
@@ -48,6 +54,55 @@ public record GenerationRecord(
         if (attempt.length() > MAX_ATTEMPT_CHARS) {
             throw new IllegalArgumentException("attempt: at most " + MAX_ATTEMPT_CHARS + " characters");
         }
+    }
+
+    /** Returns the record of a generation that is new, or is known from the nodes alone. */
+    public static GenerationRecord of(
+            long generation, GenerationState state, SnapshotDirectory snapshot, String attempt) {
+        return new GenerationRecord(
+                generation,
+                state,
+                String.valueOf(snapshot.folder().getFileName()),
+                snapshot.digest(),
+                EpochRecord.of(snapshot),
+                EpochRecord.before(snapshot),
+                attempt,
+                "",
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /** Returns the record of a generation that is over, and of which only its snapshot's digest is known. */
+    public static GenerationRecord unknown(long generation, GenerationState state, Bytes32 digest, String problem) {
+        EpochRecord base = EpochRecord.base(digest, new BlockInfo(0, Bytes32.ZERO, Bytes32.ZERO));
+        return new GenerationRecord(
+                generation, state, "", digest, base, Optional.empty(), "", problem, Optional.empty(), Optional.empty());
+    }
+
+    /** Whether nodes hold the generation, are about to, or keep its files. */
+    public boolean needsSnapshot() {
+        return !state.isFinal() || kept.isPresent();
+    }
+
+    /** Returns the record of the same generation, retired while nodes keep its files. */
+    public GenerationRecord keeping(KeptRows rows) {
+        return new GenerationRecord(
+                generation,
+                GenerationState.RETIRED,
+                snapshot,
+                digest,
+                base,
+                began,
+                attempt,
+                "",
+                load,
+                Optional.of(rows));
+    }
+
+    /** Returns the record of a generation whose files were kept, now that it is served again or over for good. */
+    public GenerationRecord afterKeeping(GenerationState next) {
+        return new GenerationRecord(
+                generation, next, snapshot, digest, base, began, attempt, "", load, Optional.empty());
     }
 
     /**
@@ -66,7 +121,8 @@ public record GenerationRecord(
         if (!state.mayBecome(next)) {
             throw new IllegalStateException("generation " + generation + " cannot go from " + state + " to " + next);
         }
-        return new GenerationRecord(generation, next, snapshot, digest, base, began, attempt, why, load);
+        return new GenerationRecord(
+                generation, next, snapshot, digest, base, began, attempt, why, load, Optional.empty());
     }
 
     /** Returns a record of the same generation after a check of its tables. */
@@ -80,6 +136,7 @@ public record GenerationRecord(
                 began,
                 attempt,
                 problem,
-                Optional.of(load.map(found::after).orElse(found)));
+                Optional.of(load.map(found::after).orElse(found)),
+                kept);
     }
 }

@@ -12,7 +12,7 @@ public enum GenerationState {
      * which clients move to the next.
      */
     SERVING,
-    /** The generation was served before, and nodes no longer hold it. */
+    /** The generation was served before, and nodes no longer hold it. They may keep its files; see {@link KeptRows}. */
     RETIRED,
     /** The publication has failed, so the generation was never served; its record contains the reason. */
     FAILED;
@@ -26,7 +26,7 @@ public enum GenerationState {
         };
     }
 
-    /** Whether a generation in this state never goes to another one. */
+    /** Whether a generation in this state is over, unless the party returns to its kept rows. */
     public boolean isFinal() {
         return switch (this) {
             case STAGING, SERVING -> false;

@@ -21,7 +21,6 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.zookeeper.ClusterPaths;
-import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /**
@@ -35,7 +34,6 @@ public final class GenerationStore {
     static final int FINISHED_KEPT = 64;
 
     private static final int PROBLEM_CHARS_KEPT = 2000;
-    private static final BlockInfo NO_BLOCK = new BlockInfo(0, Bytes32.ZERO, Bytes32.ZERO);
 
     private final ClusterPaths paths;
     private final FencedWriter writer;
@@ -167,6 +165,14 @@ public final class GenerationStore {
                 .orElse(List.of());
     }
 
+    /** Returns a generation with its nodes and its window; empty while it lacks either. */
+    public Optional<PlacedGeneration> placed(GenerationRecord record) {
+        List<EpochRecord> window = window(record.generation());
+        return assignment(record.generation())
+                .filter(_ -> !window.isEmpty())
+                .map(nodes -> new PlacedGeneration(record, nodes, window));
+    }
+
     /** Returns the window of a generation that is not the served one; empty if it has none. */
     public Optional<WindowRecord> windowRecord(long generation) {
         return Optional.ofNullable(windows.get(generation));
@@ -189,21 +195,11 @@ public final class GenerationStore {
      * Records a new generation, whose publication begins. Deletes the records of the oldest retired or failed ones
      * beyond {@link #FINISHED_KEPT}.
      *
-     * @param name the snapshot's name in the coordinators' snapshot directories
      * @param above the largest generation number that a node reports, 0 if there is none; the new number is above it
      */
-    public GenerationRecord stage(String name, SnapshotDirectory snapshot, String attempt, long above) {
+    public GenerationRecord stage(SnapshotDirectory snapshot, String attempt, long above) {
         long next = Math.max(generations.isEmpty() ? 0 : generations.lastKey(), above) + 1;
-        GenerationRecord record = new GenerationRecord(
-                next,
-                GenerationState.STAGING,
-                name,
-                snapshot.digest(),
-                EpochRecord.of(snapshot),
-                EpochRecord.before(snapshot),
-                attempt,
-                "",
-                Optional.empty());
+        GenerationRecord record = GenerationRecord.of(next, GenerationState.STAGING, snapshot, attempt);
         List<ZnodeWrite> writes = new ArrayList<>();
         writes.add(ZnodeWrite.create(paths.generation(next), GenerationStoreReader.GENERATION.encode(record)));
         List<Long> forgotten = forgettable();
@@ -219,16 +215,11 @@ public final class GenerationStore {
      * it.
      */
     public GenerationRecord giveUp(long generation, Bytes32 digest) {
-        GenerationRecord record = new GenerationRecord(
+        GenerationRecord record = GenerationRecord.unknown(
                 generation,
                 GenerationState.FAILED,
-                "",
                 digest,
-                EpochRecord.base(digest, NO_BLOCK),
-                Optional.empty(),
-                "",
-                "ZooKeeper had no record of it, and an administrator abandoned it.",
-                Optional.empty());
+                "ZooKeeper had no record of it, and an administrator abandoned it.");
         writer.commit(List.of(ZnodeWrite.put(
                 generations.containsKey(generation),
                 paths.generation(generation),
@@ -354,11 +345,35 @@ public final class GenerationStore {
         finish(superseded.become(GenerationState.RETIRED, ""));
     }
 
-    /** Records that the party serves nothing any more, so that nodes drop what they have of the served generation. */
-    public void endService() {
-        finish(
-                served().orElseThrow().become(GenerationState.RETIRED, ""),
-                List.of(new ZnodeWrite.Delete(paths.serving())));
+    /** Records that an earlier generation is retired while the served one cannot stand in for it, so that nodes set it aside. */
+    public void retireKeeping(GenerationRecord superseded) {
+        finish(superseded.keeping(
+                KeptRows.until(placed(superseded).map(PlacedGeneration::block).orElse(0L))));
+    }
+
+    /** Records that the replacement of a retired generation serves, so that nodes delete its files. */
+    public void release(GenerationRecord kept) {
+        finish(kept.afterKeeping(GenerationState.RETIRED));
+    }
+
+    /** Serves a generation whose files nodes have kept, as it was. The party must serve nothing. */
+    public void serveAgain(PlacedGeneration kept) {
+        long generation = kept.generation();
+        GenerationRecord record = kept.record().afterKeeping(GenerationState.SERVING);
+        ServingRecord now = new ServingRecord(generation, kept.window(), "");
+        writer.commit(List.of(
+                update(record),
+                ZnodeWrite.create(
+                        paths.assignment(generation), GenerationStoreReader.ASSIGNMENT.encode(kept.assignment())),
+                ZnodeWrite.create(paths.serving(), GenerationStoreReader.SERVING.encode(now))));
+        generations.put(generation, record);
+        assignments.put(generation, kept.assignment());
+        serving = Optional.of(now);
+    }
+
+    /** Records that the party serves nothing any more, so that nodes set aside what they have of the served generation. */
+    public void endService(KeptRows kept) {
+        finish(served().orElseThrow().keeping(kept), List.of(new ZnodeWrite.Delete(paths.serving())));
         serving = Optional.empty();
     }
 
@@ -392,8 +407,10 @@ public final class GenerationStore {
         found.windows()
                 .forEach(record -> writes.add(ZnodeWrite.create(
                         paths.window(record.generation()), GenerationStoreReader.WINDOW.encode(record))));
-        writes.add(ZnodeWrite.put(
-                serving.isPresent(), paths.serving(), GenerationStoreReader.SERVING.encode(found.serving())));
+        serving.ifPresent(_ -> writes.add(new ZnodeWrite.Delete(paths.serving())));
+        found.serving()
+                .ifPresent(now ->
+                        writes.add(ZnodeWrite.create(paths.serving(), GenerationStoreReader.SERVING.encode(now))));
         // Generation numbers may be reused, and must not inherit an old goal.
         goal.ifPresent(wanted ->
                 writes.add(ZnodeWrite.update(paths.goal(), GenerationStoreReader.GOAL.encode(wanted.withoutSwitch()))));
@@ -443,7 +460,7 @@ public final class GenerationStore {
 
     private List<Long> forgettable() {
         List<Long> finished = generations.values().stream()
-                .filter(record -> record.state().isFinal())
+                .filter(record -> !record.needsSnapshot())
                 .map(GenerationRecord::generation)
                 .sorted(Comparator.naturalOrder())
                 .toList();

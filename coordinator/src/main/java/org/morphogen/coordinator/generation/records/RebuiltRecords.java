@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.generation.records;
 
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
 import org.morphogen.server.cluster.ClusterId;
 
@@ -9,7 +10,7 @@ import org.morphogen.server.cluster.ClusterId;
  *
  * @param generations generations that are served now or were served before
  * @param assignments which nodes hold which chunks, one record for each generation
- * @param serving the served generation and its window
+ * @param serving the served generation and its window; empty if no generation is whole
  * @param windows windows of the other generations
  * @param newestHeld the newest generation that the nodes hold, whether it gets a record or not
  * @param nodes ids of the nodes from which the records were rebuilt
@@ -18,7 +19,7 @@ public record RebuiltRecords(
         ClusterId cluster,
         List<GenerationRecord> generations,
         List<AssignmentRecord> assignments,
-        ServingRecord serving,
+        Optional<ServingRecord> serving,
         List<WindowRecord> windows,
         long newestHeld,
         List<String> nodes) {
@@ -31,7 +32,7 @@ public record RebuiltRecords(
 
     public GenerationRecord served() {
         return generations.stream()
-                .filter(record -> record.generation() == serving.generation())
+                .filter(record -> record.generation() == serving.orElseThrow().generation())
                 .findFirst()
                 .orElseThrow();
     }

@@ -4,25 +4,31 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.cluster.placement.SizedChunk;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.generation.records.EpochRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
+import org.morphogen.coordinator.generation.records.KeptRows;
 import org.morphogen.coordinator.generation.records.RebuiltRecords;
 import org.morphogen.coordinator.generation.records.ServingRecord;
 import org.morphogen.coordinator.generation.records.WindowRecord;
+import org.morphogen.coordinator.generation.view.ViewBuilder;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.InventoryItem;
+import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.snapshot.ChunkId;
@@ -76,13 +82,71 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
                 cluster,
                 kept.stream().map(Whole::record).toList(),
                 kept.stream().map(one -> one.shards().assignment()).toList(),
-                new ServingRecord(served.record().generation(), epochs(served), ""),
+                Optional.of(new ServingRecord(served.record().generation(), epochs(served), "")),
                 kept.stream()
                         .filter(one -> !one.equals(served))
                         .map(one -> new WindowRecord(one.record().generation(), epochs(one), ""))
                         .toList(),
                 held.lastKey(),
                 own.stream().map(NodeHoldings::nodeId).toList());
+    }
+
+    /**
+     * Returns records in which nothing is served, for nodes that hold no whole generation. What they have is kept, and the
+     * party returns to the last view's generation if its missing rows turn up.
+     */
+    public RebuiltRecords givenUp(ClusterId own, Map<String, NodeStatus> nodes, Optional<ClusterView> lastView) {
+        List<NodeStatus> holding = nodes.values().stream()
+                .filter(node ->
+                        node.getGenerationsCount() > 0 && !node.getClusterId().isEmpty())
+                .toList();
+        ClusterId cluster = Stream.concat(
+                        holding.stream().map(NodeStatus::getClusterId),
+                        lastView.map(ClusterView::getClusterId).stream())
+                .filter(id -> !id.isEmpty())
+                .findFirst()
+                .map(ClusterId::new)
+                .orElse(own);
+        NavigableMap<Long, GenerationRecord> records = new TreeMap<>();
+        holding.stream()
+                .filter(node -> node.getClusterId().equals(cluster.hex()))
+                .flatMap(node -> node.getGenerationsList().stream())
+                .sorted(Comparator.comparingLong(held -> held.getHead().getBlockNumber()))
+                .forEach(held -> records.put(
+                        held.getGeneration(),
+                        retired(held.getGeneration(), DeltaCodec.snapshotDigest(held.getSnapshotDigest()))
+                                .keeping(KeptRows.until(held.getHead().getBlockNumber()))));
+        lastView.filter(view -> view.hasServing() && view.getClusterId().equals(cluster.hex()))
+                .map(ClusterView::getServing)
+                .ifPresent(last -> records.compute(last.getGeneration(), (_, held) -> awaited(last, held)));
+        return new RebuiltRecords(
+                cluster,
+                List.copyOf(records.values()),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                records.isEmpty() ? 0 : records.lastKey(),
+                List.copyOf(nodes.keySet()));
+    }
+
+    private GenerationRecord awaited(ServedGeneration last, @Nullable GenerationRecord held) {
+        GenerationRecord record = held != null
+                ? held
+                : retired(last.getGeneration(), DeltaCodec.snapshotDigest(last.getSnapshotDigest()));
+        long block = last.getHead().getBlockNumber();
+        List<EpochRecord> window = last.getWindowList().stream()
+                .map(epoch -> EpochRecord.of(DeltaCodec.read(epoch)))
+                .toList();
+        return record.keeping(
+                library.has(record.digest())
+                        ? new KeptRows(block, Optional.of(ViewBuilder.assignment(last)), window, true)
+                        : KeptRows.until(block));
+    }
+
+    private GenerationRecord retired(long generation, Bytes32 digest) {
+        return library.has(digest)
+                ? GenerationRecord.of(generation, GenerationState.RETIRED, library.find(digest), "")
+                : GenerationRecord.unknown(generation, GenerationState.RETIRED, digest, "");
     }
 
     /**
@@ -166,6 +230,7 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
                 EpochRecord.before(snapshot),
                 "",
                 "",
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -3,6 +3,7 @@ package org.morphogen.coordinator.generation.retirement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
 import org.slf4j.Logger;
@@ -32,6 +33,12 @@ public final class Retirement {
 
     /** Retires the earlier generations whose grace period is over and that clients do not need. */
     public void step(long nowNanos, CommonSnapshots common) {
+        // They may have the party's only sound rows then.
+        if (store.serving()
+                .filter(now -> now.stallCode().equals(StallReason.ROWS_LOST.code()))
+                .isPresent()) {
+            return;
+        }
         for (GenerationRecord record : store.superseded()) {
             long generation = record.generation();
             long since = supersededSinceNanos.computeIfAbsent(generation, _ -> nowNanos);

@@ -54,6 +54,7 @@ public final class ConditionWatch {
         Instant time = clock.instant();
         PartyCondition.Builder checked = PartyCondition.newBuilder()
                 .setProbes(ProbeChecks.coverage(now))
+                .setRecovery(now.maintenance().recovery())
                 .setFollowsNoChain(!now.maintenance().fallbacks().followsChain());
         now.blockAge().age().ifPresent(age -> checked.setBlockAgeSeconds(age.toSeconds()));
         new OtherPartyCheck(now).commonBlock().ifPresent(checked::setCommonBlock);

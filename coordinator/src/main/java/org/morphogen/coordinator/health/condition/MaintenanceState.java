@@ -6,6 +6,8 @@ import org.morphogen.coordinator.feed.probe.AnnouncedFork;
 import org.morphogen.coordinator.following.epoch.TableLoad;
 import org.morphogen.coordinator.health.comparison.Difference;
 import org.morphogen.protocol.v1.PartyWarning;
+import org.morphogen.protocol.v1.Problem;
+import org.morphogen.protocol.v1.RecoveryStatus;
 import org.morphogen.protocol.v1.RenewalStatus;
 
 /**
@@ -18,6 +20,8 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * @param unknownFork a fork that an execution client announces and this release does not know
  * @param warnings what the execution clients do not supply for wallets
  * @param fallbacks what the party could come back with
+ * @param recovery what this coordinator has done to bring it back
+ * @param obstacles why that does not succeed
  */
 public record MaintenanceState(
         RenewalStatus renewal,
@@ -26,7 +30,9 @@ public record MaintenanceState(
         Optional<TableLoad> load,
         Optional<AnnouncedFork> unknownFork,
         List<PartyWarning> warnings,
-        Fallbacks fallbacks) {
+        Fallbacks fallbacks,
+        RecoveryStatus recovery,
+        List<Problem> obstacles) {
     /** Nothing is due, and nothing is wrong. */
     public static final MaintenanceState NONE = new MaintenanceState(
             RenewalStatus.getDefaultInstance(),
@@ -35,10 +41,13 @@ public record MaintenanceState(
             Optional.empty(),
             Optional.empty(),
             List.of(),
-            Fallbacks.NONE);
+            Fallbacks.NONE,
+            RecoveryStatus.getDefaultInstance(),
+            List.of());
 
     public MaintenanceState {
         differences = List.copyOf(differences);
         warnings = List.copyOf(warnings);
+        obstacles = List.copyOf(obstacles);
     }
 }

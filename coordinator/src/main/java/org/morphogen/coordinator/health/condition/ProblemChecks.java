@@ -21,6 +21,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
 final class ProblemChecks {
     /** All checks, for the gravest problems first: operators read the problems in this order. */
     private static final List<Function<ObservedParty, Stream<Problem>>> CHECKS = List.of(
+            party -> party.maintenance().obstacles().stream(),
             ProblemChecks::generation,
             party -> ShardCheck.problems(party, Kind.SHARD_DOWN),
             ProbeChecks::access,

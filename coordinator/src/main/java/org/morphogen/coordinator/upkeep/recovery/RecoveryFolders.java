@@ -33,7 +33,7 @@ public record RecoveryFolders(SnapshotLibrary library, Path work) {
 
     /** Fails with CAPACITY_LACKING unless a download has room for this many bytes, with what earlier ones have taken. */
     void requireDisk(long bytes) {
-        File disk = work.resolveSibling("").toFile();
+        File disk = work.toAbsolutePath().resolveSibling(".").toFile();
         if (disk.getTotalSpace() > 0) {
             requireDisk(bytes, disk.getUsableSpace() + bytesIn(work));
         }
@@ -56,11 +56,14 @@ public record RecoveryFolders(SnapshotLibrary library, Path work) {
     /** Returns the folder for one source's download. Those of other sources go if it lacks room beside them. */
     Path download(String source, long bytes) throws IOException {
         Path own = Files.createDirectories(work.resolve(source));
-        if (own.toFile().getUsableSpace() + bytesIn(own) < bytes + RESERVE_BYTES) {
-            for (Path other : MoreFiles.listFiles(work)) {
-                if (!other.equals(own)) {
-                    WorkFolder.remove(other);
-                }
+        return own.toFile().getUsableSpace() + bytesIn(own) < bytes + RESERVE_BYTES ? downloadAlone(source) : own;
+    }
+
+    Path downloadAlone(String source) throws IOException {
+        Path own = Files.createDirectories(work.resolve(source));
+        for (Path other : MoreFiles.listFiles(work)) {
+            if (!other.equals(own)) {
+                WorkFolder.remove(other);
             }
         }
         return own;

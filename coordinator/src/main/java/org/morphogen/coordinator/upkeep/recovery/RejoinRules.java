@@ -16,8 +16,7 @@ public record RejoinRules(List<Manifest> own) {
     /** Three weeks, of the 30 days that the other party's block archive keeps by default. */
     public static final long MAX_ARCHIVED_BLOCKS = 151_200;
 
-    private static final String ANEW =
-            "To take the other party's snapshot as it is, join it anew in an empty folder.";
+    private static final String ANEW = "To take the other party's snapshot as it is, join it anew in an empty folder.";
 
     void requireReplaceable() {
         if (own.isEmpty()) {

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import org.morphogen.coordinator.building.ManifestChecks;
 import org.morphogen.coordinator.building.SnapshotVerifier;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -62,12 +62,7 @@ public record MissedRenewal(Source otherParty, LongFunction<Optional<BlockInfo>>
                             new TimedFetch(progress, clock, clock.nanos()));
             if (fetched.isPresent()) {
                 requireSuccessor(fetched.get().manifest(), served, block);
-                ManifestChecks.requireStateAlone(fetched.get());
-                var _ = SnapshotVerifier.verify(fetched.get(), threads);
-                WorkFolder.remove(work.resolve("proof"));
-                var _ = SnapshotVerifier.proveState(
-                                fetched.get(), Files.createDirectory(work.resolve("proof")), threads, progress)
-                        .orElseThrow();
+                SnapshotVerifier.proveForeign(fetched.get(), work.resolve("proof"), threads, progress);
                 DurableFile.move(out, folders.next(block));
                 WorkFolder.remove(work);
             }

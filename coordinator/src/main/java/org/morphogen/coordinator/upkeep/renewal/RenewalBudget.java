@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.upkeep.renewal;
 
+import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.settings.ByteSize;
 
@@ -7,13 +8,19 @@ import org.morphogen.settings.ByteSize;
  * What a renewal may take without harm to serving. It runs in the coordinator's heap, whose exhaustion ends that process, and on a
  * disk that a node and ZooKeeper may share. docs/operating/sizing.md has the figures behind the rules.
  */
-record RenewalBudget(long matrixBytes, long freeDiskBytes, long heapBytes) {
+public record RenewalBudget(long matrixBytes, long freeDiskBytes, long heapBytes) {
     /** The copy, the build's files, and a margin. */
     private static final int COPIES = 3;
 
     private static final double BUILD_COPIES = 1.8;
     private static final int ROW_BYTES_PER_HEAP_BYTE = 18;
     private static final long HEAP_PER_THREAD = 200 << 20;
+
+    /** Returns the threads for work on a snapshot of this size in this process. Fails like {@link #threads}. */
+    public static int threadsFor(long matrixBytes) {
+        return new RenewalBudget(matrixBytes, 0, Runtime.getRuntime().maxMemory())
+                .threads(BuildWorkers.allProcessors());
+    }
 
     boolean hasDiskForAll() {
         return freeDiskBytes >= COPIES * matrixBytes;

@@ -66,7 +66,7 @@ class RecordRebuilderTest {
                         shard.replicas().stream().map(ReplicaRecord::nodeId).toList())
                 .containsExactly(List.of("a", "c"), List.of("b"));
         assertThat(found.assignments().getFirst().chunksOf("b")).isEqualTo(high);
-        assertThat(found.serving().generation()).isEqualTo(4);
+        assertThat(found.serving().orElseThrow().generation()).isEqualTo(4);
         assertThat(found.served().snapshot()).isEqualTo("first");
     }
 
@@ -76,7 +76,7 @@ class RecordRebuilderTest {
         RebuiltRecords found =
                 adoption.records(List.of(node("a", 1, low, 0, 5), node("b", 1, high, 0, 6)), Optional.empty());
 
-        assertThat(found.serving().window())
+        assertThat(found.serving().orElseThrow().window())
                 .extracting(EpochRecord::epoch)
                 .as("as many as the window has")
                 .containsExactly(3L, 4L, 5L);
@@ -128,7 +128,7 @@ class RecordRebuilderTest {
 
         RebuiltRecords found = adoption.records(List.of(both), Optional.empty());
 
-        assertThat(found.serving().generation()).isEqualTo(3);
+        assertThat(found.serving().orElseThrow().generation()).isEqualTo(3);
         assertThat(found.windows()).extracting(WindowRecord::generation).containsExactly(2L);
         assertThat(found.generations()).extracting(GenerationRecord::generation).containsExactly(2L, 3L);
     }

@@ -43,6 +43,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
+import org.morphogen.protocol.v1.RecoveryStatus;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -133,7 +134,9 @@ class ConditionWatchTest {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ZERO));
+                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ZERO),
+                RecoveryStatus.getDefaultInstance(),
+                List.of());
         party = party(true, "", 100);
     }
 
@@ -253,7 +256,9 @@ class ConditionWatchTest {
                 load,
                 Optional.empty(),
                 List.of(),
-                Fallbacks.NONE);
+                Fallbacks.NONE,
+                RecoveryStatus.getDefaultInstance(),
+                List.of());
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).singleElement().satisfies(problem -> {
@@ -269,7 +274,9 @@ class ConditionWatchTest {
                 load,
                 Optional.empty(),
                 List.of(),
-                Fallbacks.NONE);
+                Fallbacks.NONE,
+                RecoveryStatus.getDefaultInstance(),
+                List.of());
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).isEmpty();
@@ -287,7 +294,9 @@ class ConditionWatchTest {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(pruned),
-                Fallbacks.NONE);
+                Fallbacks.NONE,
+                RecoveryStatus.getDefaultInstance(),
+                List.of());
         party = party(true, "", 100);
 
         PartyCondition condition = watch.check();
@@ -474,7 +483,9 @@ class ConditionWatchTest {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)));
+                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)),
+                RecoveryStatus.getDefaultInstance(),
+                List.of());
         party = party(true, "", 100);
         assertThat(watch.check().getProblems(0).getAdvice()).contains("cannot heal by itself");
 

@@ -58,7 +58,8 @@ class RejoinRulesTest {
     @Test
     void theNewSnapshotMustFitBesideTheOldData() {
         RecoveryFolders.requireDisk(15L << 30, 16L << 30);
-        assertThatThrownBy(() -> RecoveryFolders.requireDisk(15L << 30, 15L << 30)).hasMessageContaining("of free disk");
+        assertThatThrownBy(() -> RecoveryFolders.requireDisk(15L << 30, 15L << 30))
+                .hasMessageContaining("of free disk");
     }
 
     private static Manifest manifest(String name, long block, long renewBlocks, long renewAt, long checkBlocks) {

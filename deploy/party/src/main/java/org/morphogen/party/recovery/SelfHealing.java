@@ -155,7 +155,8 @@ public final class SelfHealing implements AutoCloseable {
         if (hasLostRecords(status)) {
             manifests.repairWithoutRecords();
         }
-        // A manifest alone keeps the coordinator from copying the snapshot, so it is only for a leader that can get no more.
+        // A manifest alone keeps the coordinator from copying the snapshot, so it is only for a leader that can get no
+        // more.
         if (!servers.hasRowsOf(status.getReloadableSnapshot())) {
             if (!machines.heals(status) && machines.othersHaveSnapshot()) {
                 manifests.dropStub(status.getReloadableSnapshot());
@@ -186,7 +187,8 @@ public final class SelfHealing implements AutoCloseable {
                 .ask(party -> party.nodes(NodesRequest.getDefaultInstance()))
                 .getNodesList()
                 .stream()
-                .filter(node -> node.getNodeId().equals(machines.nodeId()) && node.getState() == NodeInfo.State.DEGRADED)
+                .filter(node ->
+                        node.getNodeId().equals(machines.nodeId()) && node.getState() == NodeInfo.State.DEGRADED)
                 .map(NodeInfo::getFault)
                 .filter(text -> !text.isEmpty())
                 .findFirst();

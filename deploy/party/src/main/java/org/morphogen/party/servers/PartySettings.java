@@ -180,7 +180,8 @@ public record PartySettings(
             settings.put("recoverFrom", "own");
         }
         options.tokenFile()
-                .ifPresent(file -> settings.put("otherJoinToken", file.toAbsolutePath().toString()));
+                .ifPresent(file ->
+                        settings.put("otherJoinToken", file.toAbsolutePath().toString()));
         options.other().ifPresent(name -> {
             ObjectNode other = settings.putObject("otherParty");
             for (Endpoint host : name.endpoints()) {

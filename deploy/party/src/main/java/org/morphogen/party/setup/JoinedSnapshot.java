@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.cluster.placement.Forecast;
-import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinOffer;
+import org.morphogen.coordinator.upkeep.recovery.OwnChain;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.party.servers.SnapshotCommands;
@@ -20,7 +20,6 @@ import org.morphogen.party.servers.Supervisor;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.status.PartyProgress;
 import org.morphogen.runtime.disk.DurableFile;
-import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Backoff;
 import org.morphogen.transport.PartyName;
 
@@ -34,7 +33,7 @@ record JoinedSnapshot(
     public Forecast forecast() throws InterruptedException {
         progress.phase("Asking the other party for its snapshot.");
         JoinOffer offer = awaitOffer();
-        client.ifPresent(url -> requireOnChain(offer.block(), url));
+        client.ifPresent(url -> OwnChain.requireOnChain(first.toString(), offer.block(), url));
         return new Forecast(1 - offer.party(), offer.matrixBytes());
     }
 
@@ -55,17 +54,6 @@ record JoinedSnapshot(
                 }
             }
             Thread.sleep(WAITING.after(failures));
-        }
-    }
-
-    private void requireOnChain(BlockInfo block, URI url) {
-        try (StateLookup lookup = new StateLookup(url)) {
-            if (!lookup.block(block.number()).equals(Optional.of(block))) {
-                throw FailureReason.SETTINGS_INVALID
-                        .because(first + " serves block " + block.number() + " with the hash " + block.hash()
-                                + ", which is not on your execution client's chain.")
-                        .advising("Check that --ethereum-node is synced and on the same chain as the other party.");
-            }
         }
     }
 
@@ -96,8 +84,7 @@ record JoinedSnapshot(
         if (!Files.exists(fetched())) {
             progress.phase("Fetching the snapshot.");
             String[] command = {"fetch", first.toString(), "--token-file=" + token, "--out=" + fetched()};
-            SnapshotCommands.requireDone(
-                    "The fetch", commands.run(Optional.empty(), command));
+            SnapshotCommands.requireDone("The fetch", commands.run(Optional.empty(), command));
         }
     }
 

@@ -6,9 +6,11 @@ import org.morphogen.protocol.v1.RecoveryStatus;
 public final class RecoveryText {
     private RecoveryText() {}
 
-    /** Returns a phrase such as "from the other party: fetching, 30%". */
+    /** Returns a phrase such as "from the other party: fetching, 30%"; empty while nothing is fetched. */
     public static String of(RecoveryStatus progress) {
-        return "from " + progress.getSource() + ": " + progress.getStep()
-                + (progress.getPercent() == 0 ? "" : ", " + progress.getPercent() + "%");
+        return progress.getSource().isEmpty()
+                ? ""
+                : "from " + progress.getSource() + ": " + progress.getStep()
+                        + (progress.getPercent() == 0 ? "" : ", " + progress.getPercent() + "%");
     }
 }

@@ -25,6 +25,7 @@ import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
 import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
+import org.morphogen.server.cluster.RecoveryText;
 
 /**
  * The JSON documents that the {@code admin} commands print. Their field names are stable: fields are added, never
@@ -69,6 +70,7 @@ final class AdminReports {
             String lookups,
             List<CoordinatorLine> coordinators,
             List<CatchUpLine> catchingUp,
+            String recovering,
             List<String> names,
             List<String> webNames,
             List<String> engines,
@@ -121,6 +123,7 @@ final class AdminReports {
                     status.getCondition().getCatchUpsList().stream()
                             .map(CatchUpLine::of)
                             .toList(),
+                    RecoveryText.of(status.getCondition().getRecovery()),
                     status.getView().getCoordinatorsList(),
                     status.getView().getWebCoordinatorsList(),
                     status.getEnginesList(),

@@ -22,7 +22,7 @@ import org.morphogen.protocol.v1.Problem.Kind;
 final class PartyStatusMerger {
     /** Problems of a coordinator, of which the others do not know. */
     private static final List<Kind> OWN =
-            List.of(Kind.ZOOKEEPER_AWAY, Kind.RENEWAL_FAILED, Kind.BACKUP_FAILED, Kind.ROWS_DIFFER);
+            List.of(Kind.ZOOKEEPER_AWAY, Kind.RENEWAL_FAILED, Kind.BACKUP_FAILED, Kind.ROWS_DIFFER, Kind.CANNOT_HEAL);
 
     private PartyStatusMerger() {}
 
@@ -53,11 +53,13 @@ final class PartyStatusMerger {
                 .flatMap(status -> status.getCondition().getWarningsList().stream())
                 .filter(warning -> seen.add(Map.entry(warning.getKind(), warning.getSubject())))
                 .toList();
-        return others.isEmpty() && warnings.isEmpty()
-                ? main
-                : main.toBuilder()
-                        .setCondition(condition.toBuilder().addAllWarnings(warnings))
-                        .build();
+        PartyCondition.Builder merged = condition.toBuilder().addAllWarnings(warnings);
+        // Only the leader recovers.
+        statuses.stream()
+                .map(status -> status.getCondition().getRecovery())
+                .filter(recovery -> !recovery.getSource().isEmpty())
+                .forEach(merged::setRecovery);
+        return main.toBuilder().setCondition(merged).build();
     }
 
     private static boolean isCutOff(PartyStatus status) {

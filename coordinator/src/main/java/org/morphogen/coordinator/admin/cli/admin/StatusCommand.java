@@ -23,18 +23,19 @@ import picocli.CommandLine.Option;
             "4:DOWN or NOTHING_PUBLISHED: lookups fail, at this party or the other one",
             "5:not known: no coordinator that was named could tell"
         },
-        footer = "JSON: party, state, problems[kind, subject, since, description, advice, code],"
-                + " warnings[kind, subject, description, advice], coordinator, leader,"
-                + " leaderEndpoint, term, viewVersion, generation, snapshotDigest, blockNumber, blockHash, stateRoot,"
-                + " epoch, oldestEpoch,"
-                + " shards[id, chunks, replicas[node, endpoint, ready, problem]], staged[generation, snapshot, phase"
-                + " (VERIFYING, LOADING, CATCHING_UP), chunksReady, chunksWanted, blockNumber, epoch, stalled],"
-                + " earlier[generation, blockNumber, epoch, stalled, needed],"
-                + " renewal[blockNumber, phase (WAITING, SAVING, BUILDING, PUBLISHING), step, percent, problem, expectedBlockNumber],"
-                + " bytesComing (what nodes still load or copy), minutesLeft (0: not known), canLookUp, lookups,"
-                + " coordinators[coordinator, endpoint, version],"
-                + " catchingUp[generation, blockNumber, targetBlock, percent, minutesLeft, description],"
-                + " names, webNames, engines, damagedChunks and parityRepairs (both by node).")
+        footer =
+                "JSON: party, state, problems[kind, subject, since, description, advice, code],"
+                        + " warnings[kind, subject, description, advice], coordinator, leader,"
+                        + " leaderEndpoint, term, viewVersion, generation, snapshotDigest, blockNumber, blockHash, stateRoot,"
+                        + " epoch, oldestEpoch,"
+                        + " shards[id, chunks, replicas[node, endpoint, ready, problem]], staged[generation, snapshot, phase"
+                        + " (VERIFYING, LOADING, CATCHING_UP), chunksReady, chunksWanted, blockNumber, epoch, stalled],"
+                        + " earlier[generation, blockNumber, epoch, stalled, needed],"
+                        + " renewal[blockNumber, phase (WAITING, SAVING, BUILDING, PUBLISHING), step, percent, problem, expectedBlockNumber],"
+                        + " bytesComing (what nodes still load or copy), minutesLeft (0: not known), canLookUp, lookups,"
+                        + " coordinators[coordinator, endpoint, version],"
+                        + " catchingUp[generation, blockNumber, targetBlock, percent, minutesLeft, description],"
+                        + " recovering (empty unless a snapshot is fetched after a loss), names, webNames, engines, damagedChunks and parityRepairs (both by node).")
 final class StatusCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -46,6 +46,9 @@ final class StatusText {
                                 .formatted(node, chunks, status.parityRepairs().getOrDefault(node, 0L))));
         status.staged().forEach(this::staged);
         status.catchingUp().forEach(progress -> line("catching up", progress.description()));
+        if (!status.recovering().isEmpty()) {
+            line("recovering", status.recovering());
+        }
         status.renewal().forEach(this::renewal);
         if (status.bytesComing() != 0) {
             line(

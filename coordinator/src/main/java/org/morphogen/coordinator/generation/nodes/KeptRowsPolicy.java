@@ -1,0 +1,93 @@
+package org.morphogen.coordinator.generation.nodes;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
+import org.morphogen.coordinator.generation.records.KeptRows;
+import org.morphogen.coordinator.generation.records.PlacedGeneration;
+import org.morphogen.protocol.v1.GenerationStatus;
+import org.morphogen.protocol.v1.NodeStatus;
+
+/**
+ * Decides what becomes of rows that were given up before their replacement served. Pure.
+ *
+ * @param generations the records of all generations
+ * @param earlier the generations that were served before, and are still answered
+ * @param nodes by id, the status of each node of this cluster that answers
+ */
+public record KeptRowsPolicy(
+        List<GenerationRecord> generations,
+        Optional<PlacedGeneration> served,
+        List<PlacedGeneration> earlier,
+        Map<String, NodeStatus> nodes,
+        boolean followsChain) {
+
+    /** Returns the generation to go back to: its missing rows have turned up, and it is newer than the served one. */
+    public Optional<PlacedGeneration> turnedUp() {
+        return incomplete()
+                .filter(kept -> served.isEmpty() || served.get().block() < kept.block())
+                .filter(kept -> kept.isWholeOnDisks(nodes))
+                .max(Comparator.comparingLong(PlacedGeneration::block));
+    }
+
+    /** Whether a node still loads rows that have turned up. Only then is it known whether they are sound, so commands wait. */
+    public boolean awaitsLateRows() {
+        return incomplete()
+                .anyMatch(kept -> nodes.values().stream()
+                        .flatMap(status -> status.getGenerationsList().stream())
+                        .anyMatch(held -> held.getGeneration() == kept.generation()
+                                && held.getChunksReady() < held.getChunksWanted()
+                                && !held.getWantsReplica()
+                                && held.getProblem().isEmpty()));
+    }
+
+    private Stream<PlacedGeneration> incomplete() {
+        return generations.stream()
+                .filter(record -> record.kept().filter(KeptRows::incomplete).isPresent())
+                .flatMap(record -> PlacedGeneration.kept(record).stream());
+    }
+
+    /** Returns the generations that need not be kept any longer. */
+    public List<GenerationRecord> replaced() {
+        return generations.stream()
+                .filter(record ->
+                        record.kept().filter(kept -> serves(kept.block())).isPresent())
+                .toList();
+    }
+
+    /** Returns the earlier generations that have lost rows and been replaced. They answer nobody, so they need no grace period. */
+    public List<GenerationRecord> useless() {
+        return earlier.stream()
+                .filter(old -> old.hasLostChunk(nodes, Set.of()) && serves(old.block()))
+                .map(PlacedGeneration::record)
+                .toList();
+    }
+
+    /** Returns the generations whose files a node has set aside, and may delete. */
+    public List<Long> discards(String nodeId) {
+        return Stream.ofNullable(nodes.get(nodeId))
+                .flatMap(status -> status.getSetAsideList().stream()
+                        .filter(aside -> !isNeeded(aside.getGeneration(), status)
+                                && serves(aside.getHead().getBlockNumber())))
+                .map(GenerationStatus::getGeneration)
+                .toList();
+    }
+
+    private boolean isNeeded(long generation, NodeStatus node) {
+        boolean isHeld = node.getGenerationsList().stream().anyMatch(held -> held.getGeneration() == generation);
+        return generations.stream()
+                .filter(record -> record.generation() == generation)
+                .anyMatch(
+                        record -> record.kept().isPresent() || (!record.state().isFinal() && !isHeld));
+    }
+
+    /** Without a chain, whatever is served stays at its block. */
+    private boolean serves(long block) {
+        return served.filter(now -> (!followsChain || now.block() >= block) && now.isWhole(nodes))
+                .isPresent();
+    }
+}

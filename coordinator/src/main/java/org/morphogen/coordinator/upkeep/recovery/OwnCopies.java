@@ -1,0 +1,122 @@
+package org.morphogen.coordinator.upkeep.recovery;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.fetch.SnapshotFetch;
+import org.morphogen.coordinator.upkeep.backup.BackupFetch;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.SnapshotDirectory;
+
+/**
+ * Finds the party's own snapshots and backups from which it could catch up. Their rows are verified only when they are used.
+ *
+ * @param nextBlockProblem returns why the block after a snapshot's cannot be read
+ */
+public record OwnCopies(
+        RecoveryFolders folders, Optional<BackupFetch> backups, Function<Manifest, Optional<String>> nextBlockProblem) {
+    private static final long BLOCKS_A_DAY = 7_200;
+    private static final int CONNECTIONS = 4;
+
+    /** Trying the block after each can take a minute. */
+    private static final int MAX_SNAPSHOTS = 3;
+
+    /**
+     * What a copy must be to help.
+     *
+     * @param first the snapshot that the lost generation began with. A copy from before that has nothing in common with the other party
+     * @param ownsLibrary whether every snapshot in the library is the party's own, so that any will do if that is unknown
+     * @param head the block that the party had reached
+     * @param newest the newest block that is known
+     * @param matrixBytes the size of the party's state, which a store that cannot be listed does not tell
+     */
+    record Need(Loss loss, Optional<Bytes32> first, boolean ownsLibrary, long head, long newest, long matrixBytes) {
+        boolean isOfGeneration(Bytes32 digest, Manifest copy) {
+            return first.equals(
+                    Optional.of(copy.saved().map(saved -> saved.first()).orElse(digest)));
+        }
+    }
+
+    List<Remedy> list(Need need) {
+        return Stream.concat(snapshots(need), need.loss().leavesRows() ? Stream.empty() : backups(need))
+                .toList();
+    }
+
+    private Stream<Remedy> snapshots(Need need) {
+        return folders.library().all().stream()
+                .filter(own -> need.isOfGeneration(own.digest(), own.manifest())
+                        || RecoveryFolders.isOwn(own)
+                        || (need.first().isEmpty() && need.ownsLibrary()))
+                .filter(own -> !need.loss().leavesRows() || block(own.manifest()) > need.head())
+                .filter(own -> own.manifest().files().stream().allMatch(file -> Files.exists(own.path(file))))
+                .sorted(Comparator.comparingLong(own -> -block(own.manifest())))
+                .limit(MAX_SNAPSHOTS)
+                .map(own -> remedy(
+                        "its snapshot " + own.folder().getFileName(),
+                        WayBack.Source.SNAPSHOT,
+                        own.manifest(),
+                        need,
+                        _ -> Optional.of(own)));
+    }
+
+    private Stream<Remedy> backups(Need need) {
+        try {
+            List<BackupFetch.Described> all =
+                    backups.isPresent() ? backups.get().describeAll() : List.of();
+            return all.stream()
+                    .filter(backup -> need.first().isEmpty() || need.isOfGeneration(backup.digest(), backup.manifest()))
+                    .map(backup -> restore(backup, need));
+        } catch (IOException | MorphogenException e) {
+            // It is taken for one that is a day old, since the other ways may be a long detour.
+            return Stream.of(Remedy.blocked(
+                    "its backups",
+                    WayBack.Source.BACKUP.time(need.matrixBytes(), BLOCKS_A_DAY),
+                    FailureReason.UNAVAILABLE
+                            .because("They cannot be listed: " + e + ".")
+                            .advising("Check 'backups.to'.")));
+        }
+    }
+
+    /** The fetch checks every file against the manifest, and resumes after a restart. */
+    private Remedy restore(BackupFetch.Described backup, Need need) {
+        String name = "the backup " + backup.name();
+        long bytes = backup.manifest().matrixBytes();
+        Remedy remedy = remedy(name, WayBack.Source.BACKUP, backup.manifest(), need, progress -> {
+            progress.notice(need.loss().clause() + ", so the party is restoring its backup " + backup.name() + ".");
+            progress.step(name, "fetching");
+            Path out = folders.download(backup.digest().hex(), bytes).resolve("snapshot");
+            return Optional.of(folders.install(
+                    Files.exists(out)
+                            ? SnapshotDirectory.open(out)
+                            : SnapshotFetch.fetch(backup.address(), backup.digest(), out, CONNECTIONS, progress)));
+        });
+        try {
+            if (remedy.way().obstacle().isEmpty()) {
+                folders.requireDisk(bytes);
+            }
+            return remedy;
+        } catch (MorphogenException e) {
+            return Remedy.blocked(name, remedy.way().time(), e);
+        }
+    }
+
+    private Remedy remedy(String name, WayBack.Source source, Manifest copy, Need need, Remedy.Work work) {
+        Duration time = source.time(copy.matrixBytes(), need.newest() - block(copy));
+        Optional<String> problem = block(copy) >= need.newest() ? Optional.empty() : nextBlockProblem.apply(copy);
+        return problem.map(why -> Remedy.blocked(WayBack.closed(name, "The block after it cannot be read. " + why)))
+                .orElse(new Remedy(new WayBack(name, time, Optional.empty()), work));
+    }
+
+    private static long block(Manifest copy) {
+        return copy.block().number();
+    }
+}
