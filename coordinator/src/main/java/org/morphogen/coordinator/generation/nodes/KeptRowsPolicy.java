@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
+import org.morphogen.coordinator.generation.records.GenerationState;
 import org.morphogen.coordinator.generation.records.KeptRows;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.morphogen.protocol.v1.GenerationStatus;
@@ -26,23 +27,42 @@ public record KeptRowsPolicy(
         Map<String, NodeStatus> nodes,
         boolean followsChain) {
 
-    /** Returns the generation to go back to: its missing rows have turned up, and it is newer than the served one. */
+    /** Returns the generation to go back to: its missing rows have turned up, and are the newest that the party has. */
     public Optional<PlacedGeneration> turnedUp() {
         return incomplete()
-                .filter(kept -> served.isEmpty() || served.get().block() < kept.block())
+                .filter(kept -> served.isEmpty() || served.get().block() < kept.block() || replacesLost(kept, served.get()))
                 .filter(kept -> kept.isWholeOnDisks(nodes))
                 .max(Comparator.comparingLong(PlacedGeneration::block));
     }
 
+    /** Whether the served rows are gone, and their snapshot would have more to catch up than these rows. */
+    private boolean replacesLost(PlacedGeneration kept, PlacedGeneration now) {
+        return now.record().base().block().number() <= kept.block()
+                && now.nodeIds().allMatch(nodes::containsKey)
+                && !isLoading(now.generation())
+                && !now.isWholeOnDisks(nodes);
+    }
+
     /** Whether a node still loads rows that have turned up. Only then is it known whether they are sound, so commands wait. */
     public boolean awaitsLateRows() {
-        return incomplete()
-                .anyMatch(kept -> nodes.values().stream()
-                        .flatMap(status -> status.getGenerationsList().stream())
-                        .anyMatch(held -> held.getGeneration() == kept.generation()
-                                && held.getChunksReady() < held.getChunksWanted()
-                                && !held.getWantsReplica()
-                                && held.getProblem().isEmpty()));
+        return incomplete().anyMatch(kept -> isLoading(kept.generation()) && !serves(kept.block()));
+    }
+
+    private boolean isLoading(long generation) {
+        return nodes.values().stream()
+                .anyMatch(status -> status.getState() == NodeStatus.State.STARTING
+                        || status.getGenerationsList().stream()
+                                .anyMatch(held -> held.getGeneration() == generation
+                                        && held.getChunksReady() < held.getChunksWanted()
+                                        && !held.getWantsReplica()
+                                        && held.getProblem().isEmpty()));
+    }
+
+    /** Whether a node that drops this generation is to keep its files. No retired rows go while the served ones are not all there. */
+    public boolean setsAside(long generation) {
+        return generations.stream()
+                .filter(record -> record.generation() == generation && record.state() == GenerationState.RETIRED)
+                .anyMatch(record -> record.isKept() || !serves(0));
     }
 
     private Stream<PlacedGeneration> incomplete() {
@@ -54,8 +74,7 @@ public record KeptRowsPolicy(
     /** Returns the generations that need not be kept any longer. */
     public List<GenerationRecord> replaced() {
         return generations.stream()
-                .filter(record ->
-                        record.kept().filter(kept -> serves(kept.block())).isPresent())
+                .filter(record -> record.isKept() && serves(record.kept().orElseThrow().block()))
                 .toList();
     }
 
@@ -82,7 +101,7 @@ public record KeptRowsPolicy(
         return generations.stream()
                 .filter(record -> record.generation() == generation)
                 .anyMatch(
-                        record -> record.kept().isPresent() || (!record.state().isFinal() && !isHeld));
+                        record -> record.isKept() || (!record.state().isFinal() && !isHeld));
     }
 
     /** Without a chain, whatever is served stays at its block. */

@@ -91,12 +91,6 @@ public final class NodeAssignments {
         return record != null && record.failed();
     }
 
-    /** Whether nodes are to keep the files of a generation that they drop. */
-    boolean isKept(long generation) {
-        Recorded record = recorded.get(generation);
-        return record != null && record.kept();
-    }
-
     /** Returns the generations that a node holds although ZooKeeper has no matching record. */
     public List<Long> unrecorded(NodeObservation observation) {
         return surplus(observation)
@@ -125,20 +119,15 @@ public final class NodeAssignments {
      * @param assignmentVersion version of its current assignment to nodes; a node that holds the generation by an older
      *     version, and is not in this one, has to drop it
      * @param failed whether its publication has failed
-     * @param kept whether it is retired while its replacement does not serve yet
      */
-    private record Recorded(ByteString snapshot, long assignmentVersion, boolean failed, boolean kept) {
+    private record Recorded(ByteString snapshot, long assignmentVersion, boolean failed) {
         static Recorded of(GenerationRecord record, GenerationStore store) {
             long version = record.state().isFinal()
                     ? Long.MAX_VALUE
                     : store.assignment(record.generation())
                             .map(AssignmentRecord::version)
                             .orElse(0L);
-            return new Recorded(
-                    DeltaCodec.bytes(record.digest()),
-                    version,
-                    record.state() == GenerationState.FAILED,
-                    record.kept().isPresent());
+            return new Recorded(DeltaCodec.bytes(record.digest()), version, record.state() == GenerationState.FAILED);
         }
 
         boolean isOver(GenerationStatus held) {

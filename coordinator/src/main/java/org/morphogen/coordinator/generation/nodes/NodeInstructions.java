@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.cluster.membership.NodeLink;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
@@ -85,10 +84,7 @@ public final class NodeInstructions {
         for (NodeObservation observation : now.nodes().values()) {
             String nodeId = observation.registration().nodeId();
             if (observation.status().isPresent() && !busy.contains(nodeId)) {
-                Stream.concat(
-                                due(now, observation, sources).stream(),
-                                kept.discards(nodeId).stream()
-                                        .map(generation -> new NodeInstruction.Discard(nodeId, generation)))
+                due(now, observation, sources, kept).stream()
                         .filter(instruction -> !sentNanos.containsKey(instruction))
                         .findFirst()
                         .ifPresent(instruction -> send(instruction, now.nanos()));
@@ -111,7 +107,7 @@ public final class NodeInstructions {
      * Returns the commands that a node needs. Those to drop generations come first, because they free the memory that
      * others need.
      */
-    private List<NodeInstruction> due(PartyObservation now, NodeObservation observation, List<String> sources) {
+    private List<NodeInstruction> due(PartyObservation now, NodeObservation observation, List<String> sources, KeptRowsPolicy kept) {
         String nodeId = observation.registration().nodeId();
         List<NodeInstruction> instructions = new ArrayList<>();
         now.assignments()
@@ -120,13 +116,14 @@ public final class NodeInstructions {
                         nodeId,
                         generation,
                         now.assignments().hasFailed(generation),
-                        now.assignments().isKept(generation))));
+                        kept.setsAside(generation))));
         for (NodeAssignment assignment : now.assignments().forNode(nodeId)) {
             RoutingTable routes = ViewBuilder.routingTable(assignment.whole(), holder -> endpoint(holder, now));
             if (needsHold(assignment, observation, sources) || lacks(routes, assignment, observation)) {
                 instructions.add(new NodeInstruction.Hold(nodeId, assignment, sources, routes));
             }
         }
+        kept.discards(nodeId).forEach(generation -> instructions.add(new NodeInstruction.Discard(nodeId, generation)));
         return instructions;
     }
 

@@ -21,7 +21,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
  * @param attempt id that the administrator gave to the attempt to publish the generation; empty if there is none
  * @param problem why the generation FAILED; empty otherwise
  * @param load how full its tables were found last
- * @param kept present while the generation is RETIRED and its replacement does not serve yet
+ * @param kept present if the generation was RETIRED before its replacement served
  */
 public record GenerationRecord(
         long generation,
@@ -81,7 +81,12 @@ public record GenerationRecord(
 
     /** Whether nodes hold the generation, are about to, or keep its files. */
     public boolean needsSnapshot() {
-        return !state.isFinal() || kept.isPresent();
+        return !state.isFinal() || isKept();
+    }
+
+    /** Whether the generation is retired, and its replacement has not served yet. */
+    public boolean isKept() {
+        return kept.filter(rows -> !rows.replaced()).isPresent();
     }
 
     /** Returns the record of the same generation, retired while nodes keep its files. */
@@ -99,10 +104,16 @@ public record GenerationRecord(
                 Optional.of(rows));
     }
 
-    /** Returns the record of a generation whose files were kept, now that it is served again or over for good. */
-    public GenerationRecord afterKeeping(GenerationState next) {
+    /** Returns the record of a kept generation whose replacement serves. */
+    public GenerationRecord replaced() {
         return new GenerationRecord(
-                generation, next, snapshot, digest, base, began, attempt, "", load, Optional.empty());
+                generation, state, snapshot, digest, base, began, attempt, "", load, kept.flatMap(KeptRows::afterReplacement));
+    }
+
+    /** Returns the record of a kept generation that is served again. */
+    public GenerationRecord servedAgain() {
+        return new GenerationRecord(
+                generation, GenerationState.SERVING, snapshot, digest, base, began, attempt, "", load, Optional.empty());
     }
 
     /**

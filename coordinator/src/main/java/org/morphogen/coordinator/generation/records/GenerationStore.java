@@ -353,13 +353,13 @@ public final class GenerationStore {
 
     /** Records that the replacement of a retired generation serves, so that nodes delete its files. */
     public void release(GenerationRecord kept) {
-        finish(kept.afterKeeping(GenerationState.RETIRED));
+        finish(kept.replaced());
     }
 
     /** Serves a generation whose files nodes have kept, as it was. The party must serve nothing. */
     public void serveAgain(PlacedGeneration kept) {
         long generation = kept.generation();
-        GenerationRecord record = kept.record().afterKeeping(GenerationState.SERVING);
+        GenerationRecord record = kept.record().servedAgain();
         ServingRecord now = new ServingRecord(generation, kept.window(), "");
         writer.commit(List.of(
                 update(record),

@@ -14,6 +14,8 @@ import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
  * @param assignment which nodes had which chunks; empty if that is unknown, so that the party cannot return to it
  * @param window its epochs, oldest first; empty without the assignment
  * @param incomplete whether rows were missing, which may still turn up
+ * @param replaced whether the replacement has served since. Rows can turn up even then, and hide the replacement's, as a disk
+ *     does that is mounted over them
  */
 public record KeptRows(
         long block,
@@ -22,13 +24,19 @@ public record KeptRows(
         Optional<AssignmentRecord> assignment,
 
         List<EpochRecord> window,
-        boolean incomplete) {
+        boolean incomplete,
+        boolean replaced) {
     public KeptRows {
         window = List.copyOf(window);
     }
 
     /** Returns the record of rows that are only kept until a replacement has reached this block. */
     public static KeptRows until(long block) {
-        return new KeptRows(block, Optional.empty(), List.of(), false);
+        return new KeptRows(block, Optional.empty(), List.of(), false, false);
+    }
+
+    /** Returns what is still worth knowing once the replacement serves. */
+    Optional<KeptRows> afterReplacement() {
+        return Optional.of(new KeptRows(block, assignment, window, true, true)).filter(_ -> incomplete);
     }
 }

@@ -91,7 +91,7 @@ public record PlacedGeneration(GenerationRecord record, AssignmentRecord assignm
 
     /** Returns the record with which the generation is given up now. */
     public KeptRows toKeep(Map<String, NodeStatus> nodes) {
-        return new KeptRows(block(), Optional.of(assignment), window, !isWhole(nodes));
+        return new KeptRows(block(), Optional.of(assignment), window, !isWhole(nodes), false);
     }
 
     private boolean isAssigned(GenerationStatus held, String node) {

@@ -139,7 +139,7 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
                 .toList();
         return record.keeping(
                 library.has(record.digest())
-                        ? new KeptRows(block, Optional.of(ViewBuilder.assignment(last)), window, true)
+                        ? new KeptRows(block, Optional.of(ViewBuilder.assignment(last)), window, true, false)
                         : KeptRows.until(block));
     }
 
