@@ -41,6 +41,8 @@ import org.morphogen.protocol.v1.ApplyResponse;
 import org.morphogen.protocol.v1.ChunkDigestsRequest;
 import org.morphogen.protocol.v1.ChunkDigestsResponse;
 import org.morphogen.protocol.v1.ChunkRef;
+import org.morphogen.protocol.v1.DiscardRequest;
+import org.morphogen.protocol.v1.DiscardResponse;
 import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.DropResponse;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -89,6 +91,8 @@ public final class FakeNode implements AutoCloseable {
     private final Map<Long, HeldEpochs> epochs = new ConcurrentHashMap<>();
     private final FakeEpochControl epochControl = new FakeEpochControl(this::epochs);
     private final Map<Long, HoldRequest> held = new ConcurrentSkipListMap<>();
+    private final Map<Long, GenerationStatus> aside = new ConcurrentSkipListMap<>();
+    private volatile long stuckGeneration;
     private final List<HoldRequest> holds = new CopyOnWriteArrayList<>();
     private final List<DropRequest> drops = new CopyOnWriteArrayList<>();
     private final Set<ChunkRef> lostChunks = ConcurrentHashMap.newKeySet();
@@ -194,6 +198,7 @@ public final class FakeNode implements AutoCloseable {
                 .setMemoryLimitBytes(memoryBytes);
         diskFreeBytes.ifPresent(status::setDiskFreeBytes);
         held.values().forEach(command -> status.addGenerations(generation(command)));
+        status.addAllSetAside(aside.values());
         status.setMemoryUsedBytes(held.values().stream()
                 .mapToLong(command -> command.getChunksCount() * chunkBytes)
                 .sum());
@@ -243,7 +248,32 @@ public final class FakeNode implements AutoCloseable {
         return cluster;
     }
 
+    /** What a node has on its disk. */
+    record Disk(Map<Long, HoldRequest> held) {}
+
+    /** Takes the disk of a node that does not run, and leaves it an empty one. */
+    Disk unmount() {
+        Disk disk = new Disk(Map.copyOf(held));
+        loseEverything();
+        return disk;
+    }
+
+    void mount(Disk disk) {
+        loseEverything();
+        held.putAll(disk.held());
+    }
+
+    /** Keeps the chunks of one generation from becoming ready, until {@link #setLoading} is called. */
+    void stopLoadingAt(long generation) {
+        stuckGeneration = generation;
+    }
+
+    List<Long> setAside() {
+        return List.copyOf(aside.keySet());
+    }
+
     public void loseEverything() {
+        aside.clear();
         held.clear();
         epochs.clear();
     }
@@ -290,6 +320,7 @@ public final class FakeNode implements AutoCloseable {
     /** Sets whether chunks become ready. A node that does not load has no ready chunk and returns no digest. */
     public void setLoading(boolean now) {
         loading = now;
+        stuckGeneration = 0;
     }
 
     /** Sets whether the node hangs: accepts calls and never answers them. */
@@ -385,7 +416,7 @@ public final class FakeNode implements AutoCloseable {
                 .setChunksDigest(DeltaCodec.bytes(ChunkId.digest(command.getChunksList().stream()
                         .map(chunk -> new ChunkId(chunk.getTable(), chunk.getWay(), chunk.getIndex()))
                         .toList())))
-                .setChunksReady(loading && problem.isEmpty() ? command.getChunksCount() - missing.size() : 0)
+                .setChunksReady(loading && command.getGeneration() != stuckGeneration && problem.isEmpty() ? command.getChunksCount() - missing.size() : 0)
                 .addAllMissingChunks(missing)
                 .setWantsReplica(!missing.isEmpty())
                 .setBytesWanted(promisedBytes + command.getChunksCount() * chunkBytes)
@@ -461,6 +492,7 @@ public final class FakeNode implements AutoCloseable {
                 return;
             }
             holds.add(request);
+            aside.remove(request.getGeneration());
             held.put(request.getGeneration(), request);
             snapshots.ifPresent(folder -> epochs.computeIfAbsent(request.getGeneration(), _ -> read(folder, request)));
             reply.onNext(HoldResponse.getDefaultInstance());
@@ -473,10 +505,22 @@ public final class FakeNode implements AutoCloseable {
                 return;
             }
             drops.add(request);
+            Optional.ofNullable(held.get(request.getGeneration()))
+                    .filter(_ -> request.getSetAside())
+                    .ifPresent(command -> aside.put(request.getGeneration(), generation(command)));
             held.remove(request.getGeneration());
             epochs.remove(request.getGeneration());
             reply.onNext(DropResponse.getDefaultInstance());
             reply.onCompleted();
+        }
+
+        @Override
+        public void discard(DiscardRequest request, StreamObserver<DiscardResponse> reply) {
+            if (!refused(request.getTerm(), reply)) {
+                aside.remove(request.getGeneration());
+                reply.onNext(DiscardResponse.getDefaultInstance());
+                reply.onCompleted();
+            }
         }
 
         @Override

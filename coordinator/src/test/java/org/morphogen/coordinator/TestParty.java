@@ -89,7 +89,6 @@ public final class TestParty implements AutoCloseable {
     private Optional<Path> blockFile = Optional.empty();
     private Optional<WebSocketSettings> web = Optional.empty();
     private int windowEpochs = 64;
-    private RecoverFrom recoverFrom = RecoverFrom.NONE;
     private final LeaderClock clock = new LeaderClock();
     private Duration pollDeadline = Waits.TIMEOUT;
     private Duration retiredGrace = Duration.ofSeconds(1);
@@ -197,11 +196,6 @@ public final class TestParty implements AutoCloseable {
         loadTimeout = time;
     }
 
-    /** Makes coordinators that start from now on recover by themselves. */
-    public void recoverFrom(RecoverFrom sources) {
-        recoverFrom = sources;
-    }
-
     LeaderTimings timings() {
         return new LeaderTimings(
                 POLL_INTERVAL,
@@ -280,7 +274,7 @@ public final class TestParty implements AutoCloseable {
     }
 
     /** Waits until the leader has asked all nodes that run; otherwise it could publish without some of them. */
-    private void awaitNodes() {
+    void awaitNodes() {
         awaitLeader();
         awaitThat(
                 "the nodes",
@@ -428,7 +422,7 @@ public final class TestParty implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 Duration.ofDays(2),
-                recoverFrom,
+                RecoverFrom.NONE,
                 Optional.empty());
     }
 

@@ -67,7 +67,7 @@ class BadWeeksIT {
             unlucky = cluster.party(1);
             configure(0, ethereum0, "");
             Files.createDirectory(unlucky.coordinatorSettings().resolveSibling("backups"));
-            configure(1, ethereum1, "backups: { to: backups, every: 1s }\n");
+            configure(1, ethereum1, "backups: { to: backups, every: 1s }\nrecoverFrom: none\n");
             Firewall firewall = parts.add(new Firewall(cluster.freeEndpoint()));
             append(unlucky.nodeSettings(0), firewall.settings());
             cluster.launch();

@@ -360,8 +360,9 @@ class AccidentsIT {
         b.awaitLine("Start the party without that option");
         awaitNotification("CANNOT_HEAL");
         b.stop();
-        Path own = Files.createFile(b.file("node/marker"));
-        parties.falsify(Files.createDirectories(b.file("unverified")).resolve("first"));
+        Path own = files("node/generations", "held\\.json").getFirst();
+        parties.falsify(Files.createDirectories(b.file("snapshots/.recovery-1-coordinator-a/other-party"))
+                .resolve("snapshot"));
         parties.start(b);
         b.awaitLine("forged");
         assertThat(own).exists();

@@ -112,7 +112,7 @@ class DividedPartyIT {
             Endpoint metrics = cluster.freeEndpoint();
             Files.writeString(
                     party.coordinatorSettings(),
-                    "httpListen: %s\nbackups: {to: %s, every: 10s}\n"
+                    "recoverFrom: none\nhttpListen: %s\nbackups: {to: %s, every: 10s}\n"
                             .formatted(metrics, Files.createDirectory(folder.resolve("backups"))),
                     StandardOpenOption.APPEND);
             try (MorphogenClient client = cluster.connect()) {

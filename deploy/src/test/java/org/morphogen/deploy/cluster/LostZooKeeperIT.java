@@ -35,7 +35,7 @@ class LostZooKeeperIT {
         ClusterPlan plan =
                 new ClusterPlan(TestLauncher.path(), folder, 2, 2, new ByteSize(64 << 20), Duration.ofSeconds(10));
         try (RunningCluster cluster =
-                RunningCluster.startInJvmBut(Set.of("zookeeper-0", "coordinator-0"), plan, "", "")) {
+                RunningCluster.startInJvmBut(Set.of("zookeeper-0", "coordinator-0"), plan, "recoverFrom: none\n", "")) {
             cluster.publishGenesis();
             LocalParty party = cluster.party(0);
             ServedGeneration before = served(party);

@@ -75,7 +75,7 @@ public final class GenerationControl implements AutoCloseable {
         this.party = new PartyObserver(context, store, approvals);
         this.publications = new Publications(context, store, party, instructions, statuses, nodeHealth);
         this.kept = new KeptGenerations(
-                store, publications, retirement, context.chain().isFollowed());
+                store, publications, context.chain().isFollowed());
         this.commands = new LeaderCommands(
                 context,
                 term,

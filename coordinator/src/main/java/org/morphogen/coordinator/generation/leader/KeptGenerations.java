@@ -6,12 +6,11 @@ import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.publication.Publications;
 import org.morphogen.coordinator.generation.records.GenerationStore;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
-import org.morphogen.coordinator.generation.retirement.Retirement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out what {@link KeptRowsPolicy} decides. For the leader's thread only. */
-record KeptGenerations(GenerationStore store, Publications publications, Retirement retirement, boolean followsChain) {
+record KeptGenerations(GenerationStore store, Publications publications, boolean followsChain) {
     private static final Logger LOG = LoggerFactory.getLogger(KeptGenerations.class);
 
     KeptRowsPolicy policy(PartyObservation now) {
@@ -32,7 +31,7 @@ record KeptGenerations(GenerationStore store, Publications publications, Retirem
             returnTo(late.get(), now);
         } else {
             policy.replaced().forEach(store::release);
-            policy.useless().forEach(retirement::retire);
+            policy.useless().forEach(old -> store.retire(old.record(), old.toKeep(now.statuses())));
         }
     }
 

@@ -79,10 +79,9 @@ public record KeptRowsPolicy(
     }
 
     /** Returns the earlier generations that have lost rows and been replaced. They answer nobody, so they need no grace period. */
-    public List<GenerationRecord> useless() {
+    public List<PlacedGeneration> useless() {
         return earlier.stream()
                 .filter(old -> old.hasLostChunk(nodes, Set.of()) && serves(old.block()))
-                .map(PlacedGeneration::record)
                 .toList();
     }
 

@@ -347,8 +347,12 @@ public final class GenerationStore {
 
     /** Records that an earlier generation is retired while the served one cannot stand in for it, so that nodes set it aside. */
     public void retireKeeping(GenerationRecord superseded) {
-        finish(superseded.keeping(
-                KeptRows.until(placed(superseded).map(PlacedGeneration::block).orElse(0L))));
+        retire(superseded, KeptRows.until(placed(superseded).map(PlacedGeneration::block).orElse(0L)));
+    }
+
+    /** Records that an earlier generation is retired, and what is known of its rows. */
+    public void retire(GenerationRecord superseded, KeptRows kept) {
+        finish(superseded.keeping(kept));
     }
 
     /** Records that the replacement of a retired generation serves, so that nodes delete its files. */

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.generation.records;
 
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -82,11 +83,18 @@ public record PlacedGeneration(GenerationRecord record, AssignmentRecord assignm
                     .filter(node -> !gone.contains(node))
                     .forEach(node -> lost.retainAll(Stream.ofNullable(nodes.get(node))
                             .flatMap(status -> status.getGenerationsList().stream())
-                            .filter(held -> held.getWantsReplica() && isAssigned(held, node))
-                            .flatMap(held -> MissingChunks.among(lost, held).stream())
+                            .filter(held -> isAssigned(held, node))
+.flatMap(held -> lostAmong(lost, held).stream())
                             .collect(Collectors.toSet())));
             return !lost.isEmpty();
         });
+    }
+
+    private Collection<ChunkId> lostAmong(Collection<ChunkId> chunks, GenerationStatus held) {
+        if (!leadsToHead(held)) {
+            return chunks;
+        }
+        return held.getWantsReplica() ? MissingChunks.among(chunks, held) : List.of();
     }
 
     /** Returns the record with which the generation is given up now. */

@@ -1,0 +1,90 @@
+package org.morphogen.coordinator.upkeep.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.TestSnapshots;
+import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
+import org.morphogen.coordinator.store.SnapshotStore;
+import org.morphogen.coordinator.upkeep.backup.BackupFetch;
+import org.morphogen.snapshot.SnapshotDirectory;
+
+class OwnCopiesTest {
+    private static final long MAINNET = 140_000_000_000L;
+
+    @TempDir
+    private Path root;
+
+    private Optional<String> nextBlockProblem = Optional.empty();
+
+    @Test
+    void onlyWholeSnapshotsOfTheLostGenerationCount() throws IOException {
+        SnapshotDirectory own = TestSnapshots.write(root, "own", 1);
+        TestSnapshots.write(root, "unrelated", 2);
+        assertThat(ways(Optional.empty(), Loss.ROWS, own)).extracting(WayBack::name).containsExactly("its snapshot own");
+        assertThat(ways(Optional.empty(), Loss.BLOCKS, own))
+                .as("older than the rows that are there")
+                .isEmpty();
+
+        nextBlockProblem = Optional.of("It is pruned.");
+        assertThat(ways(Optional.empty(), Loss.ROWS, own).getFirst().obstacle().orElseThrow())
+                .contains("It is pruned.");
+
+        Files.delete(own.path(own.manifest().tables().getFirst().chunk(0, 0).file()));
+        assertThat(ways(Optional.empty(), Loss.ROWS, own)).isEmpty();
+    }
+
+    @Test
+    void aStoreThatCannotBeListedStillComesBeforeARejoin() throws IOException {
+        SnapshotDirectory lost = TestSnapshots.write(Files.createDirectory(root.resolve("elsewhere")), "lost", 1);
+        String missing = root.resolve("unmounted").toString();
+        BackupFetch backups = new BackupFetch(missing, SnapshotStore.at(missing), "party-0-", new SnapshotLibrary(root));
+
+        assertThat(ways(Optional.of(backups), Loss.ROWS, lost)).singleElement().satisfies(way -> {
+            assertThat(way.obstacle().orElseThrow()).contains("backups.to");
+            assertThat(way.time()).isLessThan(WayBack.Source.OTHER_PARTY.time(MAINNET, 0));
+        });
+    }
+
+    @Test
+    void aVerifiedSnapshotTakesThePlaceOfItsDamagedCopy() throws IOException {
+        SnapshotDirectory own = TestSnapshots.write(root, "own", 1);
+        Files.delete(own.path(own.manifest().tables().getFirst().chunk(0, 0).file()));
+
+        SnapshotDirectory installed = folders().install(TestSnapshots.write(folders().downloadAlone("x"), "new", 1));
+
+        assertThat(installed.folder()).isEqualTo(own.folder());
+        installed.verify(SnapshotDirectory.Progress.SILENT);
+    }
+
+    @Test
+    void tidyingSparesWhatIsNeededAndWhatAnAdministratorHasSaved() throws IOException {
+        TestSnapshots.write(root, "mine", 1);
+        SnapshotDirectory needed = folders().install(TestSnapshots.write(folders().downloadAlone("x"), "a", 2));
+        var _ = folders().install(TestSnapshots.write(folders().downloadAlone("x"), "b", 3));
+
+        folders().tidy(Set.of(needed.digest()));
+
+        assertThat(MoreFiles.listFiles(root)).containsExactlyInAnyOrder(root.resolve("mine"), needed.folder());
+    }
+
+    private RecoveryFolders folders() {
+        return new RecoveryFolders(new SnapshotLibrary(root), root.resolve(".recovery"));
+    }
+
+    private List<WayBack> ways(Optional<BackupFetch> backups, Loss loss, SnapshotDirectory first) {
+        return new OwnCopies(folders(), backups, _ -> nextBlockProblem)
+                        .list(new OwnCopies.Need(loss, Optional.of(first.digest()), false, 100, 110, MAINNET))
+                        .stream()
+                        .map(Remedy::way)
+                        .toList();
+    }
+}
