@@ -69,6 +69,7 @@ public final class ShardNode implements AutoCloseable {
     private static final Duration LEAST_GRACE = Duration.ofSeconds(5);
     private static final Duration MAX_GRACE = Duration.ofSeconds(40);
 
+    private static final Duration BETWEEN_DISK_CHECKS = Duration.ofSeconds(1);
     private static final Backoff DOWNLOAD_BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(15));
 
     private final NodeSettings settings;
@@ -169,6 +170,7 @@ public final class ShardNode implements AutoCloseable {
         HeldGenerations generations =
                 parts.add(new HeldGenerations(settings.party(), directory, loading, engine::fault));
         generations.restore();
+        parts.add(PeriodicTask.start("disk-room", MonotonicClock.SYSTEM, BETWEEN_DISK_CHECKS, generations::keepRoom));
         return generations;
     }
 

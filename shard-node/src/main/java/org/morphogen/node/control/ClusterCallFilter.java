@@ -34,7 +34,10 @@ public final class ClusterCallFilter implements ServerInterceptor {
             NodeControlServiceGrpc.getHoldMethod().getFullMethodName(),
             NodeControlServiceGrpc.getHoldRoundMethod().getFullMethodName());
 
-    private static final String DROP = NodeControlServiceGrpc.getDropMethod().getFullMethodName();
+    /** Calls that delete rows, which the node must know to be the caller's. */
+    private static final Set<String> DELETING = Set.of(
+            NodeControlServiceGrpc.getDropMethod().getFullMethodName(),
+            NodeControlServiceGrpc.getDiscardMethod().getFullMethodName());
 
     private static final String FORWARD = ForwardServiceGrpc.getForwardMethod().getFullMethodName();
 
@@ -70,7 +73,7 @@ public final class ClusterCallFilter implements ServerInterceptor {
                         "morphogen-cluster: the call does not state its cluster."));
         if (JOINING.contains(method)) {
             own.join(caller);
-        } else if (method.equals(DROP)) {
+        } else if (DELETING.contains(method)) {
             own.requireKnown(caller);
         } else if (method.equals(FORWARD) && own.id().isEmpty()) {
             throw FailureReason.OTHER_CLUSTER.because("This node has not joined a cluster yet.");

@@ -2,7 +2,9 @@ package org.morphogen.node.control;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureReason;
@@ -20,6 +22,8 @@ import org.morphogen.protocol.v1.ChunkDigestsRequest;
 import org.morphogen.protocol.v1.ChunkDigestsResponse;
 import org.morphogen.protocol.v1.CopyPart;
 import org.morphogen.protocol.v1.CopyRequest;
+import org.morphogen.protocol.v1.DiscardRequest;
+import org.morphogen.protocol.v1.DiscardResponse;
 import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.DropResponse;
 import org.morphogen.protocol.v1.DropRoundRequest;
@@ -118,12 +122,22 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
     @Override
     public void drop(DropRequest request, StreamObserver<DropResponse> caller) {
         answer(caller, () -> {
-            if (request.getFailed()) {
+            if (request.getSetAside()) {
+                generations.setAside(term(request.getTerm()), request.getParty(), request.getGeneration(), this::held);
+            } else if (request.getFailed()) {
                 generations.dropFailed(term(request.getTerm()), request.getParty(), request.getGeneration());
             } else {
                 generations.drop(term(request.getTerm()), request.getParty(), request.getGeneration());
             }
             return DropResponse.getDefaultInstance();
+        });
+    }
+
+    @Override
+    public void discard(DiscardRequest request, StreamObserver<DiscardResponse> caller) {
+        answer(caller, () -> {
+            generations.discard(term(request.getTerm()), request.getParty(), request.getGeneration());
+            return DiscardResponse.getDefaultInstance();
         });
     }
 
@@ -224,8 +238,12 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
         generations.fault().ifPresent(status::setFault);
         status.setDamagedChunks(generations.damagedChunks()).setParityRepairs(generations.parityRepairs());
         generations.diskFreeBytes().ifPresent(status::setDiskFreeBytes);
+        // Read before and after, so that a generation that moves either way meanwhile is in one of the lists.
+        Map<Long, GenerationStatus> aside = new TreeMap<>();
+        generations.setAsideStatuses().forEach(one -> aside.put(one.getGeneration(), one));
         generations.progress().forEach(held -> status.addGenerations(held(held)));
-        return status.build();
+        generations.setAsideStatuses().forEach(one -> aside.put(one.getGeneration(), one));
+        return status.addAllSetAside(aside.values()).build();
     }
 
     private GenerationStatus held(GenerationProgress held) {

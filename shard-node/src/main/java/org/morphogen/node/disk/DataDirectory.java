@@ -28,6 +28,8 @@ import org.morphogen.runtime.disk.DurableFile;
  * node-id                   the id with which the node started last
  * term.json                 newest term that a leader has sent, likewise
  * generations/0000000001/   a {@link GenerationFolder} for each generation
+ * set-aside/0000000001/     one whose replacement does not serve yet, with its last status in status.pb
+ * left-CLUSTER/             the generations of a cluster that the node has left, with set-aside/ among them
  * failed/                   the one of the last publication that failed, until the next new generation
  * rounds/                   a folder for each round
  * </pre>
@@ -36,13 +38,22 @@ import org.morphogen.runtime.disk.DurableFile;
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Pattern GENERATION = Pattern.compile("\\d{10,19}");
+    private static final String SET_ASIDE = "set-aside";
 
     private final Path root;
     private final FileChannel lock;
+    private final Gauge gauge;
     private final Optional<Object> lockKey;
     private volatile boolean isReplaced;
 
-    private DataDirectory(Path root, FileChannel lock) {
+    /** Measures the free space of a folder's disk. */
+    @FunctionalInterface
+    public interface Gauge {
+        long usableBytes(Path folder) throws IOException;
+    }
+
+    private DataDirectory(Path root, FileChannel lock, Gauge gauge) {
+        this.gauge = gauge;
         this.root = root;
         this.lock = lock;
         this.lockKey = currentLockKey();
@@ -52,6 +63,11 @@ public final class DataDirectory implements AutoCloseable {
      * Creates the node's data folder if necessary and locks it. Fails with STORAGE_FAILED if another process uses it.
      */
     public static DataDirectory open(Path root) {
+        return open(root, folder -> Files.getFileStore(folder).getUsableSpace());
+    }
+
+    /** Like {@link #open(Path)}, with another measure of free space. */
+    public static DataDirectory open(Path root, Gauge gauge) {
         Path absolute = root.toAbsolutePath().normalize();
         try {
             DurableFile.createFolders(absolute.resolve("generations"));
@@ -62,7 +78,7 @@ public final class DataDirectory implements AutoCloseable {
                 throw FailureReason.STORAGE_FAILED.because(
                         "dataDirectory: " + absolute + " is in use by another node process; give every node its own.");
             }
-            return new DataDirectory(absolute, channel);
+            return new DataDirectory(absolute, channel, gauge);
         } catch (IOException e) {
             throw StorageFailures.failed("use", absolute, e);
         }
@@ -107,14 +123,18 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Moves the folders of all generations into a new folder, after which this node holds no generation.
+     * Moves the folders of all generations, held or set aside, into a new folder, after which this node has none.
      *
      * @param name cluster that the generations belong to; part of the new folder's name
      */
-    public Path setAside(String name) {
+    public Path leave(String name) {
         Path generations = root.resolve("generations");
         try {
-            Path target = unused(name);
+            // These go first, so that no crash leaves them to a node that looks free to join another cluster.
+            if (Files.exists(root.resolve(SET_ASIDE))) {
+                DurableFile.move(root.resolve(SET_ASIDE), unused(generations, SET_ASIDE));
+            }
+            Path target = unused(root, "left-" + name);
             DurableFile.move(generations, target);
             DurableFile.createFolders(generations);
             return target;
@@ -123,10 +143,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private Path unused(String name) {
-        Path target = root.resolve("left-" + name);
+    private static Path unused(Path folder, String name) {
+        Path target = folder.resolve(name);
         for (int attempt = 2; Files.exists(target); attempt++) {
-            target = root.resolve("left-" + name + "-" + attempt);
+            target = folder.resolve(name + "-" + attempt);
         }
         return target;
     }
@@ -146,11 +166,17 @@ public final class DataDirectory implements AutoCloseable {
      * generation takes its place; empty if the system does not report it.
      */
     public OptionalLong freeBytes() {
+        OptionalLong usable = usableBytes();
+        return usable.isPresent() ? OptionalLong.of(usable.getAsLong() + failed().chunkBytes()) : usable;
+    }
+
+    /** Returns how much this process can write without deleting anything; empty if the system does not report it. */
+    public OptionalLong usableBytes() {
         if (!isSame()) {
             return OptionalLong.empty();
         }
         try {
-            return OptionalLong.of(Files.getFileStore(root).getUsableSpace() + failed().chunkBytes());
+            return OptionalLong.of(gauge.usableBytes(root));
         } catch (IOException e) {
             return OptionalLong.empty();
         }
@@ -158,9 +184,22 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the folder of one generation, which may not exist yet. */
     public GenerationFolder generation(long generation) {
+        return numbered("generations", generation);
+    }
+
+    /** Returns the folder that a generation has while it is set aside; it may not exist. */
+    public GenerationFolder setAside(long generation) {
+        return numbered(SET_ASIDE, generation);
+    }
+
+    /** Returns the folder in which release 0.8.0 may have left half a copy of the rows. */
+    public GenerationFolder unfinishedSetAside() {
+        return new GenerationFolder(root.resolve(SET_ASIDE + ".unfinished"), this::requireSame);
+    }
+
+    private GenerationFolder numbered(String parent, long generation) {
         return new GenerationFolder(
-                root.resolve("generations").resolve(String.format(Locale.ROOT, "%010d", generation)),
-                this::requireSame);
+                root.resolve(parent).resolve(String.format(Locale.ROOT, "%010d", generation)), this::requireSame);
     }
 
     /** Returns the folder that a failed publication has left, for the next one to begin with; it may not exist. */
@@ -170,7 +209,21 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the numbers of the generations that have a folder on this node's disk, ascending. */
     public List<Long> generations() {
-        Path folder = root.resolve("generations");
+        return numbersIn(root.resolve("generations"));
+    }
+
+    /** Returns the numbers of the generations that are set aside, ascending. */
+    public List<Long> setAsideGenerations() {
+        Path folder = root.resolve(SET_ASIDE);
+        return Files.isDirectory(folder) ? numbersIn(folder) : List.of();
+    }
+
+    /** Whether the folder has any generation, held or set aside. */
+    public boolean hasRows() {
+        return !generations().isEmpty() || !setAsideGenerations().isEmpty();
+    }
+
+    private static List<Long> numbersIn(Path folder) {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.map(entry -> String.valueOf(entry.getFileName()))
                     .flatMap(name -> number(name).stream())

@@ -54,6 +54,16 @@ public record GenerationFolder(Path path, Runnable guard) {
         return path().resolve("routes.gz");
     }
 
+    /** Returns the file with the generation's status at the time when it was set aside. */
+    public Path statusFile() {
+        return path().resolve("status.pb");
+    }
+
+    /** Deletes the {@link #statusFile}, if there is one. */
+    public void removeStatus() {
+        delete(statusFile());
+    }
+
     /** Returns the file with the manifest of the generation's snapshot. */
     public Path manifestFile() {
         return path().resolve(Manifest.FILE);
@@ -129,7 +139,9 @@ public record GenerationFolder(Path path, Runnable guard) {
         }
         target.remove();
         try {
-            DurableFile.move(path, target.path);
+            DurableFile.createFolders(Objects.requireNonNull(target.path().getParent()));
+            DurableFile.move(path(), target.path);
+            DurableFile.syncFolderOf(path);
         } catch (IOException e) {
             throw StorageFailures.failed("move", path, e);
         }
@@ -172,11 +184,11 @@ public record GenerationFolder(Path path, Runnable guard) {
     }
 
     /** Returns how much disk space whole chunks take. */
-    long chunkBytes() throws IOException {
+    public long chunkBytes() {
         long bytes = 0;
         for (Path file : chunkFiles()) {
             // A chunk that is being downloaded has gaps, which take no space.
-            bytes += file.toString().endsWith(PART) ? 0 : Files.size(file);
+            bytes += file.toString().endsWith(PART) ? 0 : file.toFile().length();
         }
         return bytes;
     }

@@ -79,11 +79,17 @@ final class ChunkLoader {
 
     /**
      * Loads a chunk from disk, or downloads it from the coordinators that serve the snapshot. Returns false if only
-     * another replica has the chunk's rows.
+     * another replica can have the chunk's rows.
      */
     boolean load(ChunkId chunk) {
         try {
             return loadNow(chunk);
+        } catch (MorphogenException e) {
+            if (!pull.isRefusedByAll(chunk)) {
+                throw e;
+            }
+            held.refused().add(chunk);
+            return false;
         } finally {
             held.come().remove(chunk);
         }
@@ -113,6 +119,7 @@ final class ChunkLoader {
                     folder.partFile(chunk),
                     folder.chunkFile(chunk),
                     held.assignment().replicasOf(chunk)));
+            held.refused().remove(chunk);
             held.come().put(chunk, geometry.bytes(chunk.index()));
         }
         ChunkMemory rows = kept.orElseGet(() -> read(chunk));
@@ -123,8 +130,30 @@ final class ChunkLoader {
         return true;
     }
 
+    /**
+     * Loads a chunk for which {@link #load} has returned false. Coordinators that refused it are asked again first,
+     * since an operator may have put the snapshot back.
+     */
+    void recover(ChunkId chunk) {
+        try {
+            if (!held.isOnlyOnReplicas(chunk) && loadNow(chunk)) {
+                return;
+            }
+        } catch (MorphogenException e) {
+            if (!held.refused().contains(chunk)
+                    || held.donors().named().endpoints().isEmpty()) {
+                throw e;
+            }
+            held.report("chunk " + chunk, "chunk " + chunk + ": " + e.explain());
+        } finally {
+            held.come().remove(chunk);
+        }
+        discard(folder.partFile(chunk));
+        copy(chunk);
+    }
+
     /** Copies a chunk from another replica and loads it. Waits while the node is copying as many chunks as it may. */
-    void copy(ChunkId chunk) {
+    private void copy(ChunkId chunk) {
         if (store.isTooEarlyFor(chunk)) {
             // The loader tries again soon.
             throw FailureReason.EPOCH_OUTSIDE_WINDOW.because(

@@ -118,7 +118,7 @@ final class GenerationLoader implements AutoCloseable {
             try {
                 Epoch base = held.assignment().base();
                 Function<Epoch, Overflow> overflows = at -> manifest.overflow().equals(Optional.of(at.overflow()))
-                        ? SmallFileDownloader.overflow(sources, at.overflow(), LONGEST_PULL)
+                        ? pullOverflow(sources, at)
                         : copyOverflow(at);
                 held.setStore(
                         EpochStore.open(base, manifest, folder, settings.epochs(), overflows, this::updateProblem));
@@ -128,6 +128,22 @@ final class GenerationLoader implements AutoCloseable {
                 }
                 throw e;
             }
+        }
+    }
+
+    /** Returns the snapshot's overflow; from another replica if no coordinator has it. */
+    private Overflow pullOverflow(SnapshotSources sources, Epoch at) {
+        try {
+            return SmallFileDownloader.overflow(sources, at.overflow(), LONGEST_PULL);
+        } catch (MorphogenException e) {
+            if (!SnapshotSources.isRefusal(e)) {
+                throw e;
+            }
+            if (hasNoDonors()) {
+                held.markLogDamaged();
+                throw e;
+            }
+            return copyOverflow(at);
         }
     }
 
@@ -191,7 +207,7 @@ final class GenerationLoader implements AutoCloseable {
                 ExecutorService loading = Executors.newThreadPerTaskExecutor(LOADERS)) {
             Consumer<ChunkId> load = chunk -> {
                 if (!loader.load(chunk)) {
-                    copying.execute(() -> untilDone(chunk, loader::copy));
+                    copying.execute(() -> untilDone(chunk, loader::recover));
                 }
             };
             for (int i = 0; i < CHUNKS_AT_ONCE; i++) {

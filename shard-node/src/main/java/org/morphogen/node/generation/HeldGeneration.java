@@ -36,6 +36,8 @@ public final class HeldGeneration {
     /** Assigned chunks whose rows this node can only copy from another replica. */
     private final Set<ChunkId> onlyOnReplicas = ConcurrentHashMap.newKeySet();
 
+    /** Assigned chunks that no coordinator can supply. Their deltas are kept, since the snapshot may come back. */
+    private final Set<ChunkId> refused = ConcurrentHashMap.newKeySet();
     /** Assigned chunks whose rows were wrong here, perhaps on disk too; until others have sent them. */
     private final Set<ChunkId> wrong = ConcurrentHashMap.newKeySet();
 
@@ -115,6 +117,11 @@ public final class HeldGeneration {
         return arriving;
     }
 
+    /** Returns the chunks that no coordinator can supply. */
+    Set<ChunkId> refused() {
+        return refused;
+    }
+
     /** Returns how many bytes have come of chunks that are not loaded yet; without those that are being downloaded. */
     Map<ChunkId, Long> come() {
         return come;
@@ -143,7 +150,9 @@ public final class HeldGeneration {
                 epochs().map(EpochTimeline::span),
                 // Compares with the loaded chunks, since a chunk that was loaded just now may still be in the set of
                 // those to copy.
-                logDamaged || !loaded.keySet().containsAll(onlyOnReplicas));
+                logDamaged
+                        || !loaded.keySet().containsAll(onlyOnReplicas)
+                        || !loaded.keySet().containsAll(refused));
     }
 
     /** A chunk that was loaded just now may still be among those that are coming. */
@@ -210,6 +219,7 @@ public final class HeldGeneration {
             epochs.removeChunk(chunk);
         }
         onlyOnReplicas.remove(chunk.id());
+        refused.remove(chunk.id());
         wrong.remove(chunk.id());
         updateLoaded();
     }
@@ -235,6 +245,7 @@ public final class HeldGeneration {
         // chunks.
         assignment = changed;
         onlyOnReplicas.retainAll(changed.chunks());
+        refused.retainAll(changed.chunks());
         wrong.retainAll(changed.chunks());
         updateLoaded();
     }
@@ -250,6 +261,7 @@ public final class HeldGeneration {
         store = null;
         problems.clear();
         onlyOnReplicas.clear();
+        refused.clear();
         wrong.clear();
         logDamaged = false;
         return before.map(closed -> closed.epochs().head().epoch());
@@ -269,6 +281,10 @@ public final class HeldGeneration {
             wrong.add(chunk.id());
             unload(chunk);
         }
+    }
+
+    boolean isOnlyOnReplicas(ChunkId chunk) {
+        return onlyOnReplicas.contains(chunk);
     }
 
     /** Whether the rows that this node has on disk for a chunk may be wrong, although the file is whole. */

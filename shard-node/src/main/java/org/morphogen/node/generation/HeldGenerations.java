@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.morphogen.epoch.Epoch;
@@ -29,6 +30,7 @@ import org.morphogen.node.handover.DonorReplicas;
 import org.morphogen.node.pull.ChunkCopy;
 import org.morphogen.node.pull.SmallFileDownloader;
 import org.morphogen.node.pull.SnapshotSources;
+import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.ChunkId;
@@ -51,6 +53,7 @@ public final class HeldGenerations implements AutoCloseable {
     private final Supplier<Optional<String>> fault;
     private final TermFence term;
     private final OwnCluster cluster;
+    private final SetAsideGenerations aside;
     private final Map<Long, HeldGeneration> generations = new ConcurrentSkipListMap<>();
     private final Map<Long, GenerationLoader> loaders = new HashMap<>();
     private boolean closed;
@@ -69,6 +72,7 @@ public final class HeldGenerations implements AutoCloseable {
         this.fault = () -> fault.get().or(directory::fault);
         this.term = TermFence.open(directory.termFile());
         this.cluster = new OwnCluster(directory, term);
+        this.aside = new SetAsideGenerations(directory);
     }
 
     /**
@@ -76,6 +80,7 @@ public final class HeldGenerations implements AutoCloseable {
      * alone.
      */
     public synchronized void restore() {
+        aside.restore();
         for (long generation : directory.generations()) {
             GenerationFolder folder = directory.generation(generation);
             try {
@@ -100,7 +105,8 @@ public final class HeldGenerations implements AutoCloseable {
      * Stores on disk which chunks of a generation the leader has assigned to this node, and starts to load them. Fails,
      * changing nothing, with REQUEST_INVALID, STALE_TERM, CAPACITY_LACKING, SNAPSHOT_INVALID or STORAGE_FAILED. Whether
      * the chunks fit into memory can be checked here only if the manifest is known or a coordinator sends it within
-     * seconds; otherwise {@link #progress} reports the problem later.
+     * seconds; otherwise {@link #progress} reports the problem later. Takes back rows of the generation that are
+     * set aside.
      */
     public void hold(long callersTerm, AssignedChunks assignment) {
         synchronized (this) {
@@ -111,19 +117,37 @@ public final class HeldGenerations implements AutoCloseable {
         Optional<byte[]> pulled = pullUnknownManifest(assignment);
         synchronized (this) {
             if (changes(callersTerm, assignment)) {
-                knownManifest(assignment)
-                        .or(() -> pulled.map(ManifestCodec::decode))
-                        .ifPresent(manifest -> checkAgainst(manifest, assignment));
-                GenerationFolder folder = directory.generation(assignment.generation());
-                pulled.ifPresent(bytes -> ManifestLoader.keep(folder, bytes));
-                folder.create();
-                if (find(assignment.generation()).isEmpty()) {
-                    takeWhatFailed(folder, assignment);
-                }
-                NodeAssignmentFile.write(folder.assignmentFile(), assignment);
-                apply(assignment);
+                accept(assignment, pulled);
             }
         }
+    }
+
+    private void accept(AssignedChunks assignment, Optional<byte[]> pulled) {
+        boolean isNew = find(assignment.generation()).isEmpty();
+        Optional<GenerationFolder> kept = isNew ? aside.fitting(assignment) : Optional.empty();
+        Optional<Manifest> manifest = knownManifest(assignment)
+                .or(() -> pulled.map(ManifestCodec::decode))
+                .or(() -> kept.flatMap(rows -> ManifestLoader.kept(rows, assignment.snapshot())));
+        manifest.ifPresent(known -> checkAgainst(known, assignment));
+        GenerationFolder folder = directory.generation(assignment.generation());
+        if (kept.isPresent()) {
+            aside.takeBack(assignment.generation(), () -> storeAndApply(folder, assignment, pulled));
+            return;
+        }
+        if (isNew) {
+            takeWhatFailed(folder, assignment);
+            manifest.map(known -> ManifestChunkLookup.fileBytes(known, assignment.chunks())
+                            .sum())
+                    .ifPresent(bytes -> aside.makeRoom(DiskRoom.neededToBegin(bytes) - folder.chunkBytes()));
+        }
+        storeAndApply(folder, assignment, pulled);
+    }
+
+    private void storeAndApply(GenerationFolder folder, AssignedChunks assignment, Optional<byte[]> manifest) {
+        manifest.ifPresent(bytes -> ManifestLoader.keep(folder, bytes));
+        folder.create();
+        NodeAssignmentFile.write(folder.assignmentFile(), assignment);
+        apply(assignment);
     }
 
     /** Replaces the routes of a generation that this node holds. Fails with STALE_TERM. */
@@ -176,10 +200,48 @@ public final class HeldGenerations implements AutoCloseable {
 
     private synchronized void drop(long callersTerm, int ofParty, long generation, Consumer<GenerationFolder> removal) {
         requireOpen();
-        requireParty(ofParty);
-        term.accept(callersTerm);
+        requireLeader(callersTerm, ofParty);
         end(generation);
         removal.accept(directory.generation(generation));
+    }
+
+    /**
+     * Frees a generation's memory, and keeps its files for a later {@link #hold}. Repeating the call changes nothing.
+     *
+     * @param status makes the status that is stored with the files
+     */
+    public synchronized void setAside(
+            long callersTerm, int ofParty, long generation, Function<GenerationProgress, GenerationStatus> status) {
+        requireOpen();
+        requireLeader(callersTerm, ofParty);
+        find(generation)
+                .ifPresentOrElse(
+                        held -> aside.add(status.apply(held.progress()), () -> end(generation)),
+                        () -> aside.addLeftover(generation));
+    }
+
+    /** Deletes the files of a generation that is set aside, if there are any. */
+    public synchronized void discard(long callersTerm, int ofParty, long generation) {
+        requireOpen();
+        requireLeader(callersTerm, ofParty);
+        aside.delete(generation);
+    }
+
+    /** Returns the statuses with which generations were set aside, ordered by their number. */
+    public List<GenerationStatus> setAsideStatuses() {
+        return aside.statuses();
+    }
+
+    /** Deletes generations that are set aside if the disk is nearly full, and the node holds chunks to write. */
+    public synchronized void keepRoom() {
+        if (!closed) {
+            generations.values().stream()
+                    .flatMapToLong(held -> held.manifest().stream()
+                            .flatMapToLong(known -> ManifestChunkLookup.fileBytes(
+                                    known, held.assignment().chunks())))
+                    .max()
+                    .ifPresent(largest -> aside.makeRoom(DiskRoom.neededToGoOn(largest)));
+        }
     }
 
     /**
@@ -362,9 +424,9 @@ public final class HeldGenerations implements AutoCloseable {
         settings.damagedChunks().increment();
     }
 
-    /** Returns how many bytes are free on the node's disk; empty if the disk does not report them. */
+    /** Returns how many bytes are free on the node's disk, with what is set aside; empty if the disk does not say. */
     public OptionalLong diskFreeBytes() {
-        return directory.freeBytes();
+        return directory.freeBytes().stream().map(free -> free + aside.bytes()).findAny();
     }
 
     /** Returns how far each generation is loaded, ordered by the generation's number. */

@@ -3,6 +3,7 @@ package org.morphogen.node.generation;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.RowMemory;
@@ -40,6 +41,13 @@ final class ManifestChunkLookup {
                         .map(geometry -> memory.reservedBytes(geometry.rowBytes(), geometry.rows(chunk.index())))
                         .orElse(0L))
                 .toList();
+    }
+
+    /** Returns the size of each chunk's file; leaves out chunks that the manifest does not list. */
+    static LongStream fileBytes(Manifest manifest, Collection<ChunkId> chunks) {
+        return chunks.stream()
+                .filter(chunk -> table(manifest, chunk).isPresent())
+                .mapToLong(chunk -> geometry(manifest, chunk).bytes(chunk.index()));
     }
 
     /** Returns the manifest's entry for a chunk, which must be listed. */

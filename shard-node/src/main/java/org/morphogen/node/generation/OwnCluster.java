@@ -8,7 +8,8 @@ import org.morphogen.server.cluster.ClusterId;
 
 /**
  * The cluster that this node's rows belong to, kept on disk. A node without rows joins the first cluster that assigns
- * chunks to it; from then on it refuses commands of other clusters. Thread-safe.
+ * chunks to it; from then on it refuses commands of other clusters. Rows that are set aside count as its rows.
+ * Thread-safe.
  */
 public final class OwnCluster {
     private static final JsonRecordFile<Belonging> FILE = new JsonRecordFile<>(Belonging.class);
@@ -51,7 +52,7 @@ public final class OwnCluster {
      */
     public synchronized void requireKnown(ClusterId caller) {
         require(caller);
-        if (id.isEmpty() && !directory.generations().isEmpty()) {
+        if (id.isEmpty() && directory.hasRows()) {
             throw FailureReason.OTHER_CLUSTER.because(
                     "This node holds rows of an unknown cluster. Publish again first.");
         }
@@ -74,8 +75,7 @@ public final class OwnCluster {
      */
     public synchronized void join(ClusterId caller) {
         directory.requireSame();
-        boolean holdsNothing = directory.generations().isEmpty();
-        if (id.isPresent() && !holdsNothing) {
+        if (id.isPresent() && directory.hasRows()) {
             require(caller);
         } else if (!id.equals(Optional.of(caller))) {
             // Forgets the newest leader's term, since terms of the old cluster have no meaning in the new one.
@@ -97,6 +97,6 @@ public final class OwnCluster {
         if (!read(directory).equals(Optional.of(cluster))) {
             return Optional.empty();
         }
-        return Optional.of(directory.setAside(cluster.hex()));
+        return Optional.of(directory.leave(cluster.hex()));
     }
 }

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -52,6 +54,9 @@ public final class ChunkDownloader {
     private final SnapshotSources sources;
     private final UnfinishedFile.Opener opener;
     private final Map<ChunkId, ArrivingChunk> arriving;
+    /** Names of the coordinators whose last failure was a refusal, in the last attempt at each chunk that is missing. */
+    private final Map<ChunkId, Set<String>> refusing = new ConcurrentHashMap<>();
+
     private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
     private final Semaphore nodeRequests = new Semaphore(MAX_NODE_REQUESTS, true);
 
@@ -83,16 +88,33 @@ public final class ChunkDownloader {
      * PARTY_MISBEHAVES, or the failure of the last coordinator, when none of them sends what is missing.
      */
     public void pull(Target target) {
+        refusing.remove(target.chunk());
         try {
             DurableFile.createFolders(Objects.requireNonNull(target.complete().getParent()));
         } catch (IOException e) {
             throw StorageFailures.failed("create the folder of", target.complete(), e);
         }
         download(target, digests(target));
+        refusing.remove(target.chunk());
         try {
             DurableFile.move(target.part(), target.complete());
         } catch (IOException e) {
             throw StorageFailures.failed("rename", target.part(), e);
+        }
+    }
+
+    /** Whether the last download of a chunk failed, and every coordinator answered that it has no sound copy. */
+    public boolean isRefusedByAll(ChunkId chunk) {
+        Set<String> names = refusing.getOrDefault(chunk, Set.of());
+        return !names.isEmpty() && sources.coordinators().stream().allMatch(giver -> names.contains(giver.name()));
+    }
+
+    private void noteFailure(PartSource coordinator, ChunkId chunk, MorphogenException failure) {
+        Set<String> names = refusing.computeIfAbsent(chunk, _ -> ConcurrentHashMap.newKeySet());
+        if (SnapshotSources.isRefusal(failure)) {
+            names.add(coordinator.name());
+        } else {
+            names.remove(coordinator.name());
         }
     }
 
@@ -113,6 +135,7 @@ public final class ChunkDownloader {
                 Thread.currentThread().interrupt();
                 throw FailureReason.UNAVAILABLE.because("Downloading was stopped.");
             }
+            noteFailure(giver, target.chunk(), last);
         }
         throw last;
     }
@@ -181,6 +204,7 @@ public final class ChunkDownloader {
                 failures = 0;
             } catch (MorphogenException e) {
                 chunk.failed(e);
+                noteFailure(giver, target.chunk(), e);
                 // A coordinator that has much to do fails nobody.
                 failures += e.reason() == FailureReason.BUSY ? 0 : 1;
                 chunk.pause(PAUSES.after(Math.max(1, failures)));

@@ -69,10 +69,11 @@ public final class SnapshotSources implements AutoCloseable {
 
     /**
      * Runs {@code attempt} with one coordinator after the other until one succeeds; otherwise throws the failure of the
-     * last one. Gives up at once if the thread is interrupted.
+     * last one, but a {@linkplain #isRefusal refusal} only if all have refused. Gives up at once if the thread is interrupted.
      */
     <T> T tryEach(Attempt<T> attempt) {
         MorphogenException last = noneKnown();
+        boolean isFirst = true;
         for (SnapshotPeer source : sources) {
             try {
                 return attempt.with(source);
@@ -80,10 +81,18 @@ public final class SnapshotSources implements AutoCloseable {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                last = e;
+                last = isFirst || isRefusal(last) || !isRefusal(e) ? e : last;
+                isFirst = false;
             }
         }
         throw last;
+    }
+
+    /** Whether a coordinator has answered that it has no sound file to give, rather than being busy or away. */
+    public static boolean isRefusal(MorphogenException failure) {
+        return failure.reason() == FailureReason.SNAPSHOT_UNKNOWN
+                || failure.reason() == FailureReason.SNAPSHOT_INVALID
+                || failure.reason() == FailureReason.PARTY_MISBEHAVES;
     }
 
     /** Returns the failure of a download that has no coordinator to ask. */

@@ -80,7 +80,6 @@ final class RolesTest {
             Admin/Status            -        -       -       -      x      -    -           x
             Admin/Nodes             -        -       -       -      x      -    -           x
             Admin/Generations       -        -       -       -      x      -    -           x
-            Admin/ListFallbacks     -        -       -       -      x      -    -           x
             Admin/Digests           -        -       -       -      x      -    -           x
             Admin/Plan              -        -       -       -      x      -    -           x
             Admin/Changes           -        -       -       -      x      -    -           x
@@ -105,6 +104,7 @@ final class RolesTest {
             NodeControl/DropRound   -        -       -       -      -      -    x           -
             NodeControl/Hold        -        -       -       -      -      -    x           -
             NodeControl/Drop        -        -       -       -      -      -    x           -
+            NodeControl/Discard     -        -       -       -      -      -    x           -
             NodeControl/Status      -        -       -       -      -      -    x           -
             NodeControl/Inventory   -        -       -       -      -      -    x           -
             NodeControl/Apply       -        -       -       -      -      -    x           -
