@@ -122,7 +122,7 @@ public final class Coordinator implements AutoCloseable {
     private Coordinator(CoordinatorSettings settings, LeaderTimings timings, ChainStepListener steps) {
         this.settings = settings;
         this.timings = timings;
-        this.machines = new PartyMachines(settings);
+        this.machines = new PartyMachines(settings.replicas(), settings.supervisedBy().isPresent());
         try {
             this.publications =
                     new PublicationFolder(settings.snapshots().resolve(".rounds-" + settings.coordinatorId()));
@@ -350,7 +350,8 @@ public final class Coordinator implements AutoCloseable {
         parts.add(leader);
         openMonitoring(blocks);
         newestBlock.ifPresent(watch -> repeat("newest-block", NEWEST_BLOCK_INTERVAL, watch::poll));
-        settings.supervisedBy().ifPresent(_ -> repeat("machines", interval, machines::poll));
+        String roster = cluster.paths().machines(settings.coordinatorId());
+        settings.supervisedBy().ifPresent(_ -> cluster.mirror().onChange(roster, machines::learn));
         repeat("chain-facts", ChainFactsWatch.INTERVAL, chainFacts::poll);
         repeat("change-lists", interval.multipliedBy(LIST_POLLS), changeLists::catchUp);
         repeat("condition-watch", interval, report.condition()::poll);
@@ -358,7 +359,8 @@ public final class Coordinator implements AutoCloseable {
         cluster.mirror().start();
         registration.start();
         archiving.start(interval.multipliedBy(ARCHIVING_POLLS));
-        leader.start(context, roundContext());
+        // A leader that has not read the roster would drop the replicas that it asks for.
+        machines.whenKnown(() -> leader.start(context, roundContext()));
         repeat("zookeeper-watch", interval, cluster.view()::pollZooKeeper);
         repeat(
                 "link-watch",

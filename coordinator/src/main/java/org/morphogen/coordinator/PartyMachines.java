@@ -1,48 +1,68 @@
 package org.morphogen.coordinator;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import java.util.Set;
-import org.morphogen.coordinator.admin.MachineListFile;
+import java.util.concurrent.CompletableFuture;
 import org.morphogen.protocol.v1.MachineList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** What a coordinator knows of the machines of a {@code morphogen party}. Thread-safe. */
+/** What a coordinator knows of the machines of a {@code morphogen party}, from the roster in ZooKeeper. Thread-safe. */
 final class PartyMachines {
 
-    private final Optional<MachineListFile> file;
+    private static final Logger LOG = LoggerFactory.getLogger(PartyMachines.class);
+
     private final int configuredReplicas;
+    private final CompletableFuture<Boolean> known = new CompletableFuture<>();
 
-    /** A file that cannot be read for a moment must not change the number of replicas. */
-    private volatile Optional<MachineList> last = Optional.empty();
+    /** It outlasts a loss of ZooKeeper's data, which must not change the number of replicas. */
+    private volatile MachineList last = MachineList.getDefaultInstance();
 
-    PartyMachines(CoordinatorSettings settings) {
-        this.file = settings.supervisedBy().map(MachineListFile::beside);
-        this.configuredReplicas = settings.replicas();
-        poll();
+    PartyMachines(int configuredReplicas, boolean isSupervised) {
+        this.configuredReplicas = configuredReplicas;
+        if (!isSupervised) {
+            known.complete(true);
+        }
     }
 
-    void poll() {
-        file.flatMap(MachineListFile::read).ifPresent(list -> last = Optional.of(list));
+    void learn(byte[] znode) {
+        try {
+            MachineList list = MachineList.parseFrom(znode);
+            if (list.getMachinesCount() > 0) {
+                last = list;
+                known.complete(true);
+            }
+        } catch (InvalidProtocolBufferException e) {
+            LOG.warn("Skipping a malformed list of machines: {}", e.getMessage());
+        }
+    }
+
+    /** Runs an action once the roster has been read, or at once in a cluster of one's own. */
+    void whenKnown(Runnable action) {
+        var _ = known.thenRun(action);
     }
 
     Optional<MachineList> list() {
-        return last;
+        return Optional.of(last).filter(list -> list.getMachinesCount() > 0);
     }
 
     boolean areSeveral() {
-        return last.filter(list -> list.getMachinesCount() > 1).isPresent();
+        return last.getMachinesCount() > 1;
     }
 
     /** Returns the ids of the nodes that the party has, which recovery waits for; none for a cluster of one's own. */
     Set<String> nodeIds() {
-        return Set.of();
+        return Set.copyOf(last.getNodeIdsList());
     }
 
     /** Whether the party is known to have served, whatever ZooKeeper's records of generations say. */
     boolean hasPublished() {
-        return false;
+        return last.getPublished();
     }
 
     int replicas() {
-        return last.map(MachineList::getReplicas).filter(count -> count > 0).orElse(configuredReplicas);
+        int wanted = last.getReplicas();
+        return wanted > 0 ? wanted : configuredReplicas;
     }
 }

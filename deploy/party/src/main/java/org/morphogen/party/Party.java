@@ -1,5 +1,9 @@
 package org.morphogen.party;
 
+import java.util.function.Predicate;
+import org.morphogen.party.member.MemberToken;
+import org.morphogen.party.settings.KnownDisk;
+import org.morphogen.party.member.CoordinatorPoll;
 import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,7 +26,6 @@ import org.morphogen.node.GpuRoom;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.machines.Machines;
 import org.morphogen.party.machines.MemberStart;
-import org.morphogen.party.machines.SeveralMachines;
 import org.morphogen.party.member.LocalMember;
 import org.morphogen.party.notify.Notifier;
 import org.morphogen.party.notify.PartyHealth;
@@ -42,7 +45,6 @@ import org.morphogen.party.settings.PartyRecord;
 import org.morphogen.party.settings.PrivatePorts.Port;
 import org.morphogen.party.setup.FirstSnapshot;
 import org.morphogen.party.status.PartyProgress;
-import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
@@ -67,9 +69,7 @@ public final class Party implements AutoCloseable {
     private final ClosingStack parts;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Optional<Notifier> notifier;
-    private volatile Optional<Machines> machines = Optional.empty();
-    private Optional<MemberStart> membership = Optional.empty();
-    private Optional<SelfHealing> healing = Optional.empty();
+    private volatile Predicate<Notifier> notifies = _ -> isOnlyMachine();
     private String announcedEngine = "";
 
     /** The party's number, once it has served and this process holds its folder. Until then, nobody is called. */
@@ -98,11 +98,10 @@ public final class Party implements AutoCloseable {
             folder.repairRecord();
             if (options.writeSettings().isPresent()) {
                 writeSettings(options.writeSettings().get());
+            } else if (options.ingressOnly().isPresent()) {
+                runIngress(options.ingressOnly().get());
             } else {
-                watch(
-                        options.ingressOnly().isPresent()
-                                ? startIngress(options.ingressOnly().get())
-                                : start());
+                runParty();
             }
         } catch (IOException | UncheckedIOException e) {
             notifyOfFailure();
@@ -137,7 +136,7 @@ public final class Party implements AutoCloseable {
         if (operator.isEmpty() || closed.getCount() == 0) {
             return;
         }
-        if (machines.map(all -> all.notifies(operator.get())).orElseGet(this::isOnlyMachine) && served.isPresent()) {
+        if (notifies.test(operator.get()) && served.isPresent()) {
             operator.get().observe(served.getAsInt(), progress.health());
         } else {
             operator.get().standBy();
@@ -147,8 +146,7 @@ public final class Party implements AutoCloseable {
     /** Other members report a machine that cannot start, and know whether the party is down. */
     private boolean isOnlyMachine() {
         try {
-            return !folder.member().isMember()
-                    || folder.member().read().members().equals(List.of(LocalMember.entryOf(folder.member())));
+            return !folder.member().isMember() || folder.member().read().members().equals(List.of(LocalMember.entryOf(folder.member())));
         } catch (IOException | MorphogenException _) {
             return false;
         }
@@ -178,22 +176,26 @@ public final class Party implements AutoCloseable {
         return port;
     }
 
-    private Machines start() throws IOException, InterruptedException {
+    private void runParty() throws IOException, InterruptedException {
+        Optional<KnownDisk> disk = KnownDisk.of(folder);
+        if (!folder.exists()) {
+            disk.ifPresent(KnownDisk::requireMounted);
+        }
         Supervisor supervisor = new Supervisor(launcher, folder, progress::say);
-        membership = options.hasMembers() ? Optional.of(new MemberStart(options, folder)) : Optional.empty();
-        Optional<FirstSnapshot> named = folder.isSetUp()
-                        || membership.filter(MemberStart::needsNoSnapshot).isPresent()
+        Optional<MemberToken> token = MemberStart.token(options, folder);
+        // An enrolled machine gets its rows from the others.
+        Optional<FirstSnapshot> named = folder.isSetUp() || token.isPresent() || folder.member().isMember()
                 ? Optional.empty()
                 : Optional.of(FirstSnapshot.of(options, new SnapshotCommands(supervisor, folder), progress));
         openFolder();
-        supervisor.endOrphans();
+ disk.ifPresent(this::remember);
+ supervisor.endOrphans();
         // An orphaned build may have finished meanwhile.
         Optional<FirstSnapshot> source = folder.isSetUp() ? Optional.empty() : named;
-        PartyRecord last = folder.read();
-        if (membership.isPresent()) {
-            last = membership.get().prepare(last);
-            notifier = notifier();
-        }
+        MemberStart start = MemberStart.prepare(options, folder, token);
+        options.requireChainIfPublic();
+        notifier = notifier();
+        PartyRecord last = start.record();
         if (source.isEmpty()) {
             options.requireSameKind(last);
         }
@@ -216,17 +218,23 @@ public final class Party implements AutoCloseable {
             setUp(source.get(), chain, engines);
         }
         // The forecast may have been too small.
-        Capacity capacity = plan(
-                engines,
-                Math.max(
-                        folder.snapshotBytes(),
-                        membership.map(MemberStart::rowBytes).orElse(0L)));
-        if ((capacity.isOnGpu() || last.capacity().isOnGpu()) && membership.isEmpty()) {
+        Capacity capacity = plan(engines, Math.max(folder.snapshotBytes(), start.rowBytes()));
+        long heldBytes = options.ownShareOf(folder.heldBytes());
+        if ((capacity.isOnGpu() || last.capacity().isOnGpu()) && heldBytes > 0) {
             // A party that stays in main memory may run with less than the plan wants.
-            capacity.requireMemory(folder.heldBytes());
+            capacity.requireMemory(heldBytes);
         }
         folder.write((source.isPresent() ? folder.read() : last).with(chain, capacity));
-        return startServers(supervisor, capacity);
+        checkRows(start, capacity);
+        runServers(start, supervisor, capacity);
+    }
+
+    private void remember(KnownDisk disk) {
+        try {
+            disk.remember();
+        } catch (IOException e) {
+            progress.warnOnce("The party cannot note which disk it is on (" + e + "). If that is mounted late, this command sets up a new party.");
+        }
     }
 
     /** Finds mistakes in the settings, and GPUs that are asked for but missing, before any long work. */
@@ -246,7 +254,7 @@ public final class Party implements AutoCloseable {
 
     private Capacity plan(EnginePlanner engines, long rowBytes) {
         // A member's node may be given less memory than the state needs.
-        EnginePlanner.Plan plan = engines.plan(membership.isPresent() && options.sets("node.memory") ? 0 : rowBytes);
+        EnginePlanner.Plan plan = engines.plan(options.sets("node.memory") ? options.ownShareOf(rowBytes) : rowBytes);
         if (!plan.reason().equals(announcedEngine)) {
             announcedEngine = plan.reason();
             progress.say(announcedEngine);
@@ -281,7 +289,7 @@ public final class Party implements AutoCloseable {
         }
         FirstSnapshot.Forecast forecast = source.forecast();
         Capacity capacity = plan(engines, forecast.rowBytes());
-        require(capacity, forecast.rowBytes());
+        capacity.require(forecast.rowBytes(), options.ownShareOf(forecast.rowBytes()));
         warn(capacity, forecast.rowBytes());
         folder.write(new PartyRecord(
                 forecast.party(),
@@ -293,55 +301,44 @@ public final class Party implements AutoCloseable {
         source.make();
     }
 
-    private Machines startServers(Supervisor supervisor, Capacity capacity) throws IOException, InterruptedException {
+    private void checkRows(MemberStart start, Capacity capacity) throws IOException, InterruptedException {
         PartyRecord record = folder.read();
-        if (!record.published() && membership.map(MemberStart::isFirst).orElse(true)) {
+        if (!record.published() && start.isFirst()) {
             folder.removeUnfinished();
-            require(capacity, folder.snapshotBytes());
+            capacity.require(folder.snapshotBytes(), options.ownShareOf(folder.snapshotBytes()));
             new ChainCheck(options, progress::say).requireRecent(folder.firstSnapshot(), record.joined());
         }
         warn(capacity, folder.snapshotBytes());
         if (options.other().isEmpty()) {
             progress.say(
-                    "warning: Without --other, this party cannot tell whether lookups work, and a renewal may drop what the other party still serves.");
+                    "warning: Without --other, this party cannot tell whether lookups work, and after a renewal keeps the earlier generation until you abandon it.");
         }
-        Optional<LocalMember> member =
-                membership.isPresent() ? Optional.of(parts.add(membership.get().complete())) : Optional.empty();
-        writeOwnSettings(new PartySettings(options, folder, record.party(), capacity, member.map(LocalMember::self)));
-        progress.phase("Starting the servers of party " + record.party() + ".");
-        PartyServers servers =
-                new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
+        }
+
+    private void runServers(MemberStart start, Supervisor supervisor, Capacity capacity) throws IOException, InterruptedException {
+        int party = folder.read().party();
+        LocalMember member = parts.add(start.complete());
+        writeOwnSettings(new PartySettings(options, folder, party, capacity, member.self(), member.tls()));
+        progress.phase("Starting the servers of party " + party + ".");
+        PartyServers servers = new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
         servers.start();
-        Optional<SeveralMachines> several =
-                member.isPresent() ? Optional.of(startMember(member.get(), servers)) : Optional.empty();
-        Machines all = several.isPresent()
-                ? several.get()
-                : Machines.alone(SettingsFile.load(folder.adminSettings(), AdminSettings.class));
-        healing = Optional.of(parts.add(new SelfHealing(options, folder, servers, all, progress, metrics.registry())));
-        healing.get().start();
+        Machines machines = new Machines(member, folder, progress);
+        machines.start(servers, start.ownChanges(member.self()));
+        CoordinatorPoll poll = parts.add(new CoordinatorPoll(member::admin, member::observe));
+        SelfHealing healing = parts.add(new SelfHealing(options, folder, servers, machines, poll, progress, metrics.registry()));
+        healing.start();
         parts.add(servers, PartyServers::shutDown);
-        several.ifPresent(others -> parts.add(others, SeveralMachines::awaitReplicas));
+        parts.add(machines, Machines::awaitReplicas);
         progress.say("For details: morphogen admin --config " + folder.adminSettings() + " status");
-        return all;
-    }
-
-    private SeveralMachines startMember(LocalMember member, PartyServers servers) throws IOException {
-        boolean needsToken = member.roster().members().size() == 1
-                && member.roster().record().getRemovedCount() == 0
-                && Files.notExists(folder.memberToken());
-        SeveralMachines several = new SeveralMachines(member, folder, progress, needsToken);
-        several.writeAdminSettings();
-        member.start(servers, membership.orElseThrow().ownChanges(member.self()), progress::warnOnce);
-        return several;
-    }
-
-    /** A party with members waits for more of them if it lacks memory. */
-    private void require(Capacity capacity, long rowBytes) {
-        if (membership.isPresent()) {
-            capacity.requireDisk(rowBytes);
-        } else {
-            capacity.require(rowBytes);
-        }
+        notifies = machines::notifies;
+        PartyWatch watch = new PartyWatch(machines::isOwn, machines::mayPublish, folder, progress);
+        follow(poll, answer -> {
+            PartyHealth health = watch.observe(answer, poll.client());
+            if (watch.hasPublished()) {
+                healing.observe(answer);
+            }
+            return machines.share(healing.complete(health));
+        });
     }
 
     private void warn(Capacity capacity, long rowBytes) {
@@ -356,28 +353,30 @@ public final class Party implements AutoCloseable {
 
     private void writeOwnSettings(PartySettings settings) throws IOException {
         settings.write(folder.run(), "Every start of 'morphogen party' overwrites this file; change it with --set.");
-        if (!folder.member().isMember()) {
+        if (Files.notExists(folder.adminSettings())) {
             settings.writeAdmin(folder.adminSettings());
         }
+        
     }
 
-    private void watch(Machines all) throws IOException, InterruptedException {
-        machines = Optional.of(all);
-        PartyWatch watch = new PartyWatch(all, folder, progress);
-        while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-            Optional<PartyStatus> status = watch.poll();
-            healing.filter(_ -> watch.hasPublished()).ifPresent(own -> own.observe(status));
-            PartyHealth health = status.map(now -> PartyHealth.of(now.getCondition()))
-                    .orElse(PartyHealth.down(PartyHealth.Code.COORDINATOR_UNREACHABLE));
-            progress.health(all.share(healing.map(own -> own.complete(health))
-                    .orElse(health)
-                    .with(PartyHealth.Code.DISK_FULL, folder.isFull())));
-            noteIfServed();
+    private interface Step {
+        PartyHealth take(CoordinatorPoll.Answer answer) throws IOException;
+    }
+
+    private void follow(CoordinatorPoll poll, Step step) throws IOException, InterruptedException {
+        while (closed.getCount() > 0) {
+            Optional<CoordinatorPoll.Answer> answer = poll.next();
+            // The servers of a party that is stopping are not down.
+            if (answer.isPresent() && closed.getCount() > 0) {
+                progress.health(step.take(answer.get()));
+                noteIfServed();
+            }
         }
     }
 
     private void writeSettings(Path directory) throws IOException {
-        PartyRecord record = requirePublished();
+        options.requireChainIfPublic();
+ PartyRecord record = requirePublished();
         if (Files.exists(directory)) {
             throw FailureReason.SETTINGS_INVALID
                     .because("--write-settings: " + directory + " already exists.")
@@ -398,12 +397,14 @@ public final class Party implements AutoCloseable {
                 directory.toAbsolutePath(), folder.zooKeeper(), options.ports().of(Port.ZOOKEEPER)));
     }
 
-    private Machines startIngress(Path adminSettings) throws IOException {
+    private void runIngress(Path adminSettings) throws IOException, InterruptedException {
         AdminSettings admin = SettingsFile.load(adminSettings, AdminSettings.class);
         progress.chain(requirePublished().chain());
         openFolder();
         obtainCertificate(openPorts());
-        return Machines.alone(admin);
+        CoordinatorPoll poll = parts.add(new CoordinatorPoll(() -> admin, _ -> {}));
+        PartyWatch watch = new PartyWatch(_ -> true, _ -> false, folder, progress);
+        follow(poll, answer -> watch.observe(answer, poll.client()));
     }
 
     private PartyRecord requirePublished() throws IOException {

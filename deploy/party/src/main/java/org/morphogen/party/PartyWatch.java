@@ -1,14 +1,18 @@
 package org.morphogen.party;
 
+import org.morphogen.party.notify.PartyHealth;
+import org.morphogen.protocol.v1.NodeInfo;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.morphogen.party.member.CoordinatorPoll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.Optional;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.failure.FactNames;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.party.machines.Machines;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.setup.FirstGeneration;
 import org.morphogen.party.status.PartyProgress;
@@ -20,18 +24,17 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
-import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.transport.Backoff;
 
 /** Follows the status of a running party, and takes the steps that it calls for. For one thread. */
 final class PartyWatch {
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    
 
     /** Every look for an unused snapshot enters the audit log. */
     private static final Backoff TIDYING = new Backoff(Duration.ofSeconds(5), Duration.ofDays(1));
 
-    private final Machines machines;
+    private final Predicate<PartyStatus> isOwn;
     private final PartyFolder folder;
     private final PartyProgress progress;
     private final StatusReporter reporter;
@@ -43,42 +46,34 @@ final class PartyWatch {
     private int tidyings;
     private long nextTidyNanos = System.nanoTime();
 
-    PartyWatch(Machines machines, PartyFolder folder, PartyProgress progress) throws IOException {
-        this.machines = machines;
+    PartyWatch(Predicate<PartyStatus> isOwn, Predicate<Set<String>> mayPublish, PartyFolder folder, PartyProgress progress) throws IOException { this.isOwn = isOwn;
         this.folder = folder;
         this.progress = progress;
         this.reporter = new StatusReporter(progress, System::nanoTime);
-        this.first = new FirstGeneration(folder, machines);
+        this.first = new FirstGeneration(folder, mayPublish);
         this.published = folder.read().published();
     }
 
-    /** Returns the status, if the coordinator answers. Fails only if the first publication has: a party that has served stays up, whatever happens. */
-    Optional<PartyStatus> poll() throws IOException {
+    /** Returns the health that the answer shows. Fails only if the first publication has: a party that has served stays up, whatever happens. */
+    PartyHealth observe(CoordinatorPoll.Answer answer, AdminClient admin) throws IOException {
         reportDisk();
-        AdminClient admin = machines.client(CALL_TIMEOUT);
-        PartyStatus status;
-        try {
-            status = admin.ask(party -> party.status(StatusRequest.getDefaultInstance()));
-        } catch (MorphogenException e) {
+        if (answer.status().isEmpty()) {
             if (answered) {
                 progress.show("DOWN: the coordinator is not responding.");
                 progress.say("DOWN: COORDINATOR_UNREACHABLE. If it has exited or hung, its supervisor restarts it. "
-                        + e.getMessage());
-            }
-            answered = false;
-            return Optional.empty();
-        }
+                        + answer.failure()); } answered = false; return PartyHealth.down(PartyHealth.Code.COORDINATOR_UNREACHABLE).with(PartyHealth.Code.DISK_FULL, diskFull); }
+ PartyStatus status = answer.status().get();
         answered = true;
         if (published) {
             tidy(status, admin);
         } else {
-            publish(status, admin);
+            publish(status, answer.nodes(), admin);
         }
         // Before that, status would advise the steps that are taken here.
         if (published || status.hasStaged()) {
             reporter.report(status, Files.exists(folder.paired()), diskFull);
         }
-        return Optional.of(status);
+        return PartyHealth.of(status.getCondition()).with(PartyHealth.Code.DISK_FULL, diskFull);
     }
 
     boolean hasPublished() {
@@ -98,9 +93,9 @@ final class PartyWatch {
                 + " automatically.";
     }
 
-    private void publish(PartyStatus status, AdminClient admin) throws IOException {
+    private void publish(PartyStatus status, List<NodeInfo> nodes, AdminClient admin) throws IOException {
         try {
-            first.publish(status, admin);
+            first.publish(status, nodes, admin);
             published = folder.read().published();
         } catch (MorphogenException e) {
             boolean passes =
@@ -118,7 +113,7 @@ final class PartyWatch {
             if (Files.notExists(folder.paired())) {
                 whileUnpaired(status, admin);
             }
-            if (machines.isOwn(status)
+            if (isOwn.test(status)
                     && view.getServing().getGeneration() > 1
                     && view.getEarlierCount() == 0
                     && condition.getState() == PartyCondition.State.SERVING

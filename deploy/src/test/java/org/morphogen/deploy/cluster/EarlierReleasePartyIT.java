@@ -41,7 +41,8 @@ class EarlierReleasePartyIT {
 
         assertThat(serveAndStop())
                 .allSatisfy(output ->
-                        assertThat(output).contains("Starting the party").doesNotContain("Setting up"));
+                        assertThat(output).contains("Starting the party").doesNotContain("Setting up", "--member-of"));
+ assertThat(folder.resolve("a/member-token")).doesNotExist();
         assertThat(folder.resolve("a/join-token")).hasContent(token);
     }
 

@@ -1,5 +1,12 @@
 package org.morphogen.deploy.cluster;
 
+import io.grpc.StatusRuntimeException;
+import org.morphogen.protocol.v1.MachinesRequest;
+import org.morphogen.protocol.v1.MemberServiceGrpc;
+import org.morphogen.transport.GrpcChannels;
+import io.grpc.ManagedChannel;
+import org.morphogen.settings.SettingsFile;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,7 +27,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.admin.MachineListFile;
 import org.morphogen.deploy.TestScript;
 import org.morphogen.fixture.Waits;
 import org.morphogen.party.acme.Pebble;
@@ -220,10 +226,10 @@ final class MemberHosts {
                     throw new IllegalStateException(
                             Files.readString(service(name).log()));
                 }
-                MachineListFile list = MachineListFile.beside(file(name, "admin.yaml"));
-                // An earlier run's list says nothing of this one.
+                
+                // The supervisor's port is open by then.
                 assertThat(service(name).log()).content().contains("For details");
-                last.set(list.read().orElse(MachineList.getDefaultInstance()));
+                last.set(machinesOf(name));
                 assertThat(last.get().getMachinesList())
                         .extracting(machine -> machine.getName() + " " + machine.getState())
                         .containsExactlyInAnyOrderElementsOf(
@@ -232,6 +238,21 @@ final class MemberHosts {
             }
         });
         return last.get();
+    }
+
+    /** Returns an empty list while the supervisor does not answer. */
+    private MachineList machinesOf(String name) {
+        AdminSettings admin = SettingsFile.load(file(name, "admin.yaml"), AdminSettings.class);
+        ManagedChannel channel = GrpcChannels.channel(admin.supervisor().orElseThrow(), admin.tls(), Runnable::run);
+        try {
+            return MemberServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(Duration.ofSeconds(10))
+                    .machines(MachinesRequest.getDefaultInstance());
+        } catch (StatusRuntimeException _) {
+            return MachineList.getDefaultInstance();
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     /** Waits until both parties have a new block, and requires the same rows of them. */

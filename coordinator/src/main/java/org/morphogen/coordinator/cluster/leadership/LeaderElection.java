@@ -75,7 +75,7 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    /** Leaves the election and the leadership to the others, or takes part again. Call it after {@link #start}. */
+    /** Leaves the election and the leadership to the others, or takes part again. */
     public void abstain(boolean wanted) {
         thread.execute(() -> {
             abstains = wanted;
@@ -116,7 +116,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void joinElection() {
-        if (thread.isShutdown() || abstains || latch != null) {
+        if (thread.isShutdown() || listener.isEmpty() || abstains || latch != null) {
             return;
         }
         LeaderLatch candidate = new LeaderLatch(client, paths.leader(), coordinatorId);

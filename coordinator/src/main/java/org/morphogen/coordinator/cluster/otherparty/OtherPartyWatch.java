@@ -53,6 +53,7 @@ public final class OtherPartyWatch {
     private static final String NOT_ASKED = "It has not been asked yet.";
 
     private final int party;
+    private final boolean isUnattended;
     private final Optional<OtherPartySettings> settings;
     private final PartyDialer dialer;
     private final Duration timeout;
@@ -84,6 +85,12 @@ public final class OtherPartyWatch {
      * @param timeout how long the last answer counts without a new one
      */
     public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, Duration timeout, MonotonicClock clock) {
+        this(party, settings, false, timeout, clock);
+    }
+
+    /** Does the same; {@link OtherPartyView.NotNamed} explains {@code isUnattended}. */
+    public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, boolean isUnattended, Duration timeout, MonotonicClock clock) {
+        this.isUnattended = isUnattended;
         this.party = party;
         this.settings = settings;
         this.dialer = settings.map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
@@ -109,7 +116,7 @@ public final class OtherPartyWatch {
 
     public OtherPartyView view() {
         if (settings.isEmpty()) {
-            return new OtherPartyView.NotNamed();
+            return new OtherPartyView.NotNamed(isUnattended);
         }
         Answer now = last;
         boolean recent = clock.nanos() - now.nanos() < timeout.toNanos();

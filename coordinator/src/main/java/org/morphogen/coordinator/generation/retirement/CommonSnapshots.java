@@ -88,9 +88,9 @@ public record CommonSnapshots(int party, List<AnsweredGeneration> own, OtherPart
 
     private GenerationNeed need(AnsweredGeneration earlier) {
         return switch (other) {
-            case OtherPartyView.NotNamed _ ->
+            case OtherPartyView.NotNamed(boolean isUnattended) ->
                 new GenerationNeed(
-                        GenerationNeed.Kind.NOT_CONFIGURED,
+                        isUnattended ? GenerationNeed.Kind.UNKNOWN : GenerationNeed.Kind.NOT_CONFIGURED,
                         "Whether %s still needs generation %d cannot be known, since otherParty.coordinators is not set."
                                 .formatted(otherName(), earlier.record().generation()));
             case OtherPartyView.Unreachable(String why) ->

@@ -35,9 +35,10 @@ final class Absences {
     /** When a machine was last away, until the party has got over that. A start ends this machine's own absence. */
     private OptionalLong awayNanos;
 
-    Absences(MonotonicClock clock) {
+    /** @param hasOthers whether the party has had other machines, to which this one has been away */
+    Absences(MonotonicClock clock, boolean hasOthers) {
         this.clock = clock;
-        this.awayNanos = OptionalLong.of(clock.nanos());
+        this.awayNanos = hasOthers ? OptionalLong.of(clock.nanos()) : OptionalLong.empty();
     }
 
     /** Returns the party's health while the machines of these nodes are away. */

@@ -17,7 +17,6 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.member.Enrolment;
 import org.morphogen.party.member.LocalMember;
-import org.morphogen.party.member.MemberFiles;
 import org.morphogen.party.member.MemberToken;
 import org.morphogen.party.member.Roster;
 import org.morphogen.party.servers.PartySettings;
@@ -33,106 +32,124 @@ import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.PartyName;
 
-/** The steps that a start adds for a party with members. Only {@link #complete} changes anything at the party. */
+/** How this machine takes its place in the roster at one start. Only {@link #complete} changes anything at the party. Immutable. */
 public final class MemberStart {
 
     private final PartyOptions options;
     private final PartyFolder folder;
-    private final Optional<MemberToken> token;
+    private final PartyRecord record;
+    private final Roster known;
+    private final Member machine;
+    private final Completion completion;
 
-    private Optional<Enrolment> enrolment = Optional.empty();
-    private Member machine;
-    private boolean isFirst = true;
-    private boolean inherits;
-    private boolean founds;
-    private long rowBytes;
+    private interface Completion {
+        LocalMember run(MemberStart start) throws IOException;
+    }
 
-    /** Reads the token if this machine needs one, and touches nothing. */
-    public MemberStart(PartyOptions options, PartyFolder folder) throws IOException {
+    /** {@code known} is the roster before this start, which is empty for a new one. */
+    private MemberStart(PartyOptions options, PartyFolder folder, PartyRecord record, Roster known, Member machine, Completion completion) {
         this.options = options;
         this.folder = folder;
-        boolean enrols = options.memberOf().isPresent() && !folder.member().isMember();
-        if (enrols && folder.isSetUp()) {
+        this.record = record;
+        this.known = known;
+        this.machine = machine;
+        this.completion = completion;
+    }
+
+    /** Reads the token if this machine needs one to enrol, and touches nothing. */
+    public static Optional<MemberToken> token(PartyOptions options, PartyFolder folder) throws IOException {
+        if (options.memberOf().isEmpty() || folder.member().isMember()) {
+            return Optional.empty();
+        }
+        if (folder.isSetUp()) {
             throw FailureReason.SETTINGS_INVALID
                     .because(folder.root() + " has a party of its own, or a copy of one.")
                     .advising("A further machine starts empty: use a new --folder.");
         }
-        this.token = enrols
-                ? Optional.of(MemberToken.read(options.memberTokenFile()
-                        .orElseThrow(() -> FailureReason.SETTINGS_INVALID
-                                .because("--member-of needs --member-token-file.")
-                                .advising("Make a token with 'morphogen admin token' on that machine."))))
-                : Optional.empty();
-        this.machine = Member.newBuilder()
-                .setName(options.name().toString())
-                .setHost(options.memberAddress().orElse(""))
-                .setFirstPort(options.ports().first())
-                .build();
+        return Optional.of(MemberToken.read(options.memberTokenFile()
+                .orElseThrow(() -> FailureReason.SETTINGS_INVALID
+                        .because("--member-of needs --member-token-file.")
+                        .advising("Make a token with 'morphogen admin token' on that machine."))));
     }
 
-    /** Whether this machine's rows come from the party's other machines, or are there already. */
-    public boolean needsNoSnapshot() {
-        return token.isPresent() || folder.member().isMember();
+    /** Finds the mistakes that it can, and has {@code options} take over those of the first machine. */
+    public static MemberStart prepare(PartyOptions options, PartyFolder folder, Optional<MemberToken> token)
+            throws IOException, InterruptedException {
+        Roster none = new Roster(RosterRecord.getDefaultInstance());
+        if (!options.hasMembers()) {
+            return new MemberStart(options, folder, folder.read(), none, options.onLoopback(), MemberStart::stayOnLoopback);
+        }
+        MemberStart start = token.isPresent()
+                ? enrolling(options, folder, token.get())
+                : folder.member().isMember()
+                        ? returning(options, folder)
+                        : new MemberStart(options, folder, folder.read(), none, entry(options, "").setNumber(1).build(), MemberStart::found);
+        if (start.inherits()) {
+            start.inherit();
+        }
+        if (token.isPresent()) {
+ start.requireChain();
+}
+ LocalMember.requirePorts(start.machine);
+        return start;
+    }
+
+    private static Member.Builder entry(PartyOptions options, String defaultHost) {
+        return Member.newBuilder()
+                .setName(options.name().toString())
+                .setHost(options.memberAddress().orElse(defaultHost))
+                .setFirstPort(options.ports().first());
+    }
+
+    /** Returns the record that this start has. */
+    public PartyRecord record() {
+        return record;
     }
 
     /** Whether this machine has built or fetched the party's first snapshot. */
     public boolean isFirst() {
-        return isFirst;
+        return machine.getNumber() == 1;
     }
 
-    /** Returns the size of the party's state as the roster has it; 0 if there is none. */
+    /** Returns the size of the party's state as the roster has it; 0 if it has none. */
     public long rowBytes() {
-        return rowBytes;
+        return known.record().getRowBytes();
     }
 
-    /** Finds the mistakes that it can, takes over the first machine's options, and returns the record that this start has. */
-    public PartyRecord prepare(PartyRecord last) throws IOException, InterruptedException {
-        PartyRecord record = last;
-        if (token.isPresent()) {
-            record = askParty(token.get());
-        } else if (folder.member().isMember()) {
-            recognize(folder.member().read());
-        } else {
-            founds = true;
-        }
-        if (options.isPublic() && options.executionClients().isEmpty()) {
-            throw FailureReason.SETTINGS_INVALID
-                    .because("A public party must follow a chain.")
-                    .advising("Specify your execution client with --ethereum-node.");
-        }
-        LocalMember.requirePorts(machine);
-        return record;
+    private boolean inherits() {
+        return options.memberOf().isPresent()
+                || known.members().stream().limit(1).anyMatch(first -> first.getNumber() != machine.getNumber());
     }
 
-    private PartyRecord askParty(MemberToken secret) throws IOException, InterruptedException {
-        Enrolment begun = new Enrolment(secret, options.memberOf().orElseThrow(), folder.run(), InstantSource.system());
-        Roster roster = begun.describe();
-        enrolment = Optional.of(begun);
-        isFirst = false;
-        if (machine.getHost().isEmpty()) {
-            machine = machine.toBuilder().setHost(begun.ownHost()).build();
-        }
-        inherit(roster);
-        String chain = roster.record().getChain();
-        if (!chain.isEmpty() && !new ChainCheck(options, _ -> {}).reaches(chain)) {
+    private static MemberStart enrolling(PartyOptions options, PartyFolder folder, MemberToken secret) throws IOException {
+        Enrolment enrolment = new Enrolment(secret, options.memberOf().orElseThrow(), folder.run(), InstantSource.system());
+        Roster roster = enrolment.describe();
+        Member machine = entry(options, options.memberAddress().isPresent() ? "" : enrolment.ownHost()).build();
+        PartyRecord record = new PartyRecord(roster.record().getParty(), false, roster.record().getChain(), 0, PartyRecord.NO_ENGINE, false);
+        return new MemberStart(options, folder, record, roster, machine, start -> {
+            enrolment.complete(machine, folder.memberFiles());
+            return start.open();
+        });
+    }
+
+    private void requireChain() throws InterruptedException {
+        if (!record.chain().isEmpty() && !new ChainCheck(options, _ -> {}).reaches(record.chain())) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("This machine reaches no execution client of chain " + chain + ".")
+                    .because("This machine reaches no execution client of chain " + record.chain() + ".")
                     .advising("Let it reach the first machine's, or name another with --ethereum-node.");
         }
-        return new PartyRecord(roster.record().getParty(), false, chain, 0, PartyRecord.NO_ENGINE, false);
     }
 
-    private void recognize(Roster roster) throws IOException {
+    private static MemberStart returning(PartyOptions options, PartyFolder folder) throws IOException {
+        Roster roster = folder.member().read();
         Member known = LocalMember.entryOf(folder.member());
-        if (machine.getHost().isEmpty()) {
-            machine = machine.toBuilder().setHost(known.getHost()).build();
-        }
-        options.memberOf().ifPresent(party -> requireParty(roster, party));
-        founds = !machine.getName().equals(known.getName())
+        Member machine = entry(options, known.getHost()).setNumber(known.getNumber()).build();
+        options.memberOf().ifPresent(party -> requireParty(folder, roster, party));
+        boolean moves = !machine.getName().equals(known.getName())
                 || !machine.getHost().equals(known.getHost())
                 || machine.getFirstPort() != known.getFirstPort();
         boolean mayMove = roster.members().size() == 1 && options.memberOf().isEmpty();
-        if ((founds && !mayMove) || (!founds && isElsewhere(known.getHost()))) {
+        if (moves ? !mayMove : isElsewhere(known.getHost())) {
             throw FailureReason.SETTINGS_INVALID
                     .because("%s belongs to the member %s at %s, with --private-ports %d. It may be a copy."
                             .formatted(folder.root(), known.getName(), known.getHost(), known.getFirstPort()))
@@ -141,14 +158,10 @@ public final class MemberStart {
                                     ? "If that machine's address has changed, give the new one with --member-address."
                                     : "To add or move a machine, start it with a new --folder and a member token.");
         }
-        rowBytes = roster.record().getRowBytes();
-        isFirst = known.getNumber() == 1;
-        if (options.memberOf().isPresent() || !roster.members().getFirst().equals(known)) {
-            inherit(roster);
-        }
+        return new MemberStart(options, folder, folder.read(), roster, machine, moves ? MemberStart::found : MemberStart::open);
     }
 
-    private void requireParty(Roster roster, PartyName party) {
+    private static void requireParty(PartyFolder folder, Roster roster, PartyName party) {
         Set<String> named = Set.copyOf(List.of(party.toString().split(",", -1)));
         if (Stream.concat(roster.members().stream(), roster.record().getRemovedList().stream())
                 .noneMatch(member -> named.contains(member.getName()))) {
@@ -167,10 +180,8 @@ public final class MemberStart {
         }
     }
 
-    private void inherit(Roster roster) {
-        inherits = true;
-        rowBytes = roster.record().getRowBytes();
-        SharedOptions first = roster.record().getOptions();
+    private void inherit() {
+ SharedOptions first = known.record().getOptions();
         List<String> usable = first.getEthereumNodesList().stream()
                 .filter(url -> new Endpoint(machine.getHost(), 0).isLoopback() || !isOnLoopback(url))
                 .toList();
@@ -193,23 +204,26 @@ public final class MemberStart {
 
     /** Makes this machine a member, unless it is one. The folder has its record by now. */
     public LocalMember complete() throws IOException {
-        MemberFiles files = folder.memberFiles();
-        if (enrolment.isPresent()) {
-            enrolment.get().complete(machine, files);
-        } else if (founds) {
-            PartyRecord record = folder.read();
-            LocalMember.found(
-                    files,
-                    machine,
-                    RosterRecord.newBuilder()
-                            .setParty(record.party())
-                            .setChain(record.chain())
-                            .setOptions(options.shared())
-                            .setRowBytes(folder.snapshotBytes())
-                            .setPublished(record.published())
-                            .build());
-        }
-        return new LocalMember(files, options.ports().of(PrivatePorts.Port.ZOOKEEPER));
+        return completion.run(this);
+    }
+
+    private LocalMember open() throws IOException {
+        return LocalMember.inFolder(folder.memberFiles(), options.ports().of(PrivatePorts.Port.ZOOKEEPER));
+    }
+
+    private LocalMember found() throws IOException {
+        LocalMember.found(folder.memberFiles(), machine, newRoster().setOptions(options.shared()).setRowBytes(folder.snapshotBytes()).build());
+        return open();
+    }
+
+    /** Each start derives this roster again, so no file of it can be damaged, or contradict the options. */
+    private LocalMember stayOnLoopback() throws IOException {
+        return LocalMember.onLoopback(folder.memberFiles(), options.ports().of(PrivatePorts.Port.ZOOKEEPER), new Roster(newRoster().addMembers(machine).build()));
+    }
+
+    private RosterRecord.Builder newRoster() throws IOException {
+        PartyRecord now = folder.read();
+        return RosterRecord.newBuilder().setParty(now.party()).setChain(now.chain()).setPublished(now.published());
     }
 
     /** Returns the change that puts this machine's settings into the roster. */
@@ -224,6 +238,6 @@ public final class MemberStart {
                 : 0;
         SharedOptions shared = options.shared();
         return roster -> roster.edit(self, entry -> entry.setRoomBytes(room).setReplicas(replicas))
-                .edit(next -> next.setOptions(inherits ? next.getOptions() : shared));
+                .edit(next -> next.setOptions(inherits() ? next.getOptions() : shared));
     }
 }

@@ -1,5 +1,8 @@
 package org.morphogen.party.member;
 
+import org.morphogen.server.zookeeper.ClusterPaths;
+import java.util.function.Supplier;
+import org.morphogen.transport.TlsSettings;
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
 import java.io.IOException;
@@ -19,7 +22,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -28,10 +30,8 @@ import org.morphogen.protocol.v1.MachineList;
 import org.morphogen.protocol.v1.MakeTokenResponse;
 import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.NodeInfo;
-import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.RosterRecord;
-import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.runtime.lifecycle.ClosingStack;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
@@ -44,12 +44,14 @@ import org.morphogen.transport.Endpoint;
 public final class LocalMember implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(15);
+    
 
     private final MemberFiles files;
     private final Endpoint zooKeeper;
     private final RosterStore store;
     private final Member self;
+    private final TlsSettings tls;
+    private final Optional<Endpoint> supervisor;
     private final Peers peers;
     private final Ensemble ensemble;
     private final EnsembleFolder ensembleFolder;
@@ -59,6 +61,7 @@ public final class LocalMember implements AutoCloseable {
             Greeting.newBuilder().setRelease(Release.VERSION).build());
 
     private volatile int startedEnsemble;
+    private volatile boolean hasServed;
     private volatile Optional<LocalServers> servers = Optional.empty();
     private volatile Optional<EnsembleLayout> layout = Optional.empty();
     private volatile Optional<PartyStatus> status = Optional.empty();
@@ -69,15 +72,33 @@ public final class LocalMember implements AutoCloseable {
      *
      * @param zooKeeper where this machine's ZooKeeper is to listen for its own servers
      */
-    public LocalMember(MemberFiles files, Endpoint zooKeeper) throws IOException {
+    public static LocalMember inFolder(MemberFiles files, Endpoint zooKeeper) throws IOException {
+        RosterStore store = new RosterStore(files);
+        Member self = entryOf(files.member());
+        files.member().renewIfDue(self, Instant.now());
+        return new LocalMember(files, zooKeeper, store, self, files.member().tls(), Optional.of(MemberPort.SUPERVISOR.of(self)));
+    }
+
+    /** Returns the only member of a roster that is on no disk. It has neither a certificate nor a port for others. */
+    public static LocalMember onLoopback(MemberFiles files, Endpoint zooKeeper, Roster roster) {
+        return new LocalMember(files, zooKeeper, new RosterStore(files, roster), roster.members().getFirst(), TlsSettings.NONE, Optional.empty());
+    }
+
+    private LocalMember(MemberFiles files, Endpoint zooKeeper, RosterStore store, Member self, TlsSettings tls, Optional<Endpoint> supervisor) {
         this.files = files;
         this.zooKeeper = zooKeeper;
-        this.store = new RosterStore(files);
-        this.self = entryOf(files.member());
-        files.member().renewIfDue(self, Instant.now());
+        this.store = store;
+        this.self = self;
+        this.tls = tls;
+        this.supervisor = supervisor;
         this.ensembleFolder = new EnsembleFolder(files.zooKeeper());
-        this.peers = parts.add(new Peers(files.member().tls(), MonotonicClock.SYSTEM));
+        this.peers = parts.add(new Peers(tls, MonotonicClock.SYSTEM));
         this.ensemble = parts.add(new Ensemble(zooKeeper, password));
+    }
+
+    /** Whether further machines can reach this one. Otherwise its servers listen on loopback, and ZooKeeper is standalone. */
+    public boolean isOpen() {
+        return supervisor.isPresent();
     }
 
     /** Returns this machine's entry in its roster. Fails with SETTINGS_INVALID if it has been removed. */
@@ -176,35 +197,43 @@ public final class LocalMember implements AutoCloseable {
             throws IOException {
         servers = Optional.of(local);
         Server server = GrpcServers.server(
-                        MemberPort.SUPERVISOR.of(self),
-                        files.member().tls(),
-                        List.of(new EnrolmentEndpoint(this::roster, this::update, InstantSource.system())),
+                        MemberPort.SUPERVISOR.of(self), tls, List.of(new EnrolmentEndpoint(this::roster, this::update, InstantSource.system())),
                         List.of(new MemberEndpoint(this)),
                         Thread::startVirtualThread)
                 .start();
         parts.add(server, open -> GrpcServers.stop(open, INTERVAL));
         repeat("greetings", () -> peers.poll(roster(), self));
-        repeat("party-status", this::pollStatus);
+        publish(this::machines);
         repeat(
                 "member-upkeep",
                 new MemberUpkeep(this, files, local, ownChanges, warnings, MonotonicClock.SYSTEM)::step);
+    }
+
+    /** Starts a member that is not {@link #isOpen open}. Nothing changes its roster, so it has no upkeep. */
+    public void startOnLoopback(LocalServers local, UnaryOperator<Roster> ownChanges) throws IOException, InterruptedException {
+        servers = Optional.of(local);
+        store.amend(ownChanges);
+        // The coordinator's own setting holds, since an operator may run further nodes by hand.
+        publish(() -> machines().toBuilder().clearReplicas().build());
+        local.startCoordinator();
+    }
+
+    private void publish(Supplier<MachineList> list) {
+        String path = new ClusterPaths(roster().record().getParty()).machines(Roster.coordinatorId(self));
+        RosterPublisher publisher = parts.add(new RosterPublisher(zooKeeper, path));
+        repeat("roster", () -> publisher.publish(list.get().toBuilder().setPublished(hasServed || roster().record().getPublished()).build()));
     }
 
     private void repeat(String name, PeriodicTask.Step step) {
         parts.add(PeriodicTask.start(name, MonotonicClock.SYSTEM, INTERVAL, step));
     }
 
-    private void pollStatus() {
-        try {
-            AdminClient admin =
-                    new AdminClient(admin().coordinators(), files.member().tls(), STATUS_TIMEOUT);
-            PartyStatus now = admin.ask(party -> party.status(StatusRequest.getDefaultInstance()));
-            nodes = admin.ask(party -> party.nodes(NodesRequest.getDefaultInstance()))
-                    .getNodesList();
-            status = Optional.of(now);
-        } catch (MorphogenException _) {
-            status = Optional.empty();
-            nodes = List.of();
+    /** Takes what the coordinator has answered. One thread calls this. */
+    public void observe(CoordinatorPoll.Answer answer) {
+        nodes = answer.nodes();
+        status = answer.status();
+        if (status.filter(now -> now.getView().hasServing()).isPresent()) {
+            hasServed = true;
         }
         greet(next ->
                 next.setHasSnapshot(status.filter(now -> now.getCoordinatorId().equals(Roster.coordinatorId(self))
@@ -281,6 +310,10 @@ public final class LocalMember implements AutoCloseable {
         return self;
     }
 
+    public TlsSettings tls() {
+        return tls;
+    }
+
     /** Returns how to reach the coordinators: this machine's first, and those that are away last. */
     public AdminSettings admin() {
         Roster roster = roster();
@@ -291,10 +324,7 @@ public final class LocalMember implements AutoCloseable {
                         .thenComparing(machine -> !isPresent(machine)))
                 .map(MemberPort.COORDINATOR::of)
                 .toList();
-        return new AdminSettings(
-                coordinators,
-                Optional.of(MemberPort.SUPERVISOR.of(self)),
-                files.member().tls());
+        return new AdminSettings(coordinators, supervisor, tls);
     }
 
     private boolean isPresent(Member machine) {

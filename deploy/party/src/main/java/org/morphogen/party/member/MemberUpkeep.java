@@ -9,7 +9,6 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.admin.MachineListFile;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.FailureReason;
@@ -65,7 +64,6 @@ final class MemberUpkeep {
     void step() throws InterruptedException {
         attempt(this::renewCertificate);
         attempt(this::keepRoster);
-        attempt(() -> MachineListFile.beside(files.adminSettings()).write(local.machines()));
         attempt(this::keepServers);
         attempt(this::drain);
     }

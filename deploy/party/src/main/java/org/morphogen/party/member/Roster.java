@@ -59,6 +59,14 @@ public final class Roster {
                 .toList();
     }
 
+    /** Returns the ids of the nodes that may hold rows, and have not been given up. */
+    public List<String> nodeIds() {
+        return members().stream()
+                .filter(machine -> machine.getState() == Member.State.ACTIVE || machine.getState() == Member.State.LEAVING)
+                .map(Roster::nodeId)
+                .toList();
+    }
+
     static boolean isLeaving(Member machine) {
         return machine.getState() == Member.State.LEAVING || machine.getState() == Member.State.ABANDONED;
     }

@@ -19,10 +19,15 @@ final class RosterStore {
     private Roster written;
 
     RosterStore(MemberFiles files) throws IOException {
-        this.files = files;
-        this.written = files.member().read();
-        this.current = written;
+        this(files, files.member().read());
         files.member().writeBundle(current);
+    }
+
+    /** Starts with a roster that needs no writing. */
+    RosterStore(MemberFiles files, Roster roster) {
+        this.files = files;
+        this.written = roster;
+        this.current = roster;
     }
 
     /** Makes this machine a member. The roster comes last, since it marks the folder as a member's. */
@@ -33,6 +38,11 @@ final class RosterStore {
 
     Roster current() {
         return current;
+    }
+
+    /** Changes a roster that no other machine has, in memory alone. */
+    synchronized void amend(UnaryOperator<Roster> change) {
+        current = change.apply(current);
     }
 
     /** Takes a roster if it is newer. It comes into force even if the disk is full, and the next call tries the files again. */

@@ -1,5 +1,6 @@
 package org.morphogen.party.recovery;
 
+import org.morphogen.party.member.CoordinatorPoll;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import org.morphogen.party.status.PartyProgress;
 import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.GenerationsRequest;
 import org.morphogen.protocol.v1.NodeInfo;
-import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.RecoveryNotice;
@@ -32,7 +32,7 @@ import org.morphogen.runtime.lifecycle.PeriodicTask;
 /** Mends what only this machine can, and tells the operator what its coordinator does to recover. Thread-safe. */
 public final class SelfHealing implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    
 
     /** For this long, the coordinator may still have the report of a node's old process. */
     private static final Duration AFTER_RESTART = Duration.ofSeconds(20);
@@ -41,13 +41,14 @@ public final class SelfHealing implements AutoCloseable {
     private final PartyFolder folder;
     private final PartyServers servers;
     private final Machines machines;
+ private final CoordinatorPoll poll;
     private final PartyProgress progress;
     private final ManifestRepair manifests;
     private final Counter rejoins;
     private final ClosingStack tasks = new ClosingStack(_ -> {});
 
     /** Holds nothing, so that no step acts on a status from before its own remedy. */
-    private final BlockingQueue<PartyStatus> statuses = new SynchronousQueue<>();
+    private final BlockingQueue<CoordinatorPoll.Answer> statuses = new SynchronousQueue<>();
 
     private volatile boolean hasRestartLoop;
     private List<RecoveryNotice> told = List.of();
@@ -59,13 +60,13 @@ public final class SelfHealing implements AutoCloseable {
             PartyOptions options,
             PartyFolder folder,
             PartyServers servers,
-            Machines machines,
-            PartyProgress progress,
+            Machines machines, CoordinatorPoll poll, PartyProgress progress,
             MeterRegistry metrics) {
         this.options = options;
         this.folder = folder;
         this.servers = servers;
         this.machines = machines;
+ this.poll = poll;
         this.progress = progress;
         this.manifests = new ManifestRepair(folder, progress::say);
         this.rejoins = Counter.builder("morphogen.supervisor.rejoins")
@@ -91,7 +92,8 @@ public final class SelfHealing implements AutoCloseable {
     }
 
     /** Takes the status of a party that has served, and never waits. One thread calls this. */
-    public void observe(Optional<PartyStatus> status) {
+    public void observe(CoordinatorPoll.Answer answer) {
+ Optional<PartyStatus> status = answer.status();
         Optional<String> failing =
                 servers.loops().observe(status.filter(SelfHealing::answers).isPresent());
         hasRestartLoop = failing.isPresent();
@@ -99,7 +101,9 @@ public final class SelfHealing implements AutoCloseable {
                 + folder.logs().resolve(server + ".log") + "."));
         status.filter(machines::isOwn)
                 .ifPresent(own -> tell(own.getCondition().getRecovery().getNoticesList()));
-        status.filter(_ -> !folder.isFull()).ifPresent(statuses::offer);
+        if (status.isPresent() && !folder.isFull()) {
+ var _ = statuses.offer(answer);
+}
     }
 
     private void tell(List<RecoveryNotice> notices) {
@@ -135,9 +139,10 @@ public final class SelfHealing implements AutoCloseable {
     }
 
     private void step() throws InterruptedException {
-        PartyStatus status = statuses.take();
+        CoordinatorPoll.Answer answer = statuses.take();
+ PartyStatus status = answer.status().orElseThrow();
         try {
-            restartFailedNode();
+            restartFailedNode(answer.nodes());
             if (machines.isOwn(status)) {
                 repairManifests(status);
             }
@@ -168,7 +173,7 @@ public final class SelfHealing implements AutoCloseable {
         String served = status.getView().getClusterId() + " "
                 + status.getView().getServing().getGeneration();
         if (!isWell(status) || !served.equals(repaired)) {
-            for (GenerationInfo generation : machines.client(CALL_TIMEOUT)
+            for (GenerationInfo generation : poll.client()
                     .ask(party -> party.generations(GenerationsRequest.getDefaultInstance()))
                     .getGenerationsList()) {
                 if (generation.getState() == GenerationInfo.State.SERVING) {
@@ -181,12 +186,8 @@ public final class SelfHealing implements AutoCloseable {
     }
 
     /** Only a new process can use a GPU again, or a disk that was mounted late. It loads the rows from disk. */
-    private void restartFailedNode() throws InterruptedException {
-        Optional<String> fault = machines
-                .client(CALL_TIMEOUT)
-                .ask(party -> party.nodes(NodesRequest.getDefaultInstance()))
-                .getNodesList()
-                .stream()
+    private void restartFailedNode(List<NodeInfo> nodes) throws InterruptedException {
+ Optional<String> fault = nodes.stream()
                 .filter(node ->
                         node.getNodeId().equals(machines.nodeId()) && node.getState() == NodeInfo.State.DEGRADED)
                 .map(NodeInfo::getFault)

@@ -40,7 +40,7 @@ public final class PartyServers implements LocalServers {
     private final PartyFolder folder;
     private final PartyProgress progress;
     private final MeterRegistry metrics;
-    private final Optional<LocalMember> member;
+    private final LocalMember member;
     private final Map<String, SupervisedServer> running = new ConcurrentHashMap<>();
     private final Supplier<OptionalLong> servedBytes =
             Suppliers.memoizeWithExpiration(this::readServedBytes, Duration.ofMinutes(1));
@@ -53,7 +53,7 @@ public final class PartyServers implements LocalServers {
             PartyFolder folder,
             PartyProgress progress,
             MeterRegistry metrics,
-            Optional<LocalMember> member) {
+            LocalMember member) {
         this.member = member;
         this.supervisor = supervisor;
         this.ports = ports;
@@ -62,18 +62,15 @@ public final class PartyServers implements LocalServers {
         this.metrics = metrics;
     }
 
-    /** Starts all servers or none. A member starts its coordinator if the roster says so. */
+    /** Starts ZooKeeper and the node, or neither. The member starts the coordinator if the roster says so. */
     public synchronized void start() throws IOException, InterruptedException {
         Path node = PartySettings.file(folder.run(), PartySettings.NODE);
         try {
             startZooKeeper();
-            keepRunning(
-                    probe(SettingsFile.load(node, NodeSettings.class).httpListen()),
+            keepRunning(probe(SettingsFile.load(node, NodeSettings.class).httpListen()), () -> {},
                     PartySettings.NODE,
                     "--config=" + node);
-            if (member.isEmpty()) {
-                startCoordinator();
-            }
+            
         } catch (IOException | RuntimeException e) {
             stopAll();
             throw e;
@@ -83,20 +80,17 @@ public final class PartyServers implements LocalServers {
     private void startZooKeeper() throws IOException, InterruptedException {
         Endpoint listen = ports.of(PrivatePorts.Port.ZOOKEEPER);
         String data = "--data=" + folder.zooKeeper();
-        if (member.isEmpty()) {
-            keepRunning(LivenessProbe.ofZooKeeper(listen), ZOOKEEPER, data, "--listen=" + listen);
+        if (!member.isOpen()) { keepRunning(LivenessProbe.ofZooKeeper(listen), () -> {}, ZOOKEEPER, data, "--listen=" + listen);
         } else if (!running.containsKey(ZOOKEEPER)) {
             prepareZooKeeper();
-            keepRunning(LivenessProbe.ofEnsembleServer(listen), ZOOKEEPER, data, "--ensemble");
+            keepRunning(LivenessProbe.ofEnsembleServer(listen), this::prepareZooKeeper, ZOOKEEPER, data, "--ensemble");
         }
     }
 
     /** ZooKeeper then fails, or runs with its last settings, and this is tried again before each restart. */
     private void prepareZooKeeper() {
         try {
-            if (member.isPresent()) {
-                member.get().prepareZooKeeper();
-            }
+            member.prepareZooKeeper();
         } catch (IOException e) {
             progress.warnOnce("Cannot write ZooKeeper's settings: " + e + ".");
         }
@@ -117,7 +111,7 @@ public final class PartyServers implements LocalServers {
         Path settings = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
         if (!running.containsKey(PartySettings.COORDINATOR)) {
             keepRunning(
-                    probe(SettingsFile.load(settings, CoordinatorSettings.class).httpListen()),
+                    probe(SettingsFile.load(settings, CoordinatorSettings.class).httpListen()), () -> {},
                     PartySettings.COORDINATOR,
                     "--config=" + settings);
         }
@@ -158,7 +152,7 @@ public final class PartyServers implements LocalServers {
                 .orElse(() -> true);
     }
 
-    private void keepRunning(BooleanSupplier answers, String... arguments) throws IOException, InterruptedException {
+    private void keepRunning(BooleanSupplier answers, Runnable prepareRestart, String... arguments) throws IOException, InterruptedException {
         String name = arguments[0];
         if (shutDown) {
             throw new InterruptedException("the party is stopping");
@@ -177,9 +171,7 @@ public final class PartyServers implements LocalServers {
                         + (name.equals(ZOOKEEPER) && exit.reportsDamage() ? setZooKeeperAside() : exit.error())
                         + " See " + log + ".");
             }
-            if (name.equals(ZOOKEEPER)) {
-                prepareZooKeeper();
-            }
+            prepareRestart.run();
         };
         SupervisedServer server = new SupervisedServer(
                 supervisor, List.of(arguments), log, answers, beforeRestart, MonotonicClock.SYSTEM);

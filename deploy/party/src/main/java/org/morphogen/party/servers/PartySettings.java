@@ -1,5 +1,6 @@
 package org.morphogen.party.servers;
 
+import java.util.List;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -35,13 +36,14 @@ import org.morphogen.transport.TlsSettings;
 /**
  * Derives the settings files of a party's servers from its options.
  *
- * @param member this machine, if the party has members
+ * @param self this machine's entry in the roster
+ * @param tls how its servers call each other
  */
 public record PartySettings(
-        PartyOptions options, PartyFolder folder, int party, Capacity capacity, Optional<Member> member) {
+        PartyOptions options, PartyFolder folder, int party, Capacity capacity, Member self, TlsSettings tls) {
     public static final String COORDINATOR = "coordinator";
     public static final String NODE = "node";
-    public static final String NODE_ID = "node-a";
+    
 
     private static final int FURTHER_PORTS = Port.values().length;
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -51,8 +53,9 @@ public record PartySettings(
     private static final Set<String> DEFAULTS =
             Set.of("/replicas", "/memory", "/httpListen", "/probe/tls/publicTrust", "/otherParty/tls/publicTrust");
 
+    /** Derives the settings for servers on loopback. */
     public PartySettings(PartyOptions options, PartyFolder folder, int party, Capacity capacity) {
-        this(options, folder, party, capacity, Optional.empty());
+        this(options, folder, party, capacity, options.onLoopback(), TlsSettings.NONE);
     }
 
     /** Writes coordinator.yaml and node.yaml; fails with SETTINGS_INVALID if a server would refuse its file. */
@@ -83,8 +86,9 @@ public record PartySettings(
                 && node.path("engine").asText("auto").strip().equalsIgnoreCase("auto")) {
             node.put("engine", (capacity.isOnGpu() ? EngineChoice.CUDA : EngineChoice.CPU).label());
         }
-        if (capacity.isOnGpu() && member.isEmpty()) {
-            long grown = (long) (Math.max(folder.snapshotBytes(), folder.heldBytes()) * Capacity.GROWTH);
+        long held = capacity.isOnGpu() ? options.ownShareOf(Math.max(folder.snapshotBytes(), folder.heldBytes())) : 0;
+        if (held > 0) {
+            long grown = (long) (held * Capacity.GROWTH);
             node.putIfAbsent("minGpuMemory", node.textNode(((grown >> 20) + 1) + "MiB"));
         }
     }
@@ -127,7 +131,7 @@ public record PartySettings(
     }
 
     public void writeAdmin(Path file) throws IOException {
-        DurableFile.writePrivate(file, "coordinators: [\"" + at(Port.COORDINATOR) + "\"]\n");
+        writeAdmin(file, new AdminSettings(List.of(MemberPort.COORDINATOR.of(self)), tls));
     }
 
     public static void writeAdmin(Path file, AdminSettings admin) throws IOException {
@@ -139,19 +143,14 @@ public record PartySettings(
         DurableFile.writePrivate(file, YAML.writeValueAsString(settings));
     }
 
-    private static ObjectNode putTls(ObjectNode settings, TlsSettings tls) {
-        return settings.putObject("tls")
-                .put("certificate", tls.certificate().orElseThrow().toString())
-                .put("privateKey", tls.privateKey().orElseThrow().toString())
-                .put("trusted", tls.trusted().orElseThrow().toString());
+    private static void putTls(ObjectNode settings, TlsSettings tls) {
+        putTlsFile(settings, "certificate", tls.certificate());
+        putTlsFile(settings, "privateKey", tls.privateKey());
+        putTlsFile(settings, "trusted", tls.trusted());
     }
 
-    /** A member's servers call each other with mTLS, but reach ZooKeeper on their own machine, so no setting names another member. */
-    private void openToMembers(ObjectNode settings, MemberPort port) {
-        member.ifPresent(self -> putTls(
-                        settings.put("listen", port.of(self).toString()),
-                        folder.member().tls())
-                .put("members", folder.member().bundle().toString()));
+    private static void putTlsFile(ObjectNode settings, String key, Optional<Path> file) {
+        file.ifPresent(path -> settings.withObject("/tls").put(key, path.toString()));
     }
 
     public static Path file(Path directory, String server) {
@@ -159,13 +158,12 @@ public record PartySettings(
     }
 
     private ObjectNode coordinator() {
-        ObjectNode settings = server(
-                        Port.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
-                .put("coordinatorId", member.map(Roster::coordinatorId).orElse("coordinator-a"))
+        ObjectNode settings = server(MemberPort.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
+                .put("coordinatorId", Roster.coordinatorId(self))
                 .put("snapshots", folder.snapshots().toString())
                 .put("replicas", 1)
                 .put("joinToken", folder.joinToken().toString());
-        openToMembers(settings, MemberPort.COORDINATOR);
+        
         if (options.writeSettings().isEmpty()) {
             settings.put("supervisedBy", folder.adminSettings().toString());
         }
@@ -202,20 +200,22 @@ public record PartySettings(
     }
 
     private ObjectNode node() {
-        ObjectNode settings = server(Port.NODE, Port.NODE_HTTP, Port.NODE_CLIENTS, Port.NODE_WEB)
-                .put("nodeId", member.map(Roster::nodeId).orElse(NODE_ID))
+        return server(MemberPort.NODE, Port.NODE_HTTP, Port.NODE_CLIENTS, Port.NODE_WEB)
+                .put("nodeId", Roster.nodeId(self))
                 .put("dataDirectory", folder.node().toString())
                 .put("memory", ((capacity.rowBytes() >> 20) + 1) + "MiB");
-        openToMembers(settings, MemberPort.NODE);
-        return settings;
+        
     }
 
-    private ObjectNode server(Port own, Port http, Port clients, Port web) {
+    /** Servers reach ZooKeeper on their own machine, so no setting names another member. */
+    private ObjectNode server(MemberPort own, Port http, Port clients, Port web) {
         ObjectNode settings = YAML.createObjectNode()
                 .put("party", party)
-                .put("listen", at(own))
+                .put("listen", own.of(self).toString())
                 .put("httpListen", at(http));
-        settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));
+        putTls(settings, tls);
+ putTlsFile(settings, "members", tls.members());
+ settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));
         behindIngress(settings.putObject("clients"), clients);
         behindIngress(settings.putObject("web"), web);
         return settings;

@@ -79,14 +79,13 @@ public record Capacity(long memoryBytes, long gpuBytes, long diskBytes) {
         return Math.max((long) rows, rest - MAX_HEAP_BYTES);
     }
 
-    /** Fails with CAPACITY_LACKING unless a snapshot of this size can be served, and so can the next one in its place. */
-    public void require(long rows) {
-        require(rows, rows * GROWTH, diskFor(rows, SERVING_COPIES));
-    }
-
-    /** Fails with CAPACITY_LACKING unless the disk takes a snapshot of this size, whose rows other machines may hold. */
-    public void requireDisk(long rows) {
-        require(rows, 0, diskFor(rows, SERVING_COPIES));
+    /**
+     * Fails with CAPACITY_LACKING unless a snapshot of this size can be served, and so can the next one in its place.
+     *
+     * @param heldBytes how much of it this machine's memory must hold
+     */
+    public void require(long rows, long heldBytes) {
+        require(rows, heldBytes * GROWTH, diskFor(rows, SERVING_COPIES));
     }
 
     private void require(long rows, double heldBytes, long neededDisk) {

@@ -50,7 +50,7 @@ public record PartyFolder(Path root) {
 
     /** Creates the folder if need be, and keeps other commands out of it until the lock is closed. */
     public WriteLock open() throws IOException {
-        if (!Files.exists(recordFile())) {
+        if (!exists()) {
             requireUnused();
         }
         Files.createDirectories(root);
@@ -63,7 +63,7 @@ public record PartyFolder(Path root) {
                     .advising("Stop it, or give this one its own --folder.")
                     .causedBy(e);
         }
-        if (!Files.exists(recordFile())) {
+        if (!exists()) {
             write(PartyRecord.NEW);
         }
         for (Path folder : List.of(snapshots(), logs(), run())) {
@@ -80,6 +80,11 @@ public record PartyFolder(Path root) {
         }
         return lock;
     }
+
+    /** Whether a party has been begun here. */
+    public boolean exists() {
+ return Files.exists(recordFile());
+}
 
     private void requireUnused() {
         for (Path own :
@@ -98,7 +103,7 @@ public record PartyFolder(Path root) {
     }
 
     public PartyRecord read() throws IOException {
-        if (!Files.exists(recordFile())) {
+        if (!exists()) {
             return PartyRecord.NEW;
         }
         try {
@@ -241,7 +246,7 @@ public record PartyFolder(Path root) {
     }
 
     public MemberFiles memberFiles() {
-        return new MemberFiles(member(), zooKeeper(), joinToken(), JoinToken.receivedIn(snapshots()), adminSettings());
+        return new MemberFiles(member(), zooKeeper(), joinToken(), JoinToken.receivedIn(snapshots()));
     }
 
     public Path memberToken() {

@@ -1,5 +1,6 @@
 package org.morphogen.party.settings;
 
+import org.morphogen.protocol.v1.Member;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,10 +210,9 @@ public final class PartyOptions {
                     name().tls(),
                     "--domain: " + name() + " cannot be used for TLS.",
                     "Use the form pir.example.org or https://pir.example.org:8443.");
-            require(
-                    !executionClients().isEmpty() || ingressOnly.isPresent() || hasMembers(),
-                    "A public party must follow a chain.",
-                    "Specify your execution client with --ethereum-node.");
+            if (ingressOnly.isEmpty() && (state.isPresent() || join.isPresent())) {
+                requireChainIfPublic();
+            }
         } else {
             require(
                     listen().isLoopback() && certificate.isEmpty(),
@@ -225,6 +225,11 @@ public final class PartyOptions {
                 "Use only one of them.");
         require(listen().port() > 0, "--listen: clients cannot connect to port 0.", "Specify a fixed port.");
         checkMembership();
+    }
+
+    /** A further machine calls this once it has {@link #inherit inherited} the execution clients. */
+    public void requireChainIfPublic() {
+        require(!isPublic() || !executionClients().isEmpty(), "A public party must follow a chain.", "Specify your execution client with --ethereum-node.");
     }
 
     private void checkMembership() {
@@ -266,6 +271,22 @@ public final class PartyOptions {
         return memberAddress.isPresent()
                 || memberOf.isPresent()
                 || new PartyFolder(folder).member().isMember();
+    }
+
+    /** Returns how much of a state this machine's memory must hold. Members share the rows, and wait for more machines. */
+    public long ownShareOf(long rowBytes) {
+        return hasMembers() ? 0 : rowBytes;
+    }
+
+    /** Returns this machine as the only member of a party that no other can reach. */
+    public Member onLoopback() {
+        return Member.newBuilder()
+                .setNumber(1)
+                .setName(name().toString())
+                .setHost(LOOPBACK.host())
+                .setFirstPort(ports().first())
+                .setState(Member.State.ACTIVE)
+                .build();
     }
 
     public Optional<PartyName> memberOf() {

@@ -1,15 +1,15 @@
 package org.morphogen.party.setup;
 
+import java.util.Set;
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
-import org.morphogen.party.machines.Machines;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.protocol.v1.NodeInfo;
-import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PruneRequest;
 import org.morphogen.protocol.v1.PrunedSnapshot;
@@ -23,7 +23,7 @@ public final class FirstGeneration {
     private static final Pattern OWN = Pattern.compile(PartyFolder.FIRST_SNAPSHOT + "(-[0-9a-f-]{36})?");
 
     private final PartyFolder folder;
-    private final Machines machines;
+    private final Predicate<Set<String>> mayPublish;
 
     /** The leader starts one publication for an attempt, however often it is asked, and repeats its failure. */
     private final PublishRequest request = PublishRequest.newBuilder()
@@ -31,26 +31,24 @@ public final class FirstGeneration {
             .setAttempt(UUID.randomUUID().toString())
             .build();
 
-    public FirstGeneration(PartyFolder folder, Machines machines) {
-        this.machines = machines;
+    /** @param mayPublish is given the ids of the nodes that are ready */
+ public FirstGeneration(PartyFolder folder, Predicate<Set<String>> mayPublish) { this.mayPublish = mayPublish;
         this.folder = folder;
     }
 
     /** Takes the next step towards serving, without waiting for its end. Fails if the publication has. */
-    public void publish(PartyStatus status, AdminClient admin) throws IOException {
+    public void publish(PartyStatus status, List<NodeInfo> nodes, AdminClient admin) throws IOException {
         if (status.getView().hasServing()) {
             folder.write(folder.read().afterPublishing());
-        } else if (!status.hasStaged() && machines.mayPublish() && hasNodes(admin)) {
+        } else if (!status.hasStaged() && mayPublish.test(ready(nodes))) {
             var _ = admin.askLeader(leader -> leader.publish(request).hasNext());
         }
     }
 
-    private boolean hasNodes(AdminClient admin) {
-        return machines.areAllNodes(
-                admin.ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList().stream()
-                        .filter(node -> node.getAlive() && !node.getEngine().isEmpty())
+    private static Set<String> ready(List<NodeInfo> nodes) {
+ return nodes.stream().filter(node -> node.getAlive() && !node.getEngine().isEmpty())
                         .map(NodeInfo::getNodeId)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet());
     }
 
     /** A real prune would also delete the snapshots that the operator has saved. */

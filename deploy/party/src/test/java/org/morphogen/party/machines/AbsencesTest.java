@@ -16,7 +16,12 @@ class AbsencesTest {
             new PartyHealth(false, new TreeSet<>(Set.of("REPLICAS_MISSING", "DISK_FILLING")));
 
     private long nanos;
-    private final Absences absences = new Absences(() -> nanos);
+    private final Absences absences = new Absences(() -> nanos, true);
+
+    @Test
+    void aPartyOfOneReportsItsTroublesFromItsStart() {
+        assertThat(new Absences(() -> nanos, false).apply(SHORT, List.of())).isEqualTo(SHORT);
+    }
 
     @Test
     void anAbsenceIsOneReasonUntilTheMachineHasHadTimeToLoad() {

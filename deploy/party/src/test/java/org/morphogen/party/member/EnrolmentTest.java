@@ -154,7 +154,6 @@ class EnrolmentTest {
                 new MemberFolder(folder.resolve("second")),
                 folder.resolve("zookeeper"),
                 folder.resolve("join-token"),
-                folder.resolve("other-join-token"),
-                folder.resolve("admin.yaml"));
+                folder.resolve("other-join-token"));
     }
 }

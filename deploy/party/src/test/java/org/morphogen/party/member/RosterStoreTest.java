@@ -26,7 +26,7 @@ class RosterStoreTest {
     @BeforeEach
     void enrol() throws IOException {
         files = new MemberFiles(
-                new MemberFolder(folder), folder, folder.resolve("join-token"), folder.resolve("other"), folder);
+                new MemberFolder(folder), folder, folder.resolve("join-token"), folder.resolve("other"));
         RosterStore.create(files, Rosters.of(2));
         store = new RosterStore(files);
     }

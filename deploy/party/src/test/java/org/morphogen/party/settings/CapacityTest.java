@@ -23,8 +23,8 @@ class CapacityTest {
     @ParameterizedTest
     @CsvSource({"36, 51, 91, 141, 240", "140, 185, 327, 547, 932"})
     void namesWhatIsLacking(long rows, long memory, long renewalMemory, long disk, long renewalDisk) {
-        capacity(memory, disk).require(rows * GB);
-        assertThatThrownBy(() -> capacity(memory - 1, disk - 1).require(rows * GB))
+        capacity(memory, disk).require(rows * GB, rows * GB);
+        assertThatThrownBy(() -> capacity(memory - 1, disk - 1).require(rows * GB, rows * GB))
                 .hasMessageContainingAll("of memory", "of disk");
         assertThat(capacity(renewalMemory, renewalDisk).warnings(rows * GB)).isEmpty();
         assertThat(capacity(renewalMemory - 1, renewalDisk).warnings(rows * GB))
@@ -40,7 +40,7 @@ class CapacityTest {
     @Test
     void rowsOnGpusTakeMainMemoryForHeapsAlone() {
         Capacity one = new Capacity(24 * GB, 161 * GB, 1000 * GB);
-        one.require(140 * GB);
+        one.require(140 * GB, 140 * GB);
         assertThat(one.rowBytes()).isEqualTo(161 * GB);
         assertThat(one.warnings(140 * GB))
                 .singleElement()
@@ -54,7 +54,7 @@ class CapacityTest {
     @Test
     void mainMemoryDoesNotMakeUpForASmallGpu() {
         Capacity small = new Capacity(1000 * GB, 160 * GB, 1000 * GB);
-        assertThatThrownBy(() -> small.require(140 * GB)).hasMessageContaining("of GPU memory");
+        assertThatThrownBy(() -> small.require(140 * GB, 140 * GB)).hasMessageContaining("of GPU memory");
         small.requireMemory(160 * GB);
         assertThatThrownBy(() -> small.requireMemory(161 * GB)).hasMessageContaining("of GPU memory");
     }

@@ -19,6 +19,11 @@ public record ClusterPaths(int party) {
         return "/morphogen/party-" + party;
     }
 
+    /** Returns where the supervisor of a coordinator keeps the party's roster for it, without the secrets. */
+    public String machines(String coordinatorId) {
+        return root() + "/machines/" + coordinatorId;
+    }
+
     /** Returns the parent path of the nodes' ephemeral {@link NodeRegistration}s. */
     public String nodes() {
         return root() + "/nodes";

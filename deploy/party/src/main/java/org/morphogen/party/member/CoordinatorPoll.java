@@ -1,0 +1,72 @@
+package org.morphogen.party.member;
+
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
+import org.morphogen.protocol.v1.NodeInfo;
+import org.morphogen.protocol.v1.NodesRequest;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.StatusRequest;
+
+/** The supervisor's one poll of its coordinator. It has a thread of its own, since a stop needs its answers too. Thread-safe. */
+public final class CoordinatorPoll implements AutoCloseable {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Supplier<AdminSettings> admin;
+    private final PeriodicTask task;
+
+    /** Holds nothing, so that no answer grows old here. */
+    private final BlockingQueue<Answer> answers = new SynchronousQueue<>();
+
+    /** @param failure why there is no status */
+    public record Answer(Optional<PartyStatus> status, List<NodeInfo> nodes, String failure) {}
+
+    /** Starts to poll. {@code listener} gets every answer, and must return quickly. */
+    public CoordinatorPoll(Supplier<AdminSettings> admin, Consumer<Answer> listener) {
+        this.admin = admin;
+        this.task = PeriodicTask.start("party-status", MonotonicClock.SYSTEM, INTERVAL, () -> {
+            Answer answer = ask();
+            listener.accept(answer);
+            var _ = answers.offer(answer);
+        });
+    }
+
+    private Answer ask() {
+        try {
+            AdminClient client = client();
+            PartyStatus status = client.ask(party -> party.status(StatusRequest.getDefaultInstance()));
+            List<NodeInfo> nodes = client.ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList();
+            return new Answer(Optional.of(status), nodes, "");
+        } catch (MorphogenException e) {
+            return new Answer(Optional.empty(), List.of(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Waits a second for the next answer. */
+    public Optional<Answer> next() throws InterruptedException {
+        return Optional.ofNullable(answers.poll(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** Returns a client for the calls that an answer leads to. */
+    public AdminClient client() {
+        AdminSettings now = admin.get();
+        return new AdminClient(now.coordinators(), now.tls(), CALL_TIMEOUT);
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}
