@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.morphogen.protocol.v1.Member;
@@ -27,24 +26,21 @@ record EnsembleFolder(Path data) {
     private static final Pattern LAYOUT_FILE = Pattern.compile(Pattern.quote(LAYOUT) + "[0-9a-f]{1,16}");
     private static final List<String> EPOCH_FILES = List.of("acceptedEpoch", "currentEpoch");
 
-    /** Each founding starts a new range of ZooKeeper's epochs, so that its layout and records outrank all earlier ones. */
-    private static final int EPOCH_BITS = 12;
+    private EnsembleFacts facts() throws IOException {
+        Optional<Path> layout = newestLayout();
+        return new EnsembleFacts(
+                layout.map(EnsembleFolder::version).orElse(0L),
+                layout.flatMap(EnsembleFolder::read),
+                EPOCH_FILES.stream().flatMap(file -> epoch(file).stream()).toList());
+    }
 
-    /** An ensemble's number ends in that of its founder, so that one of two concurrent foundings outranks the other. */
-    private static final int FOUNDERS = 256;
-
-    /** Returns the number of the ensemble that this machine would found. */
-    int nextEnsemble(Member self, int lastEnsemble) {
-        long lastEpoch = EPOCH_FILES.stream()
-                .mapToLong(file -> epoch(file).orElse(0L))
-                .max()
-                .orElseThrow();
-        return (Math.max(lastEnsemble, (int) (lastEpoch >> EPOCH_BITS)) / FOUNDERS + 1) * FOUNDERS + self.getNumber();
+    int nextEnsemble(Member self, int lastEnsemble) throws IOException {
+        return facts().nextEnsemble(self, lastEnsemble);
     }
 
     /** Makes this machine the only voter of an ensemble that keeps its records. */
     void found(Member self, int ensemble) throws IOException {
-        long epoch = (long) ensemble << EPOCH_BITS;
+        long epoch = (long) ensemble << EnsembleFacts.EPOCH_BITS;
         MemberFolder.createPrivate(data);
         DurableFile.createFolders(records());
         for (String file : EPOCH_FILES) {
@@ -53,20 +49,8 @@ record EnsembleFolder(Path data) {
         writeLayout(epoch << Integer.SIZE, EnsembleLayout.of(List.of(self), List.of(self)));
     }
 
-    /** Whether a crash has interrupted this machine's founding, or it is the only voter and has lost its files. */
     boolean needsFounding(Roster roster, Member self) throws IOException {
-        if (newestLayout().filter(file -> isOutdated(file, roster)).isPresent()) {
-            return roster.record().getEnsemble() % FOUNDERS == self.getNumber();
-        }
-        Optional<EnsembleLayout> layout = newestLayout().flatMap(EnsembleFolder::read);
-        Set<Integer> voters = layout.orElse(EnsembleLayout.wantedBy(roster)).voters();
-        boolean isWhole = layout.isPresent()
-                && EPOCH_FILES.stream().allMatch(file -> epoch(file).isPresent());
-        return !isWhole && voters.equals(Set.of(self.getNumber()));
-    }
-
-    private static boolean isOutdated(Path layout, Roster roster) {
-        return version(layout) >>> (Integer.SIZE + EPOCH_BITS) < roster.record().getEnsemble();
+        return facts().needsFounding(roster, self);
     }
 
     /** Writes the settings for the next start. {@code password} lets a caller change the roster and the layout. */
@@ -87,16 +71,9 @@ record EnsembleFolder(Path data) {
         DurableFile.write(data.resolve("zoo.cfg"), text.toByteArray());
     }
 
-    /**
-     * A server must start with the last layout that it has accepted, or it might form a second quorum. One that is not in the
-     * ensemble starts as an observer, which cannot, and learns the layout from the others.
-     */
     private Path chooseLayout(Roster roster, Member self) throws IOException {
-        Optional<Path> accepted = newestLayout()
-                .filter(file -> !isOutdated(file, roster))
-                .filter(file -> read(file)
-                        .filter(layout -> layout.servers().containsKey(self.getNumber()))
-                        .isPresent());
+        Optional<EnsembleLayout> guess = facts().guess(roster, self);
+        Optional<Path> accepted = newestLayout().filter(_ -> guess.isEmpty());
         for (Path file : MoreFiles.listFiles(data)) {
             String name = String.valueOf(file.getFileName());
             boolean isKept = accepted.isPresent() && (file.equals(accepted.get()) || name.equals(LAYOUT + "next"));
@@ -104,10 +81,7 @@ record EnsembleFolder(Path data) {
                 DurableFile.delete(file);
             }
         }
-        List<Member> others = roster.members().stream()
-                .filter(machine -> machine.getNumber() != self.getNumber())
-                .toList();
-        return accepted.isPresent() ? accepted.get() : writeLayout(0, EnsembleLayout.of(roster.members(), others));
+        return accepted.isPresent() ? accepted.get() : writeLayout(0, guess.orElseThrow());
     }
 
     private Properties settings(MemberFolder certificates, Endpoint listen, String password) {
