@@ -73,11 +73,7 @@ final class Ensemble implements AutoCloseable {
             Stat stat = new Stat();
             Roster stored = new Roster(
                     RosterRecord.parseFrom(client.getData().storingStatIn(stat).forPath(ROSTER)));
-            Roster base = known.isNewerThan(stored) ? known : stored;
-            Roster changed = change.apply(base);
-            Roster next = changed.record().equals(base.record())
-                    ? base
-                    : changed.edit(record -> record.setVersion(record.getVersion() + 1));
+            Roster next = changed(known, stored, change);
             if (!next.record().equals(stored.record())) {
                 client.setData()
                         .withVersion(stat.getVersion())
@@ -91,6 +87,15 @@ final class Ensemble implements AutoCloseable {
         } catch (KeeperException.BadVersionException _) {
             return Optional.empty();
         }
+    }
+
+    /** Returns what {@link #update} stores. Pure. */
+    static Roster changed(Roster known, Roster stored, UnaryOperator<Roster> change) {
+        Roster base = known.isNewerThan(stored) ? known : stored;
+        Roster changed = change.apply(base);
+        return changed.record().equals(base.record())
+                ? base
+                : changed.edit(record -> record.setVersion(record.getVersion() + 1));
     }
 
     private void create(String path) throws Exception {
@@ -111,10 +116,9 @@ final class Ensemble implements AutoCloseable {
                     Long.parseLong(text.replaceFirst("(?s).*version=", "").strip(), 16);
             // Read after the layout, so that no member undoes a step that a newer roster has caused.
             EnsembleLayout wanted = EnsembleLayout.wantedBy(update(roster, UnaryOperator.identity()));
-            if (!present.votes().equals(wanted.votes()) && !tryLayout(wanted, version)) {
-                EnsembleLayout fewer = present.withoutObserversThatVoteIn(wanted);
-                if (!fewer.equals(present)) {
-                    var _ = tryLayout(fewer, version);
+            for (EnsembleLayout step : present.stepsTowards(wanted)) {
+                if (tryLayout(step, version)) {
+                    break;
                 }
             }
             return present;

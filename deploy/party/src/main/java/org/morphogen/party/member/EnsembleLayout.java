@@ -48,12 +48,16 @@ record EnsembleLayout(SortedMap<Integer, String> servers) {
     }
 
     /**
-     * Drops the observers that are to vote. ZooKeeper counts no observer towards a new quorum, but it does count a server that
-     * follows from outside the ensemble.
+     * Returns the layouts to try in turn, until ZooKeeper takes one. The second drops the observers that are to vote: ZooKeeper
+     * counts no observer towards a new quorum, but it does count a server that follows from outside the ensemble.
      */
-    EnsembleLayout withoutObserversThatVoteIn(EnsembleLayout wanted) {
-        return new EnsembleLayout(Maps.filterKeys(
+    List<EnsembleLayout> stepsTowards(EnsembleLayout wanted) {
+        if (votes().equals(wanted.votes())) {
+            return List.of();
+        }
+        EnsembleLayout fewer = new EnsembleLayout(Maps.filterKeys(
                 servers, id -> voters().contains(id) || !wanted.voters().contains(id)));
+        return fewer.equals(this) ? List.of(wanted) : List.of(wanted, fewer);
     }
 
     List<String> lines() {

@@ -244,12 +244,7 @@ public final class LocalMember implements AutoCloseable {
     /** Takes the newest roster, from ZooKeeper or else from a member, and a step towards its layout. Returns whether there is a quorum. */
     boolean synchronize() throws IOException {
         boolean hasQuorum = ensemble.hasQuorum();
-        // A machine that was the only voter keeps a quorum of its own after another one has refounded.
-        store.adopt(peers.offers()
-                .newest(roster())
-                .filter(offer -> !hasQuorum
-                        || offer.record().getEnsemble() > roster().record().getEnsemble())
-                .orElse(roster()));
+        store.adopt(peers.offers().choose(roster(), hasQuorum));
         if (!hasQuorum || runsOldEnsemble()) {
             layout = Optional.empty();
             return false;

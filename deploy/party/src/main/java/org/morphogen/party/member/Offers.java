@@ -19,6 +19,14 @@ record Offers(Map<Integer, Roster> rosters) {
                 .reduce((one, other) -> other.isNewerThan(one) ? other : one);
     }
 
+    /** Returns the roster to go by. A machine that was the only voter keeps a quorum of its own after another one has refounded. */
+    Roster choose(Roster own, boolean hasQuorum) {
+        return newest(own)
+                .filter(offer -> !hasQuorum
+                        || offer.record().getEnsemble() > own.record().getEnsemble())
+                .orElse(own);
+    }
+
     /** Whether any of these members is one that no offer lists as removed. */
     boolean believes(Set<Integer> numbers) {
         return numbers.stream().anyMatch(this::isTrusted);

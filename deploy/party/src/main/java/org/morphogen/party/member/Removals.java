@@ -1,6 +1,5 @@
 package org.morphogen.party.member;
 
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.morphogen.failure.FailureReason;
@@ -69,7 +68,7 @@ record Removals(Observation party) {
     }
 
     /** Drops the members that nothing keeps. Once no ZooKeeper talks to them, replaces the join token. */
-    Roster step(Roster stored) {
+    Roster step(Roster stored, String newToken) {
         if (stored.isNewerThan(party.roster())) {
             return stored;
         }
@@ -83,7 +82,7 @@ record Removals(Observation party) {
         boolean isShutOut = party.greetings().values().stream().allMatch(one -> one.getAppliedRemovals() >= removals);
         return next.record().getFinishedRemovals() < removals && isShutOut
                 ? next.edit(record -> record.setFinishedRemovals(removals)
-                        .setJoinToken(HexFormat.of().formatHex(MemberToken.newSecret()))
+                        .setJoinToken(newToken)
                         .clearTokens())
                 : next;
     }

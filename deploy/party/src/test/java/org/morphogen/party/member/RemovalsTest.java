@@ -21,6 +21,7 @@ import org.morphogen.protocol.v1.Shard;
 class RemovalsTest {
 
     private final Map<Integer, Greeting> greetings = new HashMap<>();
+    private int steps;
     private Roster roster = Rosters.of(3);
     private EnsembleLayout layout = EnsembleLayout.wantedBy(roster);
     private List<String> holders = List.of("node-a");
@@ -132,7 +133,7 @@ class RemovalsTest {
     }
 
     private Roster step() {
-        roster = new Removals(observation()).step(roster);
+        roster = new Removals(observation()).step(roster, "token " + ++steps);
         return roster;
     }
 
