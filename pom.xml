@@ -534,7 +534,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.9,)</version>
+                  <version>[3.10,)</version>
                   <message>Use the wrapper: ./mvnw</message>
                 </requireMavenVersion>
                 <!-- With a JDK 25 beside an older one that runs Maven, Surefire 3.6.0 runs no test and says SUCCESS. -->

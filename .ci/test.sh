@@ -78,15 +78,14 @@ fi
 
 failed=0
 no_typescript=
-if command -v npm >/dev/null &&
-    node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+(major * 1000 + +minor < 20019))'; then
+if command -v npm >/dev/null && node -e 'process.exit(+(parseInt(process.versions.node) < 26))'; then
     sh .ci/npm.sh client-lib/typescript proto/src/test/javascript
     [ "$tier" = quick ] || sh .ci/npm.sh deploy/src/test/javascript
     # Some Java tests use the compiled client, which its own tests otherwise leave behind.
     [ -n "$npm_script" ] || (cd client-lib/typescript && node_modules/.bin/tsc -p test)
 else
     npm_script=
-    no_typescript="Skipped all TypeScript tests, and so the EVM's: they need Node.js 20.19 or newer with npm."
+    no_typescript="Skipped all TypeScript tests, and so the EVM's: they need Node.js 26 or newer with npm."
     [ "${CI:-}" != true ] || failed=1
 fi
 if [ "$tier" != quick ] && [ -z "${MORPHOGEN_GETH:-}" ] && command -v go >/dev/null; then

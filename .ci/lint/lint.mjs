@@ -186,13 +186,13 @@ function checkC() {
   const folders = [...new Set(sources.map((source) => dirname(source)))].flatMap((folder) => ['-iquote', folder]);
   // Some warnings come only from the optimiser, so -fsyntax-only would miss them.
   const flags = ['-O2', '-Wall', '-Wextra', '-Werror', '-S', '-o', '/dev/null', ...folders];
-  const cpp = ['-std=c++17', '-x', 'c++'];
+  const cpp = ['-std=c++23', '-x', 'c++'];
   const remedy = 'Install a C and a C++ compiler (Debian: apt-get install g++), or name them in CC and CXX.';
   return joined(
     [...units].map((unit) =>
       CPP.test(unit)
         ? run(process.env.CXX || 'c++', [...flags, ...cpp], [unit], remedy)
-        : run(process.env.CC || 'cc', [...flags, '-std=gnu11', '-x', 'c'], [unit], remedy),
+        : run(process.env.CC || 'cc', [...flags, '-std=gnu2x', '-x', 'c'], [unit], remedy),
     ),
   );
 }

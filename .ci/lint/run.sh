@@ -7,7 +7,7 @@ cd "$(dirname -- "$0")/../.."
 
 for tool in git node npm; do
     if ! command -v "$tool" >/dev/null; then
-        echo "lint: $tool is missing. Install git, and Node.js 20.19 or newer with npm." >&2
+        echo "lint: $tool is missing. Install git, and Node.js 26 or newer with npm." >&2
         exit 1
     fi
 done

@@ -12,7 +12,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     # The tests mount disks and make network namespaces.
-    container: { image: "node:20-bookworm", options: --privileged --init }
+    container: { image: "node:26-bookworm", options: --privileged --init }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -36,7 +36,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 25, cache: maven }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: ./morphogen demo
       - run: ./morphogen test
 

@@ -9,7 +9,7 @@ jobs:
   linux:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    container: node:24-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 25, cache: maven }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: ./morphogen package --wallet
       - run: sh .ci/check-wallet.sh
       - uses: actions/upload-artifact@v4

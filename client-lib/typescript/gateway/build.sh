@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the gateway's EVM as one file, FOLDER/evm.mjs. Needs Node.js 20 or newer with npm, which takes the packages from its
+# Makes the gateway's EVM as one file, FOLDER/evm.mjs. Needs Node.js 26 or newer with npm, which takes the packages from its
 # registry.
 #
 #   build.sh FOLDER

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the demo's page in FOLDER/finished: index.html, style.css, and page.js with all that they load. Needs Node.js 20 or
+# Makes the demo's page in FOLDER/finished: index.html, style.css, and page.js with all that they load. Needs Node.js 26 or
 # newer with npm, which takes the packages from its registry.
 #
 #   build.sh FOLDER

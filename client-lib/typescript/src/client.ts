@@ -418,7 +418,7 @@ function webSocketsOf(settings: Settings<PartyNames>): readonly WebSocketClass[]
     );
   }
   if (classes.length !== 2 || classes.some((one) => typeof one !== 'function')) {
-    throw new MorphogenError('REQUEST_INVALID', "webSocket: must be a class. On Node.js 20, take the one from 'ws'.");
+    throw new MorphogenError('REQUEST_INVALID', 'webSocket: must be a class, or one for each party.');
   }
   return classes;
 }

@@ -21,7 +21,7 @@ Architecture: all
 Maintainer: Morphogen authors <security@morphogen.example>
 Installed-Size: $(du -sk "$deb/usr" | cut -f 1)
 Depends: temurin-25-jdk | temurin-25-jre | openjdk-25-jre-headless
-Recommends: nodejs (>= 20)
+Recommends: nodejs (>= 26)
 Section: net
 Priority: optional
 Description: private reads of Ethereum's state

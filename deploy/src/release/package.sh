@@ -30,7 +30,7 @@ esac
 [ -d "$jars" ] || fail "nothing is built; run ./morphogen --version first"
 [ -f "$root/deploy/target/bom.json" ] || fail "there is no SBOM, which Maven writes only online; remove -o from MAVEN_ARGS, and build again"
 [ -n "$version" ] && [ -n "$time" ] || fail "cannot read the version from $root/pom.xml"
-command -v node >/dev/null || fail "the SBOM, the gateway's EVM and the demo's page need Node.js 20 or newer with npm"
+command -v node >/dev/null || fail "the SBOM, the gateway's EVM and the demo's page need Node.js 26 or newer with npm"
 node "$here/copy-node.mjs"
 command -v unzip >/dev/null || fail "unzip is missing; install it"
 if [ "${1:-}" != --wallet ]; then
@@ -73,9 +73,9 @@ for jar in "$stage"/lib/*.jar; do
 done
 
 # The demo's page and the gateway's EVM, for people without npm. The packages in them are listed, and bring their licences, as jars do.
-sh "$root/client-lib/typescript/page/build.sh" "$out/page" >&2 || fail "the demo's page needs Node.js 20 or newer with npm"
+sh "$root/client-lib/typescript/page/build.sh" "$out/page" >&2 || fail "the demo's page needs Node.js 26 or newer with npm"
 cp -R "$out/page/finished" "$stage/lib/page"
-sh "$root/client-lib/typescript/gateway/build.sh" "$out/evm" >&2 || fail "the gateway's EVM needs Node.js 20 or newer with npm"
+sh "$root/client-lib/typescript/gateway/build.sh" "$out/evm" >&2 || fail "the gateway's EVM needs Node.js 26 or newer with npm"
 cp "$out/evm/evm.mjs" "$stage/lib"
 (cd "$out" && node "$here/sbom.mjs" add-npm "$stage/sbom.json" page evm) >"$out/packages"
 while read -r package; do

@@ -1,6 +1,6 @@
 // Compiles and runs the tests, and reports each case in target/node-reports. The scripts of package.json start this.
 //
-//   node test/runner/main.mjs all|quick|platform [NAME...]    NAME: only test/NAME.test.ts
+//   node test/runner/main.mjs all|quick [NAME...]    NAME: only test/NAME.test.ts
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { totals, writeReport } from './junit.mjs';
@@ -31,14 +31,11 @@ const SLOW = [
   'size',
   'sleep',
 ];
-/** These depend on the platform's sockets, streams, timers or test runner. */
-const PLATFORM = ['client', 'earlier-release', 'light-client', 'node-requests', 'provider', 'runner', 'upstream'];
 /** These run only when they are named, as .ci/long.sh does. */
 const LONG = ['evm-mainnet', 'light-client-sets'];
 const SUBSETS = {
   all: (name) => !LONG.includes(name),
   quick: (name) => !LONG.includes(name) && !SLOW.includes(name),
-  platform: (name) => PLATFORM.includes(name),
 };
 const CONCURRENCY = 2;
 const FILE_TIMEOUT_MILLIS = 500_000;
@@ -47,7 +44,7 @@ const [subset, ...wanted] = process.argv.slice(2);
 // Listed from the sources, since build/ keeps the files of deleted tests.
 const names = readdirSync('test').flatMap((file) => /^(.+)\.test\.ts$/.exec(file)?.[1] ?? []);
 const waiting = wanted.length > 0 ? [...wanted] : names.filter(SUBSETS[subset]);
-const report = `target/node-reports/TEST-typescript${subset === 'platform' ? '-platform' : ''}.xml`;
+const report = 'target/node-reports/TEST-typescript.xml';
 const cases = [];
 
 /** Runs a tool, whose failure counts as a failed case. */

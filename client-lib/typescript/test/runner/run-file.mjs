@@ -5,7 +5,7 @@ import { caseOf } from './junit.mjs';
 
 /**
  * Runs a compiled test file in a process of its own, and returns its cases and its output. A process that crashes, reports
- * no case, or has not exited when the signal fires adds a failed case. On Node.js 24, `--test-timeout` would bound only
+ * no case, or has not exited when the signal fires adds a failed case. `--test-timeout` would bound only
  * the cases, and so miss a leaked handle.
  */
 export async function runFile(file, signal) {

@@ -22,6 +22,7 @@ strict=
 [ "${CI:-}" != true ] || strict=-Werror
 
 # compile MACHINE COMPILER...: takes the first compiler that exists, and fails if none does.
+# gnu2x is C23 under the name that Debian's cross compiler knows too.
 compile() {
     library=$out/$system-$1/libmorphogen-scan.so
     shift
@@ -32,7 +33,7 @@ compile() {
     for compiler; do
         command -v "$compiler" >/dev/null 2>&1 || continue
         mkdir -p "${library%/*}"
-        if "$compiler" -std=gnu11 -O3 -Wall -Wextra ${strict:+"$strict"} -fPIC -shared -fvisibility=hidden \
+        if "$compiler" -std=gnu2x -O3 -Wall -Wextra ${strict:+"$strict"} -fPIC -shared -fvisibility=hidden \
             ${emulation:+-DMORPHOGEN_EMULATED "-I$emulation"} -o "$library.new" "$here"/*.c; then
             mv "$library.new" "$library"
         else

@@ -44,7 +44,7 @@ fi
 mkdir -p "$1"
 rm -f "$library"
 # JCuda's binding looks for a library with this SONAME.
-if ! "$compiler" -std=c++17 -O2 -Wall -Wextra ${strict:+"$strict"} -fPIC -fvisibility-inlines-hidden -shared -pthread \
+if ! "$compiler" -std=c++23 -O2 -Wall -Wextra ${strict:+"$strict"} -fPIC -fvisibility-inlines-hidden -shared -pthread \
     -Wl,-soname,libcuda.so.1 -o "$library.new" ${2:+"$2"} \
     "$here"/*.cpp "$here"/ptx/*.cpp; then
     rm -f "$library.new"

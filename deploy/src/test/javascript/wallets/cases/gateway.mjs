@@ -145,8 +145,8 @@ export const alone = {
 
   async 'gateway-without-node-js'(c) {
     const gateway = await c.another({ env: { PATH: pathWithoutNodeJs(c.stack) } });
-    await complains(gateway, /The EVM is not running.*Node.js 20/);
-    expectError('a call', await ask(gateway.url, 'eth_call', c.probeCall('sender')), /Node.js 20/);
+    await complains(gateway, /The EVM is not running.*Node.js 26/);
+    expectError('a call', await ask(gateway.url, 'eth_call', c.probeCall('sender')), /Node.js 26/);
     await c.sameAt(gateway.url, 'eth_getCode', TOKENS[0], 'latest');
     const hash = await rpc(gateway.url, 'eth_sendRawTransaction', await payment(c, await c.user()));
     await c.mineWith(hash, gateway.url);
@@ -161,7 +161,7 @@ export const alone = {
     const settings = readFileSync(clientSettings, 'utf8');
     writeFileSync(clientSettings, settings.replace(/connectTimeout: .*/, 'connectTimeout: 2s'));
     const gateway = await c.another({ clientSettings, env: { PATH: pathWithoutNodeJs(c.stack) } });
-    await complains(gateway, /Calls and gas estimates will fail.*Node.js 20/);
+    await complains(gateway, /Calls and gas estimates will fail.*Node.js 26/);
   },
   async 'gateway-waits-for-a-party'(c) {
     const settings = readFileSync(c.stack.clientSettings, 'utf8');

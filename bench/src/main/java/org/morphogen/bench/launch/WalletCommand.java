@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "Each runs on loopback, for its time in passes, and on a throttled connection, for its time in seconds.",
             "Both parties run on this machine, so the baseline, a pass, scans the tables of both.",
             "A request that fails or has a wrong result is named in its row, and the exit code is then 1.",
-            "Needs a checkout, Node.js 20 or newer with npm, and about 130 bytes of memory and 300 of disk per leaf."
+            "Needs a checkout, Node.js 26 or newer with npm, and about 130 bytes of memory and 300 of disk per leaf."
         },
         mixinStandardHelpOptions = true)
 final class WalletCommand implements Callable<Integer> {

@@ -42,7 +42,7 @@ final class PageFiles {
 
     private static MorphogenException unavailable(String why, Exception cause) {
         return FailureReason.UNAVAILABLE
-                .because("The demo's web page needs Node.js 20 or newer with npm: " + why + ".")
+                .because("The demo's web page needs Node.js 26 or newer with npm: " + why + ".")
                 .causedBy(cause);
     }
 }

@@ -34,7 +34,7 @@ class Arm64Test {
         assumeTrue(
                 run("command -v aarch64-linux-gnu-gcc && command -v qemu-aarch64") == 0,
                 "needs the packages gcc-aarch64-linux-gnu, libc6-dev-arm64-cross and qemu-user");
-        String sources = " -std=gnu11 -O3 -fPIC -static \"$SOURCES\"/main/c/*.c \"$SOURCES/test/c/kernels.c\"";
+        String sources = " -std=gnu2x -O3 -fPIC -static \"$SOURCES\"/main/c/*.c \"$SOURCES/test/c/kernels.c\"";
         assertThat(run("aarch64-linux-gnu-gcc -o arm64" + sources + " && cc -o host" + sources))
                 .as(Files.readString(folder.resolve("err")))
                 .isZero();

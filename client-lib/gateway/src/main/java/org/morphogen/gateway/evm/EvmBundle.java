@@ -57,7 +57,7 @@ public final class EvmBundle {
 
     private static MorphogenException notMade(Exception cause, String advice) {
         return FailureReason.UNAVAILABLE
-                .because("In a source checkout it is built with npm and Node.js 20 or" + " newer: " + cause.getMessage()
+                .because("In a source checkout it is built with npm and Node.js 26 or" + " newer: " + cause.getMessage()
                         + "." + advice)
                 .causedBy(cause);
     }

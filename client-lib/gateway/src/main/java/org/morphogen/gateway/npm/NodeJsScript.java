@@ -37,7 +37,7 @@ public final class NodeJsScript implements AutoCloseable {
     private static final Duration FIRST_START = Duration.ofSeconds(50);
     private static final int MAX_REASON_CHARS = 300;
     private static final String NO_RUNTIME =
-            "the node executable cannot be started, or is too old. Install Node.js 20 or newer.";
+            "the node executable cannot be started, or is too old. Install Node.js 26 or newer.";
 
     private final String name;
     private final Preparation preparation;
@@ -217,7 +217,7 @@ public final class NodeJsScript implements AutoCloseable {
             // Log only the exception's class: its message could contain the user's private request.
             LOG.debug("The output of a script has ended: {}", e.getClass().getName());
         }
-        return problem.isEmpty() ? ended() : name + " exited during startup. It needs Node.js 20 or newer.";
+        return problem.isEmpty() ? ended() : name + " exited during startup. It needs Node.js 26 or newer.";
     }
 
     private String ended() {
