@@ -45,7 +45,11 @@ final class ClientWatch implements AutoCloseable {
         this.timings = timings;
         this.probesOwn = settings.probe().parties().include(true);
         this.otherParty = new OtherPartyWatch(
-                settings.party(), settings.otherParty(), settings.supervisedBy().isPresent(), timings.otherPartyTimeout(), timings.clock());
+                settings.party(),
+                settings.otherParty(),
+                settings.supervisedBy().isPresent(),
+                timings.otherPartyTimeout(),
+                timings.clock());
         PartyDialer other =
                 settings.otherParty().map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
         CertificateWatch certificates =

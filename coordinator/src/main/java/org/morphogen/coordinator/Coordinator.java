@@ -122,7 +122,8 @@ public final class Coordinator implements AutoCloseable {
     private Coordinator(CoordinatorSettings settings, LeaderTimings timings, ChainStepListener steps) {
         this.settings = settings;
         this.timings = timings;
-        this.machines = new PartyMachines(settings.replicas(), settings.supervisedBy().isPresent());
+        this.machines =
+                new PartyMachines(settings.replicas(), settings.supervisedBy().isPresent());
         try {
             this.publications =
                     new PublicationFolder(settings.snapshots().resolve(".rounds-" + settings.coordinatorId()));

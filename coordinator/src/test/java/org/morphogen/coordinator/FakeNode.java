@@ -416,7 +416,10 @@ public final class FakeNode implements AutoCloseable {
                 .setChunksDigest(DeltaCodec.bytes(ChunkId.digest(command.getChunksList().stream()
                         .map(chunk -> new ChunkId(chunk.getTable(), chunk.getWay(), chunk.getIndex()))
                         .toList())))
-                .setChunksReady(loading && command.getGeneration() != stuckGeneration && problem.isEmpty() ? command.getChunksCount() - missing.size() : 0)
+                .setChunksReady(
+                        loading && command.getGeneration() != stuckGeneration && problem.isEmpty()
+                                ? command.getChunksCount() - missing.size()
+                                : 0)
                 .addAllMissingChunks(missing)
                 .setWantsReplica(!missing.isEmpty())
                 .setBytesWanted(promisedBytes + command.getChunksCount() * chunkBytes)

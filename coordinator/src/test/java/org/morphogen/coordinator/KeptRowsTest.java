@@ -88,7 +88,9 @@ class KeptRowsTest {
         PublishRequest request =
                 PublishRequest.newBuilder().setSnapshot("second").setPause(true).build();
         await().ignoreExceptions()
-                .until(() -> party.admin().askLeader(leader -> leader.publish(request).hasNext()));
-        await().until(() -> nodes.stream().allMatch(node -> node.heldGenerations().equals(List.of(2L))));
+                .until(() -> party.admin()
+                        .askLeader(leader -> leader.publish(request).hasNext()));
+        await().until(() ->
+                nodes.stream().allMatch(node -> node.heldGenerations().equals(List.of(2L))));
     }
 }

@@ -1,12 +1,12 @@
 package org.morphogen.coordinator;
 
-import org.morphogen.protocol.v1.MachineInfo;
-import org.morphogen.protocol.v1.MachineList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.morphogen.protocol.v1.MachineInfo;
+import org.morphogen.protocol.v1.MachineList;
 
 class PartyMachinesTest {
 

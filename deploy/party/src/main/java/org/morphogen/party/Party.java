@@ -1,9 +1,5 @@
 package org.morphogen.party;
 
-import java.util.function.Predicate;
-import org.morphogen.party.member.MemberToken;
-import org.morphogen.party.settings.KnownDisk;
-import org.morphogen.party.member.CoordinatorPoll;
 import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -26,7 +23,9 @@ import org.morphogen.node.GpuRoom;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.party.machines.Machines;
 import org.morphogen.party.machines.MemberStart;
+import org.morphogen.party.member.CoordinatorPoll;
 import org.morphogen.party.member.LocalMember;
+import org.morphogen.party.member.MemberToken;
 import org.morphogen.party.notify.Notifier;
 import org.morphogen.party.notify.PartyHealth;
 import org.morphogen.party.recovery.EarlierRemedy;
@@ -39,6 +38,7 @@ import org.morphogen.party.servers.Supervisor;
 import org.morphogen.party.settings.Capacity;
 import org.morphogen.party.settings.ChainCheck;
 import org.morphogen.party.settings.EnginePlanner;
+import org.morphogen.party.settings.KnownDisk;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.settings.PartyOptions;
 import org.morphogen.party.settings.PartyRecord;
@@ -146,7 +146,8 @@ public final class Party implements AutoCloseable {
     /** Other members report a machine that cannot start, and know whether the party is down. */
     private boolean isOnlyMachine() {
         try {
-            return !folder.member().isMember() || folder.member().read().members().equals(List.of(LocalMember.entryOf(folder.member())));
+            return !folder.member().isMember()
+                    || folder.member().read().members().equals(List.of(LocalMember.entryOf(folder.member())));
         } catch (IOException | MorphogenException _) {
             return false;
         }
@@ -184,12 +185,13 @@ public final class Party implements AutoCloseable {
         Supervisor supervisor = new Supervisor(launcher, folder, progress::say);
         Optional<MemberToken> token = MemberStart.token(options, folder);
         // An enrolled machine gets its rows from the others.
-        Optional<FirstSnapshot> named = folder.isSetUp() || token.isPresent() || folder.member().isMember()
-                ? Optional.empty()
-                : Optional.of(FirstSnapshot.of(options, new SnapshotCommands(supervisor, folder), progress));
+        Optional<FirstSnapshot> named =
+                folder.isSetUp() || token.isPresent() || folder.member().isMember()
+                        ? Optional.empty()
+                        : Optional.of(FirstSnapshot.of(options, new SnapshotCommands(supervisor, folder), progress));
         openFolder();
- disk.ifPresent(this::remember);
- supervisor.endOrphans();
+        disk.ifPresent(this::remember);
+        supervisor.endOrphans();
         // An orphaned build may have finished meanwhile.
         Optional<FirstSnapshot> source = folder.isSetUp() ? Optional.empty() : named;
         MemberStart start = MemberStart.prepare(options, folder, token);
@@ -233,7 +235,8 @@ public final class Party implements AutoCloseable {
         try {
             disk.remember();
         } catch (IOException e) {
-            progress.warnOnce("The party cannot note which disk it is on (" + e + "). If that is mounted late, this command sets up a new party.");
+            progress.warnOnce("The party cannot note which disk it is on (" + e
+                    + "). If that is mounted late, this command sets up a new party.");
         }
     }
 
@@ -313,19 +316,22 @@ public final class Party implements AutoCloseable {
             progress.say(
                     "warning: Without --other, this party cannot tell whether lookups work, and after a renewal keeps the earlier generation until you abandon it.");
         }
-        }
+    }
 
-    private void runServers(MemberStart start, Supervisor supervisor, Capacity capacity) throws IOException, InterruptedException {
+    private void runServers(MemberStart start, Supervisor supervisor, Capacity capacity)
+            throws IOException, InterruptedException {
         int party = folder.read().party();
         LocalMember member = parts.add(start.complete());
         writeOwnSettings(new PartySettings(options, folder, party, capacity, member.self(), member.tls()));
         progress.phase("Starting the servers of party " + party + ".");
-        PartyServers servers = new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
+        PartyServers servers =
+                new PartyServers(supervisor, options.ports(), folder, progress, metrics.registry(), member);
         servers.start();
         Machines machines = new Machines(member, folder, progress);
         machines.start(servers, start.ownChanges(member.self()));
         CoordinatorPoll poll = parts.add(new CoordinatorPoll(member::admin, member::observe));
-        SelfHealing healing = parts.add(new SelfHealing(options, folder, servers, machines, poll, progress, metrics.registry()));
+        SelfHealing healing =
+                parts.add(new SelfHealing(options, folder, servers, machines, poll, progress, metrics.registry()));
         healing.start();
         parts.add(servers, PartyServers::shutDown);
         parts.add(machines, Machines::awaitReplicas);
@@ -356,7 +362,6 @@ public final class Party implements AutoCloseable {
         if (Files.notExists(folder.adminSettings())) {
             settings.writeAdmin(folder.adminSettings());
         }
-        
     }
 
     private interface Step {
@@ -376,7 +381,7 @@ public final class Party implements AutoCloseable {
 
     private void writeSettings(Path directory) throws IOException {
         options.requireChainIfPublic();
- PartyRecord record = requirePublished();
+        PartyRecord record = requirePublished();
         if (Files.exists(directory)) {
             throw FailureReason.SETTINGS_INVALID
                     .because("--write-settings: " + directory + " already exists.")

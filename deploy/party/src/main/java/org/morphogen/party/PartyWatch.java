@@ -1,24 +1,24 @@
 package org.morphogen.party;
 
-import org.morphogen.party.notify.PartyHealth;
-import org.morphogen.protocol.v1.NodeInfo;
-import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
-import org.morphogen.party.member.CoordinatorPoll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.failure.FactNames;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.party.member.CoordinatorPoll;
+import org.morphogen.party.notify.PartyHealth;
 import org.morphogen.party.settings.PartyFolder;
 import org.morphogen.party.setup.FirstGeneration;
 import org.morphogen.party.status.PartyProgress;
 import org.morphogen.party.status.StatusReporter;
 import org.morphogen.protocol.v1.AbandonRequest;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
@@ -29,7 +29,6 @@ import org.morphogen.transport.Backoff;
 
 /** Follows the status of a running party, and takes the steps that it calls for. For one thread. */
 final class PartyWatch {
-    
 
     /** Every look for an unused snapshot enters the audit log. */
     private static final Backoff TIDYING = new Backoff(Duration.ofSeconds(5), Duration.ofDays(1));
@@ -46,7 +45,10 @@ final class PartyWatch {
     private int tidyings;
     private long nextTidyNanos = System.nanoTime();
 
-    PartyWatch(Predicate<PartyStatus> isOwn, Predicate<Set<String>> mayPublish, PartyFolder folder, PartyProgress progress) throws IOException { this.isOwn = isOwn;
+    PartyWatch(
+            Predicate<PartyStatus> isOwn, Predicate<Set<String>> mayPublish, PartyFolder folder, PartyProgress progress)
+            throws IOException {
+        this.isOwn = isOwn;
         this.folder = folder;
         this.progress = progress;
         this.reporter = new StatusReporter(progress, System::nanoTime);
@@ -61,8 +63,13 @@ final class PartyWatch {
             if (answered) {
                 progress.show("DOWN: the coordinator is not responding.");
                 progress.say("DOWN: COORDINATOR_UNREACHABLE. If it has exited or hung, its supervisor restarts it. "
-                        + answer.failure()); } answered = false; return PartyHealth.down(PartyHealth.Code.COORDINATOR_UNREACHABLE).with(PartyHealth.Code.DISK_FULL, diskFull); }
- PartyStatus status = answer.status().get();
+                        + answer.failure());
+            }
+            answered = false;
+            return PartyHealth.down(PartyHealth.Code.COORDINATOR_UNREACHABLE)
+                    .with(PartyHealth.Code.DISK_FULL, diskFull);
+        }
+        PartyStatus status = answer.status().get();
         answered = true;
         if (published) {
             tidy(status, admin);

@@ -42,7 +42,7 @@ class EarlierReleasePartyIT {
         assertThat(serveAndStop())
                 .allSatisfy(output ->
                         assertThat(output).contains("Starting the party").doesNotContain("Setting up", "--member-of"));
- assertThat(folder.resolve("a/member-token")).doesNotExist();
+        assertThat(folder.resolve("a/member-token")).doesNotExist();
         assertThat(folder.resolve("a/join-token")).hasContent(token);
     }
 

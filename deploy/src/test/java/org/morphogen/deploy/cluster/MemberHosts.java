@@ -1,17 +1,12 @@
 package org.morphogen.deploy.cluster;
 
-import io.grpc.StatusRuntimeException;
-import org.morphogen.protocol.v1.MachinesRequest;
-import org.morphogen.protocol.v1.MemberServiceGrpc;
-import org.morphogen.transport.GrpcChannels;
-import io.grpc.ManagedChannel;
-import org.morphogen.settings.SettingsFile;
-import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
 import com.sun.net.httpserver.HttpServer;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -27,14 +22,19 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.deploy.TestScript;
 import org.morphogen.fixture.Waits;
 import org.morphogen.party.acme.Pebble;
 import org.morphogen.protocol.v1.MachineList;
+import org.morphogen.protocol.v1.MachinesRequest;
+import org.morphogen.protocol.v1.MemberServiceGrpc;
 import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
+import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.GrpcChannels;
 
 /**
  * A party's machines in a {@link ClosedNetwork}, with geth, Pebble, a webhook, the other party and a wallet. Commands come from
@@ -226,7 +226,7 @@ final class MemberHosts {
                     throw new IllegalStateException(
                             Files.readString(service(name).log()));
                 }
-                
+
                 // The supervisor's port is open by then.
                 assertThat(service(name).log()).content().contains("For details");
                 last.set(machinesOf(name));

@@ -89,7 +89,12 @@ public final class OtherPartyWatch {
     }
 
     /** Does the same; {@link OtherPartyView.NotNamed} explains {@code isUnattended}. */
-    public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, boolean isUnattended, Duration timeout, MonotonicClock clock) {
+    public OtherPartyWatch(
+            int party,
+            Optional<OtherPartySettings> settings,
+            boolean isUnattended,
+            Duration timeout,
+            MonotonicClock clock) {
         this.isUnattended = isUnattended;
         this.party = party;
         this.settings = settings;

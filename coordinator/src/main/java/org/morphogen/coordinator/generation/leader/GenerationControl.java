@@ -74,8 +74,7 @@ public final class GenerationControl implements AutoCloseable {
         this.approvals = new Approvals(store, context.admission());
         this.party = new PartyObserver(context, store, approvals);
         this.publications = new Publications(context, store, party, instructions, statuses, nodeHealth);
-        this.kept = new KeptGenerations(
-                store, publications, context.chain().isFollowed());
+        this.kept = new KeptGenerations(store, publications, context.chain().isFollowed());
         this.commands = new LeaderCommands(
                 context,
                 term,

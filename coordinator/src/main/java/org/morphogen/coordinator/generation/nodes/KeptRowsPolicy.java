@@ -30,7 +30,8 @@ public record KeptRowsPolicy(
     /** Returns the generation to go back to: its missing rows have turned up, and are the newest that the party has. */
     public Optional<PlacedGeneration> turnedUp() {
         return incomplete()
-                .filter(kept -> served.isEmpty() || served.get().block() < kept.block() || replacesLost(kept, served.get()))
+                .filter(kept ->
+                        served.isEmpty() || served.get().block() < kept.block() || replacesLost(kept, served.get()))
                 .filter(kept -> kept.isWholeOnDisks(nodes))
                 .max(Comparator.comparingLong(PlacedGeneration::block));
     }
@@ -62,7 +63,7 @@ public record KeptRowsPolicy(
     public boolean setsAside(long generation) {
         return generations.stream()
                 .filter(record -> record.generation() == generation && record.state() == GenerationState.RETIRED)
-                .anyMatch(record -> record.isKept() || !serves(0));
+                .anyMatch(record -> record.keepsFiles() || !serves(0));
     }
 
     private Stream<PlacedGeneration> incomplete() {
@@ -74,7 +75,8 @@ public record KeptRowsPolicy(
     /** Returns the generations that need not be kept any longer. */
     public List<GenerationRecord> replaced() {
         return generations.stream()
-                .filter(record -> record.isKept() && serves(record.kept().orElseThrow().block()))
+                .filter(record -> record.keepsFiles()
+                        && serves(record.kept().orElseThrow().block()))
                 .toList();
     }
 
@@ -99,8 +101,7 @@ public record KeptRowsPolicy(
         boolean isHeld = node.getGenerationsList().stream().anyMatch(held -> held.getGeneration() == generation);
         return generations.stream()
                 .filter(record -> record.generation() == generation)
-                .anyMatch(
-                        record -> record.isKept() || (!record.state().isFinal() && !isHeld));
+                .anyMatch(record -> record.keepsFiles() || (!record.state().isFinal() && !isHeld));
     }
 
     /** Without a chain, whatever is served stays at its block. */

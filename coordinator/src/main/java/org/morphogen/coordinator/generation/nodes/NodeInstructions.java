@@ -107,16 +107,14 @@ public final class NodeInstructions {
      * Returns the commands that a node needs. Those to drop generations come first, because they free the memory that
      * others need.
      */
-    private List<NodeInstruction> due(PartyObservation now, NodeObservation observation, List<String> sources, KeptRowsPolicy kept) {
+    private List<NodeInstruction> due(
+            PartyObservation now, NodeObservation observation, List<String> sources, KeptRowsPolicy kept) {
         String nodeId = observation.registration().nodeId();
         List<NodeInstruction> instructions = new ArrayList<>();
         now.assignments()
                 .unwanted(observation)
                 .forEach(generation -> instructions.add(new NodeInstruction.Drop(
-                        nodeId,
-                        generation,
-                        now.assignments().hasFailed(generation),
-                        kept.setsAside(generation))));
+                        nodeId, generation, now.assignments().hasFailed(generation), kept.setsAside(generation))));
         for (NodeAssignment assignment : now.assignments().forNode(nodeId)) {
             RoutingTable routes = ViewBuilder.routingTable(assignment.whole(), holder -> endpoint(holder, now));
             if (needsHold(assignment, observation, sources) || lacks(routes, assignment, observation)) {

@@ -81,11 +81,11 @@ public record GenerationRecord(
 
     /** Whether nodes hold the generation, are about to, or keep its files. */
     public boolean needsSnapshot() {
-        return !state.isFinal() || isKept();
+        return !state.isFinal() || keepsFiles();
     }
 
     /** Whether the generation is retired, and its replacement has not served yet. */
-    public boolean isKept() {
+    public boolean keepsFiles() {
         return kept.filter(rows -> !rows.replaced()).isPresent();
     }
 
@@ -107,13 +107,31 @@ public record GenerationRecord(
     /** Returns the record of a kept generation whose replacement serves. */
     public GenerationRecord replaced() {
         return new GenerationRecord(
-                generation, state, snapshot, digest, base, began, attempt, "", load, kept.flatMap(KeptRows::afterReplacement));
+                generation,
+                state,
+                snapshot,
+                digest,
+                base,
+                began,
+                attempt,
+                "",
+                load,
+                kept.flatMap(KeptRows::afterReplacement));
     }
 
     /** Returns the record of a kept generation that is served again. */
     public GenerationRecord servedAgain() {
         return new GenerationRecord(
-                generation, GenerationState.SERVING, snapshot, digest, base, began, attempt, "", load, Optional.empty());
+                generation,
+                GenerationState.SERVING,
+                snapshot,
+                digest,
+                base,
+                began,
+                attempt,
+                "",
+                load,
+                Optional.empty());
     }
 
     /**

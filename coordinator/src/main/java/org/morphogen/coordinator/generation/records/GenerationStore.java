@@ -347,7 +347,9 @@ public final class GenerationStore {
 
     /** Records that an earlier generation is retired while the served one cannot stand in for it, so that nodes set it aside. */
     public void retireKeeping(GenerationRecord superseded) {
-        retire(superseded, KeptRows.until(placed(superseded).map(PlacedGeneration::block).orElse(0L)));
+        retire(
+                superseded,
+                KeptRows.until(placed(superseded).map(PlacedGeneration::block).orElse(0L)));
     }
 
     /** Records that an earlier generation is retired, and what is known of its rows. */

@@ -84,7 +84,7 @@ public record PlacedGeneration(GenerationRecord record, AssignmentRecord assignm
                     .forEach(node -> lost.retainAll(Stream.ofNullable(nodes.get(node))
                             .flatMap(status -> status.getGenerationsList().stream())
                             .filter(held -> isAssigned(held, node))
-.flatMap(held -> lostAmong(lost, held).stream())
+                            .flatMap(held -> lostAmong(lost, held).stream())
                             .collect(Collectors.toSet())));
             return !lost.isEmpty();
         });

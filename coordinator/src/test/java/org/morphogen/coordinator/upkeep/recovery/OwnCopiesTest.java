@@ -29,7 +29,9 @@ class OwnCopiesTest {
     void onlyWholeSnapshotsOfTheLostGenerationCount() throws IOException {
         SnapshotDirectory own = TestSnapshots.write(root, "own", 1);
         TestSnapshots.write(root, "unrelated", 2);
-        assertThat(ways(Optional.empty(), Loss.ROWS, own)).extracting(WayBack::name).containsExactly("its snapshot own");
+        assertThat(ways(Optional.empty(), Loss.ROWS, own))
+                .extracting(WayBack::name)
+                .containsExactly("its snapshot own");
         assertThat(ways(Optional.empty(), Loss.BLOCKS, own))
                 .as("older than the rows that are there")
                 .isEmpty();
@@ -46,7 +48,8 @@ class OwnCopiesTest {
     void aStoreThatCannotBeListedStillComesBeforeARejoin() throws IOException {
         SnapshotDirectory lost = TestSnapshots.write(Files.createDirectory(root.resolve("elsewhere")), "lost", 1);
         String missing = root.resolve("unmounted").toString();
-        BackupFetch backups = new BackupFetch(missing, SnapshotStore.at(missing), "party-0-", new SnapshotLibrary(root));
+        BackupFetch backups =
+                new BackupFetch(missing, SnapshotStore.at(missing), "party-0-", new SnapshotLibrary(root));
 
         assertThat(ways(Optional.of(backups), Loss.ROWS, lost)).singleElement().satisfies(way -> {
             assertThat(way.obstacle().orElseThrow()).contains("backups.to");
@@ -59,7 +62,8 @@ class OwnCopiesTest {
         SnapshotDirectory own = TestSnapshots.write(root, "own", 1);
         Files.delete(own.path(own.manifest().tables().getFirst().chunk(0, 0).file()));
 
-        SnapshotDirectory installed = folders().install(TestSnapshots.write(folders().downloadAlone("x"), "new", 1));
+        SnapshotDirectory installed =
+                folders().install(TestSnapshots.write(folders().downloadAlone("x"), "new", 1));
 
         assertThat(installed.folder()).isEqualTo(own.folder());
         installed.verify(SnapshotDirectory.Progress.SILENT);
@@ -68,7 +72,8 @@ class OwnCopiesTest {
     @Test
     void tidyingSparesWhatIsNeededAndWhatAnAdministratorHasSaved() throws IOException {
         TestSnapshots.write(root, "mine", 1);
-        SnapshotDirectory needed = folders().install(TestSnapshots.write(folders().downloadAlone("x"), "a", 2));
+        SnapshotDirectory needed =
+                folders().install(TestSnapshots.write(folders().downloadAlone("x"), "a", 2));
         var _ = folders().install(TestSnapshots.write(folders().downloadAlone("x"), "b", 3));
 
         folders().tidy(Set.of(needed.digest()));
@@ -82,8 +87,7 @@ class OwnCopiesTest {
 
     private List<WayBack> ways(Optional<BackupFetch> backups, Loss loss, SnapshotDirectory first) {
         return new OwnCopies(folders(), backups, _ -> nextBlockProblem)
-                        .list(new OwnCopies.Need(loss, Optional.of(first.digest()), false, 100, 110, MAINNET))
-                        .stream()
+                .list(new OwnCopies.Need(loss, Optional.of(first.digest()), false, 100, 110, MAINNET)).stream()
                         .map(Remedy::way)
                         .toList();
     }

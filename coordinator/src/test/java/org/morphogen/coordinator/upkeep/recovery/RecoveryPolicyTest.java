@@ -274,7 +274,8 @@ class RecoveryPolicyTest {
                 seconds += fetch.way().equals(OTHER) ? rejoinSeconds : 0;
                 yield fetch.way().equals(OTHER) && falsified ? new Outcome.Failed("It is falsified.") : fetched;
             }
-            case RecoveryStep.Publish _ when recordsLost -> {
+            case RecoveryStep.Publish _
+            when recordsLost -> {
                 recordsLost = false;
                 done.add("give up");
                 yield new Outcome.Undone();

@@ -1,7 +1,5 @@
 package org.morphogen.party.machines;
 
-import org.morphogen.party.member.LocalServers;
-import java.util.function.UnaryOperator;
 import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
@@ -14,11 +12,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.party.member.LocalMember;
+import org.morphogen.party.member.LocalServers;
 import org.morphogen.party.member.Roster;
 import org.morphogen.party.notify.Notifier;
 import org.morphogen.party.notify.PartyHealth;
@@ -67,7 +67,8 @@ public final class Machines {
         this.member = member;
         this.folder = folder;
         this.progress = progress;
-        this.absences = new Absences(MonotonicClock.SYSTEM, member.roster().members().size() > 1);
+        this.absences =
+                new Absences(MonotonicClock.SYSTEM, member.roster().members().size() > 1);
         progress.name(member.roster().name());
     }
 
@@ -112,7 +113,9 @@ public final class Machines {
 
     /** Whether this machine's coordinator leads, or is the only one that can. */
     public boolean heals(PartyStatus status) {
-        return isOwn(status) && (status.getLeaderId().equals(status.getCoordinatorId()) || member.roster().members().size() == 1);
+        return isOwn(status)
+                && (status.getLeaderId().equals(status.getCoordinatorId())
+                        || member.roster().members().size() == 1);
     }
 
     /** Whether this machine may start the party's first publication, now that the nodes with these ids are ready. */

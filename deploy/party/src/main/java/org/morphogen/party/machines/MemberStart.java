@@ -47,7 +47,13 @@ public final class MemberStart {
     }
 
     /** {@code known} is the roster before this start, which is empty for a new one. */
-    private MemberStart(PartyOptions options, PartyFolder folder, PartyRecord record, Roster known, Member machine, Completion completion) {
+    private MemberStart(
+            PartyOptions options,
+            PartyFolder folder,
+            PartyRecord record,
+            Roster known,
+            Member machine,
+            Completion completion) {
         this.options = options;
         this.folder = folder;
         this.record = record;
@@ -77,20 +83,27 @@ public final class MemberStart {
             throws IOException, InterruptedException {
         Roster none = new Roster(RosterRecord.getDefaultInstance());
         if (!options.hasMembers()) {
-            return new MemberStart(options, folder, folder.read(), none, options.onLoopback(), MemberStart::stayOnLoopback);
+            return new MemberStart(
+                    options, folder, folder.read(), none, options.onLoopback(), MemberStart::stayOnLoopback);
         }
         MemberStart start = token.isPresent()
                 ? enrolling(options, folder, token.get())
                 : folder.member().isMember()
                         ? returning(options, folder)
-                        : new MemberStart(options, folder, folder.read(), none, entry(options, "").setNumber(1).build(), MemberStart::found);
+                        : new MemberStart(
+                                options,
+                                folder,
+                                folder.read(),
+                                none,
+                                entry(options, "").setNumber(1).build(),
+                                MemberStart::found);
         if (start.inherits()) {
             start.inherit();
         }
         if (token.isPresent()) {
- start.requireChain();
-}
- LocalMember.requirePorts(start.machine);
+            start.requireChain();
+        }
+        LocalMember.requirePorts(start.machine);
         return start;
     }
 
@@ -121,11 +134,15 @@ public final class MemberStart {
                 || known.members().stream().limit(1).anyMatch(first -> first.getNumber() != machine.getNumber());
     }
 
-    private static MemberStart enrolling(PartyOptions options, PartyFolder folder, MemberToken secret) throws IOException {
-        Enrolment enrolment = new Enrolment(secret, options.memberOf().orElseThrow(), folder.run(), InstantSource.system());
+    private static MemberStart enrolling(PartyOptions options, PartyFolder folder, MemberToken secret)
+            throws IOException {
+        Enrolment enrolment =
+                new Enrolment(secret, options.memberOf().orElseThrow(), folder.run(), InstantSource.system());
         Roster roster = enrolment.describe();
-        Member machine = entry(options, options.memberAddress().isPresent() ? "" : enrolment.ownHost()).build();
-        PartyRecord record = new PartyRecord(roster.record().getParty(), false, roster.record().getChain(), 0, PartyRecord.NO_ENGINE, false);
+        Member machine = entry(options, options.memberAddress().isPresent() ? "" : enrolment.ownHost())
+                .build();
+        PartyRecord record = new PartyRecord(
+                roster.record().getParty(), false, roster.record().getChain(), 0, PartyRecord.NO_ENGINE, false);
         return new MemberStart(options, folder, record, roster, machine, start -> {
             enrolment.complete(machine, folder.memberFiles());
             return start.open();
@@ -143,7 +160,8 @@ public final class MemberStart {
     private static MemberStart returning(PartyOptions options, PartyFolder folder) throws IOException {
         Roster roster = folder.member().read();
         Member known = LocalMember.entryOf(folder.member());
-        Member machine = entry(options, known.getHost()).setNumber(known.getNumber()).build();
+        Member machine =
+                entry(options, known.getHost()).setNumber(known.getNumber()).build();
         options.memberOf().ifPresent(party -> requireParty(folder, roster, party));
         boolean moves = !machine.getName().equals(known.getName())
                 || !machine.getHost().equals(known.getHost())
@@ -158,7 +176,8 @@ public final class MemberStart {
                                     ? "If that machine's address has changed, give the new one with --member-address."
                                     : "To add or move a machine, start it with a new --folder and a member token.");
         }
-        return new MemberStart(options, folder, folder.read(), roster, machine, moves ? MemberStart::found : MemberStart::open);
+        return new MemberStart(
+                options, folder, folder.read(), roster, machine, moves ? MemberStart::found : MemberStart::open);
     }
 
     private static void requireParty(PartyFolder folder, Roster roster, PartyName party) {
@@ -181,7 +200,7 @@ public final class MemberStart {
     }
 
     private void inherit() {
- SharedOptions first = known.record().getOptions();
+        SharedOptions first = known.record().getOptions();
         List<String> usable = first.getEthereumNodesList().stream()
                 .filter(url -> new Endpoint(machine.getHost(), 0).isLoopback() || !isOnLoopback(url))
                 .toList();
@@ -212,18 +231,30 @@ public final class MemberStart {
     }
 
     private LocalMember found() throws IOException {
-        LocalMember.found(folder.memberFiles(), machine, newRoster().setOptions(options.shared()).setRowBytes(folder.snapshotBytes()).build());
+        LocalMember.found(
+                folder.memberFiles(),
+                machine,
+                newRoster()
+                        .setOptions(options.shared())
+                        .setRowBytes(folder.snapshotBytes())
+                        .build());
         return open();
     }
 
     /** Each start derives this roster again, so no file of it can be damaged, or contradict the options. */
     private LocalMember stayOnLoopback() throws IOException {
-        return LocalMember.onLoopback(folder.memberFiles(), options.ports().of(PrivatePorts.Port.ZOOKEEPER), new Roster(newRoster().addMembers(machine).build()));
+        return LocalMember.onLoopback(
+                folder.memberFiles(),
+                options.ports().of(PrivatePorts.Port.ZOOKEEPER),
+                new Roster(newRoster().addMembers(machine).build()));
     }
 
     private RosterRecord.Builder newRoster() throws IOException {
         PartyRecord now = folder.read();
-        return RosterRecord.newBuilder().setParty(now.party()).setChain(now.chain()).setPublished(now.published());
+        return RosterRecord.newBuilder()
+                .setParty(now.party())
+                .setChain(now.chain())
+                .setPublished(now.published());
     }
 
     /** Returns the change that puts this machine's settings into the roster. */

@@ -1,9 +1,5 @@
 package org.morphogen.party.member;
 
-import org.morphogen.runtime.lifecycle.MonotonicClock;
-import org.morphogen.runtime.lifecycle.PeriodicTask;
-import org.morphogen.failure.MorphogenException;
-import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,11 +8,15 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.morphogen.coordinator.admin.cli.admin.AdminClient;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.runtime.lifecycle.MonotonicClock;
+import org.morphogen.runtime.lifecycle.PeriodicTask;
 
 /** The supervisor's one poll of its coordinator. It has a thread of its own, since a stop needs its answers too. Thread-safe. */
 public final class CoordinatorPoll implements AutoCloseable {
@@ -47,7 +47,8 @@ public final class CoordinatorPoll implements AutoCloseable {
         try {
             AdminClient client = client();
             PartyStatus status = client.ask(party -> party.status(StatusRequest.getDefaultInstance()));
-            List<NodeInfo> nodes = client.ask(party -> party.nodes(NodesRequest.getDefaultInstance())).getNodesList();
+            List<NodeInfo> nodes = client.ask(party -> party.nodes(NodesRequest.getDefaultInstance()))
+                    .getNodesList();
             return new Answer(Optional.of(status), nodes, "");
         } catch (MorphogenException e) {
             return new Answer(Optional.empty(), List.of(), String.valueOf(e.getMessage()));

@@ -1,8 +1,5 @@
 package org.morphogen.party.member;
 
-import org.morphogen.server.zookeeper.ClusterPaths;
-import java.util.function.Supplier;
-import org.morphogen.transport.TlsSettings;
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
 import java.io.IOException;
@@ -20,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.admin.cli.admin.AdminSettings;
@@ -38,13 +36,14 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.runtime.metrics.Release;
 import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.TlsSettings;
 
 /** This machine as a member of its party: its roster, its ZooKeeper, and its port for the others. Thread-safe. */
 public final class LocalMember implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    
 
     private final MemberFiles files;
     private final Endpoint zooKeeper;
@@ -76,15 +75,28 @@ public final class LocalMember implements AutoCloseable {
         RosterStore store = new RosterStore(files);
         Member self = entryOf(files.member());
         files.member().renewIfDue(self, Instant.now());
-        return new LocalMember(files, zooKeeper, store, self, files.member().tls(), Optional.of(MemberPort.SUPERVISOR.of(self)));
+        return new LocalMember(
+                files, zooKeeper, store, self, files.member().tls(), Optional.of(MemberPort.SUPERVISOR.of(self)));
     }
 
     /** Returns the only member of a roster that is on no disk. It has neither a certificate nor a port for others. */
     public static LocalMember onLoopback(MemberFiles files, Endpoint zooKeeper, Roster roster) {
-        return new LocalMember(files, zooKeeper, new RosterStore(files, roster), roster.members().getFirst(), TlsSettings.NONE, Optional.empty());
+        return new LocalMember(
+                files,
+                zooKeeper,
+                new RosterStore(files, roster),
+                roster.members().getFirst(),
+                TlsSettings.NONE,
+                Optional.empty());
     }
 
-    private LocalMember(MemberFiles files, Endpoint zooKeeper, RosterStore store, Member self, TlsSettings tls, Optional<Endpoint> supervisor) {
+    private LocalMember(
+            MemberFiles files,
+            Endpoint zooKeeper,
+            RosterStore store,
+            Member self,
+            TlsSettings tls,
+            Optional<Endpoint> supervisor) {
         this.files = files;
         this.zooKeeper = zooKeeper;
         this.store = store;
@@ -197,7 +209,9 @@ public final class LocalMember implements AutoCloseable {
             throws IOException {
         servers = Optional.of(local);
         Server server = GrpcServers.server(
-                        MemberPort.SUPERVISOR.of(self), tls, List.of(new EnrolmentEndpoint(this::roster, this::update, InstantSource.system())),
+                        MemberPort.SUPERVISOR.of(self),
+                        tls,
+                        List.of(new EnrolmentEndpoint(this::roster, this::update, InstantSource.system())),
                         List.of(new MemberEndpoint(this)),
                         Thread::startVirtualThread)
                 .start();
@@ -210,7 +224,8 @@ public final class LocalMember implements AutoCloseable {
     }
 
     /** Starts a member that is not {@link #isOpen open}. Nothing changes its roster, so it has no upkeep. */
-    public void startOnLoopback(LocalServers local, UnaryOperator<Roster> ownChanges) throws IOException, InterruptedException {
+    public void startOnLoopback(LocalServers local, UnaryOperator<Roster> ownChanges)
+            throws IOException, InterruptedException {
         servers = Optional.of(local);
         store.amend(ownChanges);
         // The coordinator's own setting holds, since an operator may run further nodes by hand.
@@ -221,7 +236,11 @@ public final class LocalMember implements AutoCloseable {
     private void publish(Supplier<MachineList> list) {
         String path = new ClusterPaths(roster().record().getParty()).machines(Roster.coordinatorId(self));
         RosterPublisher publisher = parts.add(new RosterPublisher(zooKeeper, path));
-        repeat("roster", () -> publisher.publish(list.get().toBuilder().setPublished(hasServed || roster().record().getPublished()).build()));
+        repeat(
+                "roster",
+                () -> publisher.publish(list.get().toBuilder()
+                        .setPublished(hasServed || roster().record().getPublished())
+                        .build()));
     }
 
     private void repeat(String name, PeriodicTask.Step step) {

@@ -18,8 +18,7 @@ record MachineReport(Observation party) {
                 .addAllMachines(roster.members().stream().map(this::machine).toList())
                 .setName(roster.name())
                 .setReplicas(roster.replicas())
-.addAllNodeIds(roster.nodeIds())
-
+                .addAllNodeIds(roster.nodeIds())
                 .setSurvives(survives())
                 .build();
     }

@@ -7,5 +7,4 @@ import java.nio.file.Path;
  *
  * @param otherJoinToken where the coordinator keeps the token that the other party has handed over
  */
-public record MemberFiles(
-        MemberFolder member, Path zooKeeper, Path joinToken, Path otherJoinToken) {}
+public record MemberFiles(MemberFolder member, Path zooKeeper, Path joinToken, Path otherJoinToken) {}

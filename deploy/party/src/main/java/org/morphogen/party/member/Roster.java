@@ -62,7 +62,8 @@ public final class Roster {
     /** Returns the ids of the nodes that may hold rows, and have not been given up. */
     public List<String> nodeIds() {
         return members().stream()
-                .filter(machine -> machine.getState() == Member.State.ACTIVE || machine.getState() == Member.State.LEAVING)
+                .filter(machine ->
+                        machine.getState() == Member.State.ACTIVE || machine.getState() == Member.State.LEAVING)
                 .map(Roster::nodeId)
                 .toList();
     }

@@ -1,12 +1,12 @@
 package org.morphogen.party.member;
 
-import org.morphogen.transport.Endpoint;
 import java.util.Arrays;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.KeeperException;
 import org.morphogen.protocol.v1.MachineList;
+import org.morphogen.transport.Endpoint;
 
 /** Keeps the roster, without its secrets, in the znode from which this machine's coordinator reads it. For one thread. */
 final class RosterPublisher implements AutoCloseable {

@@ -1,6 +1,5 @@
 package org.morphogen.party.recovery;
 
-import org.morphogen.party.member.CoordinatorPoll;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.concurrent.SynchronousQueue;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.party.machines.Machines;
+import org.morphogen.party.member.CoordinatorPoll;
 import org.morphogen.party.notify.PartyHealth;
 import org.morphogen.party.servers.PartyServers;
 import org.morphogen.party.settings.PartyFolder;
@@ -32,7 +32,6 @@ import org.morphogen.runtime.lifecycle.PeriodicTask;
 /** Mends what only this machine can, and tells the operator what its coordinator does to recover. Thread-safe. */
 public final class SelfHealing implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    
 
     /** For this long, the coordinator may still have the report of a node's old process. */
     private static final Duration AFTER_RESTART = Duration.ofSeconds(20);
@@ -41,7 +40,7 @@ public final class SelfHealing implements AutoCloseable {
     private final PartyFolder folder;
     private final PartyServers servers;
     private final Machines machines;
- private final CoordinatorPoll poll;
+    private final CoordinatorPoll poll;
     private final PartyProgress progress;
     private final ManifestRepair manifests;
     private final Counter rejoins;
@@ -60,13 +59,15 @@ public final class SelfHealing implements AutoCloseable {
             PartyOptions options,
             PartyFolder folder,
             PartyServers servers,
-            Machines machines, CoordinatorPoll poll, PartyProgress progress,
+            Machines machines,
+            CoordinatorPoll poll,
+            PartyProgress progress,
             MeterRegistry metrics) {
         this.options = options;
         this.folder = folder;
         this.servers = servers;
         this.machines = machines;
- this.poll = poll;
+        this.poll = poll;
         this.progress = progress;
         this.manifests = new ManifestRepair(folder, progress::say);
         this.rejoins = Counter.builder("morphogen.supervisor.rejoins")
@@ -93,7 +94,7 @@ public final class SelfHealing implements AutoCloseable {
 
     /** Takes the status of a party that has served, and never waits. One thread calls this. */
     public void observe(CoordinatorPoll.Answer answer) {
- Optional<PartyStatus> status = answer.status();
+        Optional<PartyStatus> status = answer.status();
         Optional<String> failing =
                 servers.loops().observe(status.filter(SelfHealing::answers).isPresent());
         hasRestartLoop = failing.isPresent();
@@ -102,8 +103,8 @@ public final class SelfHealing implements AutoCloseable {
         status.filter(machines::isOwn)
                 .ifPresent(own -> tell(own.getCondition().getRecovery().getNoticesList()));
         if (status.isPresent() && !folder.isFull()) {
- var _ = statuses.offer(answer);
-}
+            var _ = statuses.offer(answer);
+        }
     }
 
     private void tell(List<RecoveryNotice> notices) {
@@ -140,7 +141,7 @@ public final class SelfHealing implements AutoCloseable {
 
     private void step() throws InterruptedException {
         CoordinatorPoll.Answer answer = statuses.take();
- PartyStatus status = answer.status().orElseThrow();
+        PartyStatus status = answer.status().orElseThrow();
         try {
             restartFailedNode(answer.nodes());
             if (machines.isOwn(status)) {
@@ -187,7 +188,7 @@ public final class SelfHealing implements AutoCloseable {
 
     /** Only a new process can use a GPU again, or a disk that was mounted late. It loads the rows from disk. */
     private void restartFailedNode(List<NodeInfo> nodes) throws InterruptedException {
- Optional<String> fault = nodes.stream()
+        Optional<String> fault = nodes.stream()
                 .filter(node ->
                         node.getNodeId().equals(machines.nodeId()) && node.getState() == NodeInfo.State.DEGRADED)
                 .map(NodeInfo::getFault)

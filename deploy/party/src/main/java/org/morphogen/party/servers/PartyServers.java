@@ -67,10 +67,12 @@ public final class PartyServers implements LocalServers {
         Path node = PartySettings.file(folder.run(), PartySettings.NODE);
         try {
             startZooKeeper();
-            keepRunning(probe(SettingsFile.load(node, NodeSettings.class).httpListen()), () -> {},
+            keepRunning(
+                    probe(SettingsFile.load(node, NodeSettings.class).httpListen()),
+                    () -> {},
                     PartySettings.NODE,
                     "--config=" + node);
-            
+
         } catch (IOException | RuntimeException e) {
             stopAll();
             throw e;
@@ -80,7 +82,8 @@ public final class PartyServers implements LocalServers {
     private void startZooKeeper() throws IOException, InterruptedException {
         Endpoint listen = ports.of(PrivatePorts.Port.ZOOKEEPER);
         String data = "--data=" + folder.zooKeeper();
-        if (!member.isOpen()) { keepRunning(LivenessProbe.ofZooKeeper(listen), () -> {}, ZOOKEEPER, data, "--listen=" + listen);
+        if (!member.isOpen()) {
+            keepRunning(LivenessProbe.ofZooKeeper(listen), () -> {}, ZOOKEEPER, data, "--listen=" + listen);
         } else if (!running.containsKey(ZOOKEEPER)) {
             prepareZooKeeper();
             keepRunning(LivenessProbe.ofEnsembleServer(listen), this::prepareZooKeeper, ZOOKEEPER, data, "--ensemble");
@@ -111,7 +114,8 @@ public final class PartyServers implements LocalServers {
         Path settings = PartySettings.file(folder.run(), PartySettings.COORDINATOR);
         if (!running.containsKey(PartySettings.COORDINATOR)) {
             keepRunning(
-                    probe(SettingsFile.load(settings, CoordinatorSettings.class).httpListen()), () -> {},
+                    probe(SettingsFile.load(settings, CoordinatorSettings.class).httpListen()),
+                    () -> {},
                     PartySettings.COORDINATOR,
                     "--config=" + settings);
         }
@@ -152,7 +156,8 @@ public final class PartyServers implements LocalServers {
                 .orElse(() -> true);
     }
 
-    private void keepRunning(BooleanSupplier answers, Runnable prepareRestart, String... arguments) throws IOException, InterruptedException {
+    private void keepRunning(BooleanSupplier answers, Runnable prepareRestart, String... arguments)
+            throws IOException, InterruptedException {
         String name = arguments[0];
         if (shutDown) {
             throw new InterruptedException("the party is stopping");

@@ -1,12 +1,12 @@
 package org.morphogen.party.servers;
 
-import java.util.List;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,7 +43,6 @@ public record PartySettings(
         PartyOptions options, PartyFolder folder, int party, Capacity capacity, Member self, TlsSettings tls) {
     public static final String COORDINATOR = "coordinator";
     public static final String NODE = "node";
-    
 
     private static final int FURTHER_PORTS = Port.values().length;
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -158,12 +157,13 @@ public record PartySettings(
     }
 
     private ObjectNode coordinator() {
-        ObjectNode settings = server(MemberPort.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
+        ObjectNode settings = server(
+                        MemberPort.COORDINATOR, Port.COORDINATOR_HTTP, Port.COORDINATOR_CLIENTS, Port.COORDINATOR_WEB)
                 .put("coordinatorId", Roster.coordinatorId(self))
                 .put("snapshots", folder.snapshots().toString())
                 .put("replicas", 1)
                 .put("joinToken", folder.joinToken().toString());
-        
+
         if (options.writeSettings().isEmpty()) {
             settings.put("supervisedBy", folder.adminSettings().toString());
         }
@@ -204,7 +204,6 @@ public record PartySettings(
                 .put("nodeId", Roster.nodeId(self))
                 .put("dataDirectory", folder.node().toString())
                 .put("memory", ((capacity.rowBytes() >> 20) + 1) + "MiB");
-        
     }
 
     /** Servers reach ZooKeeper on their own machine, so no setting names another member. */
@@ -214,8 +213,8 @@ public record PartySettings(
                 .put("listen", own.of(self).toString())
                 .put("httpListen", at(http));
         putTls(settings, tls);
- putTlsFile(settings, "members", tls.members());
- settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));
+        putTlsFile(settings, "members", tls.members());
+        settings.putObject("zookeeper").putArray("servers").add(at(Port.ZOOKEEPER));
         behindIngress(settings.putObject("clients"), clients);
         behindIngress(settings.putObject("web"), web);
         return settings;

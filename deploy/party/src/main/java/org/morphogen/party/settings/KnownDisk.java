@@ -1,7 +1,5 @@
 package org.morphogen.party.settings;
 
-import org.morphogen.runtime.disk.DurableFile;
-import org.morphogen.failure.FailureReason;
 import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +8,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.disk.DurableFile;
 
 /**
  * Remembers outside a party's folder on which disk that lies, so that no new party is set up where the disk is only late.
@@ -41,7 +41,8 @@ public record KnownDisk(Path folder, Path notes, UnaryOperator<Path> mountPoints
         if (!known.equals(mountPoints.apply(folder).toString())) {
             throw FailureReason.STORAGE_FAILED
                     .because(folder + " has had a party, on a disk that is no longer mounted at " + known + ".")
-                    .advising("Mount it, and rerun the command. To set up a party there without that disk, delete " + note() + ".");
+                    .advising("Mount it, and rerun the command. To set up a party there without that disk, delete "
+                            + note() + ".");
         }
     }
 
@@ -57,7 +58,9 @@ public record KnownDisk(Path folder, Path notes, UnaryOperator<Path> mountPoints
     }
 
     private Path note() {
-        return notes.resolve(Hashing.sha256().hashString(folder.toString(), StandardCharsets.UTF_8).toString());
+        return notes.resolve(Hashing.sha256()
+                .hashString(folder.toString(), StandardCharsets.UTF_8)
+                .toString());
     }
 
     /** Returns the highest folder on the device of a path, or of its nearest ancestor that exists. */

@@ -83,8 +83,8 @@ public record PartyFolder(Path root) {
 
     /** Whether a party has been begun here. */
     public boolean exists() {
- return Files.exists(recordFile());
-}
+        return Files.exists(recordFile());
+    }
 
     private void requireUnused() {
         for (Path own :

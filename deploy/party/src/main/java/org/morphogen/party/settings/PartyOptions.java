@@ -1,6 +1,5 @@
 package org.morphogen.party.settings;
 
-import org.morphogen.protocol.v1.Member;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.party.acme.AcmeSettings;
 import org.morphogen.party.notify.Webhook;
+import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.SharedOptions;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;
@@ -229,7 +229,10 @@ public final class PartyOptions {
 
     /** A further machine calls this once it has {@link #inherit inherited} the execution clients. */
     public void requireChainIfPublic() {
-        require(!isPublic() || !executionClients().isEmpty(), "A public party must follow a chain.", "Specify your execution client with --ethereum-node.");
+        require(
+                !isPublic() || !executionClients().isEmpty(),
+                "A public party must follow a chain.",
+                "Specify your execution client with --ethereum-node.");
     }
 
     private void checkMembership() {

@@ -1,10 +1,10 @@
 package org.morphogen.party.setup;
 
-import java.util.Set;
-import java.util.function.Predicate;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.admin.cli.admin.AdminClient;
@@ -32,7 +32,8 @@ public final class FirstGeneration {
             .build();
 
     /** @param mayPublish is given the ids of the nodes that are ready */
- public FirstGeneration(PartyFolder folder, Predicate<Set<String>> mayPublish) { this.mayPublish = mayPublish;
+    public FirstGeneration(PartyFolder folder, Predicate<Set<String>> mayPublish) {
+        this.mayPublish = mayPublish;
         this.folder = folder;
     }
 
@@ -46,9 +47,10 @@ public final class FirstGeneration {
     }
 
     private static Set<String> ready(List<NodeInfo> nodes) {
- return nodes.stream().filter(node -> node.getAlive() && !node.getEngine().isEmpty())
-                        .map(NodeInfo::getNodeId)
-                        .collect(Collectors.toSet());
+        return nodes.stream()
+                .filter(node -> node.getAlive() && !node.getEngine().isEmpty())
+                .map(NodeInfo::getNodeId)
+                .collect(Collectors.toSet());
     }
 
     /** A real prune would also delete the snapshots that the operator has saved. */

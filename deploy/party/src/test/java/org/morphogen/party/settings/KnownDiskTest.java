@@ -53,7 +53,8 @@ class KnownDiskTest {
 
     @Test
     void aTemporaryFolderIsNotRemembered() {
-        assertThat(KnownDisk.of(new PartyFolder(Path.of(System.getProperty("java.io.tmpdir"), "party")))).isEmpty();
+        assertThat(KnownDisk.of(new PartyFolder(Path.of(System.getProperty("java.io.tmpdir"), "party"))))
+                .isEmpty();
     }
 
     private KnownDisk disk() {
