@@ -251,15 +251,17 @@ public final class FakeNode implements AutoCloseable {
     /** What a node has on its disk. */
     record Disk(Map<Long, HoldRequest> held) {}
 
-    /** Takes the disk of a node that does not run, and leaves it an empty one. */
+    /** Takes the disk of a node that does not run, and leaves it an empty one, for which no source has the rows. */
     Disk unmount() {
         Disk disk = new Disk(Map.copyOf(held));
+        held.values().forEach(command -> lostChunks.addAll(command.getChunksList()));
         loseEverything();
         return disk;
     }
 
     void mount(Disk disk) {
         loseEverything();
+        lostChunks.clear();
         held.putAll(disk.held());
     }
 

@@ -1,5 +1,7 @@
 package org.morphogen.coordinator;
 
+import com.google.common.collect.Maps;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,13 +59,12 @@ class KeptRowsTest {
 
     @Test
     void theNextLeaderReturnsToRowsThatTurnUpDuringThePause() {
-        FakeNode.Disk late = nodes.getFirst().unmount();
-        var _ = nodes.getLast().unmount();
+        Map<FakeNode, FakeNode.Disk> late = Maps.toMap(nodes, FakeNode::unmount);
         pause();
         party.killCoordinator("c1");
         nodes.forEach(FakeNode::kill);
 
-        nodes.getFirst().mount(late);
+        late.forEach(FakeNode::mount);
         nodes.forEach(node -> node.setLoading(true));
         nodes.forEach(FakeNode::start);
         party.startCoordinator("c1");
@@ -79,7 +80,6 @@ class KeptRowsTest {
     private void pause() {
         party.killCoordinator("c1");
         nodes.forEach(node -> {
-            node.setLoading(!node.heldGenerations().isEmpty());
             node.stopLoadingAt(2);
             node.start();
         });
