@@ -1,17 +1,19 @@
 package org.morphogen.coordinator;
 
-import com.google.common.collect.Maps;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.upkeep.recovery.Loss;
+import org.morphogen.coordinator.upkeep.recovery.Situation;
 import org.morphogen.protocol.v1.PublishRequest;
 
 /** Two nodes with memory for one generation keep its files until the next one serves. */
@@ -76,6 +78,19 @@ class KeptRowsTest {
         party.awaitGeneration(2, "FAILED");
     }
 
+    @Test
+    void rowsThatAreWholeAgainDoNotGiveWayToARecovery() {
+        party.killCoordinator("c1");
+        nodes.forEach(FakeNode::start);
+        party.startCoordinator("c1");
+        party.awaitView("c1", view -> TestParty.ready(view).size() == 2);
+
+        publishWithPause(Situation.attemptFor(Loss.ROWS));
+
+        party.awaitGeneration(2, "FAILED");
+        assertThat(nodes).allMatch(node -> node.heldGenerations().equals(List.of(1L)));
+    }
+
     /** Returns once the nodes load the next generation, which they never finish by themselves. */
     private void pause() {
         party.killCoordinator("c1");
@@ -84,13 +99,20 @@ class KeptRowsTest {
             node.start();
         });
         party.startCoordinator("c1");
+        publishWithPause("");
+        await().until(() ->
+                nodes.stream().allMatch(node -> node.heldGenerations().equals(List.of(2L))));
+    }
+
+    private void publishWithPause(String attempt) {
         party.awaitNodes();
-        PublishRequest request =
-                PublishRequest.newBuilder().setSnapshot("second").setPause(true).build();
+        PublishRequest request = PublishRequest.newBuilder()
+                .setSnapshot("second")
+                .setPause(true)
+                .setAttempt(attempt)
+                .build();
         await().ignoreExceptions()
                 .until(() -> party.admin()
                         .askLeader(leader -> leader.publish(request).hasNext()));
-        await().until(() ->
-                nodes.stream().allMatch(node -> node.heldGenerations().equals(List.of(2L))));
     }
 }

@@ -58,6 +58,12 @@ public record NodeObservation(
         return status.filter(answer -> answer.getGenerationsCount() > 0).isPresent();
     }
 
+    /** Whether the node holds some generation or has set one aside, so that it obeys its own cluster only. */
+    public boolean hasRows() {
+        return holdsAnything()
+                || status.filter(answer -> answer.getSetAsideCount() > 0).isPresent();
+    }
+
     /** Whether nothing is known to be in the node's memory. */
     public boolean isEmpty() {
         return status.filter(answer -> answer.getGenerationsCount() > 0 || answer.getMemoryUsedBytes() > 0)
@@ -66,7 +72,7 @@ public record NodeObservation(
 
     /** Whether the node can work for a cluster: it holds nothing yet, or rows of the same cluster. */
     public boolean mayServe(ClusterId clusterId) {
-        return !holdsAnything() || cluster().map(clusterId::equals).orElse(true);
+        return !hasRows() || cluster().map(clusterId::equals).orElse(true);
     }
 
     /** Whether the node has been asked for its status and does not answer. */

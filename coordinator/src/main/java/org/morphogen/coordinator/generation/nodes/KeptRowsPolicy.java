@@ -89,7 +89,7 @@ public record KeptRowsPolicy(
 
     /** Returns the generations whose files a node has set aside, and may delete. */
     public List<Long> discards(String nodeId) {
-        return Stream.ofNullable(nodes.get(nodeId))
+        return Optional.ofNullable(nodes.get(nodeId)).stream()
                 .flatMap(status -> status.getSetAsideList().stream()
                         .filter(aside -> !isNeeded(aside.getGeneration(), status)
                                 && serves(aside.getHead().getBlockNumber())))

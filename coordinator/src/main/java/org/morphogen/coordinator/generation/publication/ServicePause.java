@@ -6,6 +6,7 @@ import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
+import org.morphogen.failure.FailureReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ record ServicePause(GenerationStore store, long generation, NodeChoice nodes, Ne
      *
      * @return whether placement must wait: for the check of the next block, or for nodes to drop what was given up
      * @throws org.morphogen.failure.MorphogenException CAPACITY_LACKING if the next generation has no room even alone;
-     *     REQUEST_INVALID if it cannot catch up with the served one; nothing is given up then
+     *     REQUEST_INVALID if it cannot catch up with the served one, or is no longer needed; nothing is given up then
      */
     boolean makesRoom(PartyObservation now, List<SizedChunk> chunks) {
         if (store.goal().pausing() != generation || store.served().isEmpty() || nodes.haveRoom(now, chunks)) {
@@ -31,6 +32,9 @@ record ServicePause(GenerationStore store, long generation, NodeChoice nodes, Ne
         }
         nodes.requireRoomAlone(now, chunks);
         PlacedGeneration served = store.served().flatMap(store::placed).orElseThrow();
+        if (store.staging().filter(GenerationRecord::replacesLostRows).isPresent() && served.isWhole(now.statuses())) {
+            throw FailureReason.REQUEST_INVALID.because("The rows that it was to replace have turned up.");
+        }
         if (!nextBlock.hasPassed(served.block())) {
             return true;
         }

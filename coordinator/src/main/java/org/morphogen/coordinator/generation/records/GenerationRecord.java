@@ -84,6 +84,11 @@ public record GenerationRecord(
         return !state.isFinal() || keepsFiles();
     }
 
+    /** Whether a recovery publishes the generation because rows of the served one are lost. */
+    public boolean replacesLostRows() {
+        return attempt.startsWith("recovery-rows-");
+    }
+
     /** Whether the generation is retired, and its replacement has not served yet. */
     public boolean keepsFiles() {
         return kept.filter(rows -> !rows.replaced()).isPresent();

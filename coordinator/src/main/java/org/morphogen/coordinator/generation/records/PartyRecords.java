@@ -81,7 +81,7 @@ public record PartyRecords(
      */
     private Optional<String> ofAnotherCluster(Collection<NodeObservation> nodes, Optional<ClusterView> lastView) {
         List<NodeObservation> holding =
-                nodes.stream().filter(NodeObservation::holdsAnything).toList();
+                nodes.stream().filter(NodeObservation::hasRows).toList();
         boolean isOwn = holding.stream().anyMatch(this::isOwn)
                 || lastView.filter(view -> view.getClusterId().equals(cluster.id()))
                         .isPresent();

@@ -27,6 +27,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.InventoryItem;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -97,8 +98,8 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
      */
     public RebuiltRecords givenUp(ClusterId own, Map<String, NodeStatus> nodes, Optional<ClusterView> lastView) {
         List<NodeStatus> holding = nodes.values().stream()
-                .filter(node ->
-                        node.getGenerationsCount() > 0 && !node.getClusterId().isEmpty())
+                .filter(node -> rowsOf(node).findAny().isPresent()
+                        && !node.getClusterId().isEmpty())
                 .toList();
         ClusterId cluster = Stream.concat(
                         holding.stream().map(NodeStatus::getClusterId),
@@ -110,7 +111,7 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
         NavigableMap<Long, GenerationRecord> records = new TreeMap<>();
         holding.stream()
                 .filter(node -> node.getClusterId().equals(cluster.hex()))
-                .flatMap(node -> node.getGenerationsList().stream())
+                .flatMap(RecordRebuilder::rowsOf)
                 .sorted(Comparator.comparingLong(held -> held.getHead().getBlockNumber()))
                 .forEach(held -> records.put(
                         held.getGeneration(),
@@ -129,10 +130,29 @@ public record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
                 List.copyOf(nodes.keySet()));
     }
 
+    /** Of rows that an earlier release has set aside, only the number is known. */
+    private static Stream<GenerationStatus> rowsOf(NodeStatus node) {
+        return Stream.concat(node.getGenerationsList().stream(), node.getSetAsideList().stream())
+                .filter(rows -> !rows.getSnapshotDigest().isEmpty());
+    }
+
+    /** The view names the generation's first snapshot, but a party that has joined or restored began with a saved one. */
+    private Bytes32 publishedDigest(ServedGeneration last) {
+        Bytes32 first = DeltaCodec.snapshotDigest(last.getSnapshotDigest());
+        return library.all().stream()
+                .filter(snapshot -> snapshot.manifest()
+                        .saved()
+                        .map(saved -> saved.first())
+                        .orElse(snapshot.digest())
+                        .equals(first))
+                .min(Comparator.comparingLong(
+                        snapshot -> snapshot.manifest().block().number()))
+                .map(SnapshotDirectory::digest)
+                .orElse(first);
+    }
+
     private GenerationRecord awaited(ServedGeneration last, @Nullable GenerationRecord held) {
-        GenerationRecord record = held != null
-                ? held
-                : retired(last.getGeneration(), DeltaCodec.snapshotDigest(last.getSnapshotDigest()));
+        GenerationRecord record = held != null ? held : retired(last.getGeneration(), publishedDigest(last));
         long block = last.getHead().getBlockNumber();
         List<EpochRecord> window = last.getWindowList().stream()
                 .map(epoch -> EpochRecord.of(DeltaCodec.read(epoch)))

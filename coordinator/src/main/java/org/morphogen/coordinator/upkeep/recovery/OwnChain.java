@@ -32,11 +32,14 @@ public record OwnChain(List<URI> clients) {
         return !clients.isEmpty();
     }
 
-    /** Returns a client that answers and is not syncing, on the chain with this id unless that is 0. Fails with UNAVAILABLE. */
+    /** Returns a client that answers and is not syncing, on the chain with this id; the main one if that is 0. Fails with UNAVAILABLE. */
     URI inSync(long chainId) throws InterruptedException {
         for (URI url : clients) {
             try (ExecutionClientProbe probe = new ExecutionClientProbe(url, true)) {
-                if (!probe.isSyncing() && (chainId == 0 || probe.chainId().equals(Optional.of(chainId)))) {
+                if (!probe.isSyncing()
+                        && (chainId == 0
+                                ? url.equals(clients.getFirst())
+                                : probe.chainId().equals(Optional.of(chainId)))) {
                     return url;
                 }
             } catch (MorphogenException _) {

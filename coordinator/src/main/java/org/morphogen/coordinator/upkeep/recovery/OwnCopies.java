@@ -1,5 +1,8 @@
 package org.morphogen.coordinator.upkeep.recovery;
 
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.UncheckedExecutionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,6 +10,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.fetch.SnapshotFetch;
@@ -26,6 +30,7 @@ public record OwnCopies(
         RecoveryFolders folders, Optional<BackupFetch> backups, Function<Manifest, Optional<String>> nextBlockProblem) {
     private static final long BLOCKS_A_DAY = 7_200;
     private static final int CONNECTIONS = 4;
+    private static final Duration MAX_LISTING = Duration.ofMinutes(10);
 
     /** Trying the block after each can take a minute. */
     private static final int MAX_SNAPSHOTS = 3;
@@ -36,10 +41,18 @@ public record OwnCopies(
      * @param first the snapshot that the lost generation began with. A copy from before that has nothing in common with the other party
      * @param ownsLibrary whether every snapshot in the library is the party's own, so that any will do if that is unknown
      * @param head the block that the party had reached
+     * @param stuckAt the block to which a copy has already been brought, and where it is stuck; -1 without one
      * @param newest the newest block that is known
      * @param matrixBytes the size of the party's state, which a store that cannot be listed does not tell
      */
-    record Need(Loss loss, Optional<Bytes32> first, boolean ownsLibrary, long head, long newest, long matrixBytes) {
+    record Need(
+            Loss loss,
+            Optional<Bytes32> first,
+            boolean ownsLibrary,
+            long head,
+            long stuckAt,
+            long newest,
+            long matrixBytes) {
         boolean isOfGeneration(Bytes32 digest, Manifest copy) {
             return first.equals(
                     Optional.of(copy.saved().map(saved -> saved.first()).orElse(digest)));
@@ -56,6 +69,7 @@ public record OwnCopies(
                 .filter(own -> need.isOfGeneration(own.digest(), own.manifest())
                         || RecoveryFolders.isOwn(own)
                         || (need.first().isEmpty() && need.ownsLibrary()))
+                .filter(own -> block(own.manifest()) > need.stuckAt())
                 .filter(own -> !need.loss().leavesRows() || block(own.manifest()) > need.head())
                 .filter(own -> own.manifest().files().stream().allMatch(file -> Files.exists(own.path(file))))
                 .sorted(Comparator.comparingLong(own -> -block(own.manifest())))
@@ -70,19 +84,32 @@ public record OwnCopies(
 
     private Stream<Remedy> backups(Need need) {
         try {
-            List<BackupFetch.Described> all =
-                    backups.isPresent() ? backups.get().describeAll() : List.of();
+            List<BackupFetch.Described> all = backups.isPresent() ? describe(backups.get()) : List.of();
             return all.stream()
                     .filter(backup -> need.first().isEmpty() || need.isOfGeneration(backup.digest(), backup.manifest()))
+                    .filter(backup -> block(backup.manifest()) > need.stuckAt())
                     .map(backup -> restore(backup, need));
-        } catch (IOException | MorphogenException e) {
+        } catch (IOException e) {
             // It is taken for one that is a day old, since the other ways may be a long detour.
             return Stream.of(Remedy.blocked(
                     "its backups",
                     WayBack.Source.BACKUP.time(need.matrixBytes(), BLOCKS_A_DAY),
                     FailureReason.UNAVAILABLE
-                            .because("They cannot be listed: " + e + ".")
+                            .because("They cannot be listed: " + Throwables.getRootCause(e) + ".")
                             .advising("Check 'backups.to'.")));
+        }
+    }
+
+    /** A mount that hangs must not keep the other ways from being tried. */
+    private static List<BackupFetch.Described> describe(BackupFetch backups) throws IOException {
+        FutureTask<List<BackupFetch.Described>> listing = new FutureTask<>(backups::describeAll);
+        Thread.ofPlatform().daemon().name("recovery-listing").start(listing);
+        try {
+            return Futures.getChecked(listing, IOException.class, MAX_LISTING);
+        } catch (UncheckedExecutionException e) {
+            throw new IOException(e.getCause());
+        } finally {
+            listing.cancel(true);
         }
     }
 
@@ -92,7 +119,7 @@ public record OwnCopies(
         long bytes = backup.manifest().matrixBytes();
         Remedy remedy = remedy(name, WayBack.Source.BACKUP, backup.manifest(), need, progress -> {
             progress.notice(need.loss().clause() + ", so the party is restoring its backup " + backup.name() + ".");
-            progress.step(name, "fetching");
+            progress.step(name, RecoveryProgress.FETCHING);
             Path out = folders.download(backup.digest().hex(), bytes).resolve("snapshot");
             return Optional.of(folders.install(
                     Files.exists(out)

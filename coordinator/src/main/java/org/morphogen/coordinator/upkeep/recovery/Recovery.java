@@ -82,6 +82,10 @@ public final class Recovery implements AutoCloseable {
         } catch (MorphogenException _) {
             return;
         }
+        running.filter(_ -> progress.hangs()).ifPresent(step -> {
+            step.outcome().complete(new Outcome.Failed("The fetch has made no progress for half an hour."));
+            step.thread().interrupt();
+        });
         running.map(Running::outcome).filter(CompletableFuture::isDone).ifPresent(outcome -> {
             policy = policy.after(outcome.join(), now);
             running = Optional.empty();

@@ -187,10 +187,12 @@ public final class RecoveryPolicy {
         String lost = watch.loss().get().clause();
         if (!now.awaited().isEmpty()) {
             return watch.isStuck(now)
-                    ? List.of(problem(
-                            "",
-                            lost + ", and recovery has waited for half an hour. " + String.join(" ", now.awaited()),
-                            "Start or repair that node. If it is lost for good, drain it, or remove its machine."))
+                    ? List.of(
+                            problem(
+                                    "",
+                                    lost + ", and recovery has waited for half an hour. "
+                                            + String.join(" ", now.awaited()),
+                                    "Start or repair that node. If it is lost for good, remove its machine, or start an empty node with its id."))
                     : List.of();
         }
         return turn.obstacles().entrySet().stream()

@@ -1,6 +1,8 @@
 package org.morphogen.coordinator.upkeep.recovery;
 
 import com.google.common.collect.EvictingQueue;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Queue;
 import org.morphogen.coordinator.building.progress.BuildListener;
@@ -17,10 +19,16 @@ final class RecoveryProgress implements BuildListener {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryProgress.class);
     private static final int MAX_NOTICES = 16;
 
+    /** The step that reads from another machine. Its progress comes by the chunk, of up to 1 GiB. */
+    static final String FETCHING = "fetching";
+
+    private static final Duration MAX_IDLE = Duration.ofMinutes(30);
+
     private final InstantSource clock;
     private final Queue<RecoveryNotice> notices = EvictingQueue.create(MAX_NOTICES);
     private final RecoveryStatus.Builder status = RecoveryStatus.newBuilder();
     private long lastMillis;
+    private Instant worked = Instant.EPOCH;
     private volatile boolean cancelled;
 
     RecoveryProgress(InstantSource clock) {
@@ -43,7 +51,12 @@ final class RecoveryProgress implements BuildListener {
 
     synchronized void step(String source, String step) {
         requireWanted();
+        worked = clock.instant();
         status.setSource(source).setStep(step).clearPercent();
+    }
+
+    synchronized boolean hangs() {
+        return status.getStep().equals(FETCHING) && clock.instant().isAfter(worked.plus(MAX_IDLE));
     }
 
     void cancel() {
@@ -73,6 +86,7 @@ final class RecoveryProgress implements BuildListener {
     @Override
     public synchronized void progress(String table, Stage stage, long done, long total) {
         requireWanted();
+        worked = clock.instant();
         status.setPercent(total <= 0 ? 0 : Math.clamp(100 * done / total, 0, 100));
     }
 

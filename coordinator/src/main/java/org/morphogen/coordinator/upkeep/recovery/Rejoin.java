@@ -148,7 +148,7 @@ public record Rejoin(
     private SnapshotDirectory run(Terms terms, Path token, URI client, RecoveryProgress progress)
             throws IOException, InterruptedException {
         progress.notice(terms.loss().clause() + ", so the party is rejoining " + otherName() + ".", true);
-        progress.step(NAME, "fetching");
+        progress.step(NAME, RecoveryProgress.FETCHING);
         Path work = folders.downloadAlone("other-party");
         Path out = work.resolve("snapshot");
         if (Files.notExists(out)) {

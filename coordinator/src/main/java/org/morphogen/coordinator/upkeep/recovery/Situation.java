@@ -1,6 +1,5 @@
 package org.morphogen.coordinator.upkeep.recovery;
 
-import com.google.common.collect.Sets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.following.epoch.StallReason;
@@ -122,9 +122,14 @@ public record Situation(
         };
     }
 
-    /** Draining a node that is away says that it will not come back. */
+    /** Only the roster can say that a node will not come back: a drained one may just be restarting. */
     private Set<String> gone() {
-        return Sets.difference(drained, nodes.keySet());
+        // A node can be drained only while it has a place in a generation that is not retired.
+        Stream<String> leaving = served.isPresent()
+                ? drained.stream()
+                : last().flatMap(PlacedGeneration::kept).stream().flatMap(PlacedGeneration::nodeIds);
+        return leaving.filter(id -> !members.isEmpty() && !members.contains(id) && !nodes.containsKey(id))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the generation that is served, or else the one that was served last. */
@@ -152,7 +157,7 @@ public record Situation(
 
     /** Returns the publication that was to replace lost rows, once those are back. */
     Optional<GenerationRecord> needless() {
-        return staged().filter(record -> record.attempt().startsWith(attemptFor(Loss.ROWS)) && isWell());
+        return staged().filter(record -> record.replacesLostRows() && isWell());
     }
 
     /** Returns the generation that was given up for a replacement which has not come, if all of it is on the nodes' disks. */

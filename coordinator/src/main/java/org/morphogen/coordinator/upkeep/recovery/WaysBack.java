@@ -37,7 +37,7 @@ public record WaysBack(
                     Remedy.blocked(
                             WayBack.closed(
                                     "its nodes",
-                                    "Those that answer hold no whole generation, and nothing tells whether others are away. Start all nodes.")));
+                                    "Those that answer hold no whole generation, and nothing tells whether others are away. Start all nodes, and run 'admin restore' if the rows are lost.")));
         }
         ClusterView view = lastView.get().orElse(ClusterView.getDefaultInstance());
         Optional<Bytes32> first = loss == Loss.RECORDS
@@ -57,7 +57,8 @@ public record WaysBack(
                 .ifPresent(time -> ways.add(new Remedy(
                         new WayBack("the rows that its nodes have kept", time, Optional.empty()),
                         _ -> Optional.empty())));
-        ways.addAll(own.list(new OwnCopies.Need(loss, first, now.hasPublished(), head, newest, bytes)));
+        ways.addAll(own.list(new OwnCopies.Need(
+                loss, first, now.hasPublished(), head, now.stagedStuckAt().orElse(-1), newest, bytes)));
         ways.add(rejoin.plan(
                 new Rejoin.Terms(loss, head, new RejoinRules(manifests), memoryBytes(now), view.getChainId()), bytes));
         return ways;

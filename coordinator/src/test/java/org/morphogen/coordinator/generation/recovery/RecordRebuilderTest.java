@@ -28,6 +28,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.InventoryItem;
 import org.morphogen.protocol.v1.NodeInventory;
+import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.ChunkId;
@@ -68,6 +69,17 @@ class RecordRebuilderTest {
         assertThat(found.assignments().getFirst().chunksOf("b")).isEqualTo(high);
         assertThat(found.serving().orElseThrow().generation()).isEqualTo(4);
         assertThat(found.served().snapshot()).isEqualTo("first");
+    }
+
+    @Test
+    void rowsThatAreOnlySetAsideKeepTheirClusterAndAreKept() {
+        NodeStatus.Builder node = NodeStatus.newBuilder().setClusterId(CLUSTER.hex());
+        node.addSetAsideBuilder().setGeneration(4).setSnapshotDigest(DeltaCodec.bytes(snapshot.digest()));
+
+        RebuiltRecords found = adoption.givenUp(ClusterId.random(), Map.of("a", node.build()), Optional.empty());
+
+        assertThat(found.cluster()).isEqualTo(CLUSTER);
+        assertThat(found.generations()).singleElement().matches(GenerationRecord::keepsFiles);
     }
 
     @Test

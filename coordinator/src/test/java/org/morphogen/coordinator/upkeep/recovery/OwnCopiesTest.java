@@ -20,6 +20,8 @@ import org.morphogen.snapshot.SnapshotDirectory;
 class OwnCopiesTest {
     private static final long MAINNET = 140_000_000_000L;
 
+    private long stuckAt = -1;
+
     @TempDir
     private Path root;
 
@@ -35,6 +37,12 @@ class OwnCopiesTest {
         assertThat(ways(Optional.empty(), Loss.BLOCKS, own))
                 .as("older than the rows that are there")
                 .isEmpty();
+
+        stuckAt = own.manifest().block().number();
+        assertThat(ways(Optional.empty(), Loss.ROWS, own))
+                .as("no further than the copy that is stuck")
+                .isEmpty();
+        stuckAt = -1;
 
         nextBlockProblem = Optional.of("It is pruned.");
         assertThat(ways(Optional.empty(), Loss.ROWS, own).getFirst().obstacle().orElseThrow())
@@ -87,7 +95,7 @@ class OwnCopiesTest {
 
     private List<WayBack> ways(Optional<BackupFetch> backups, Loss loss, SnapshotDirectory first) {
         return new OwnCopies(folders(), backups, _ -> nextBlockProblem)
-                .list(new OwnCopies.Need(loss, Optional.of(first.digest()), false, 100, 110, MAINNET)).stream()
+                .list(new OwnCopies.Need(loss, Optional.of(first.digest()), false, 100, stuckAt, 110, MAINNET)).stream()
                         .map(Remedy::way)
                         .toList();
     }

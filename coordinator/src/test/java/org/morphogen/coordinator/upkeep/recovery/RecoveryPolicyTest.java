@@ -59,6 +59,7 @@ class RecoveryPolicyTest {
     private boolean leads = true;
     private boolean nodeAway;
     private boolean drained;
+    private Set<String> members = Set.of();
     private boolean nodeHasRows = true;
     private boolean clientDown;
     private boolean falsified;
@@ -127,7 +128,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void aNodeThatIsAwayIsAwaitedUntilItIsDrained() {
+    void aNodeThatIsAwayIsAwaitedUntilItHasLeftTheRoster() {
         stall = StallReason.ROWS_LOST;
         nodeAway = true;
         pass(86_400);
@@ -135,6 +136,12 @@ class RecoveryPolicyTest {
         assertThat(obstacles()).contains("Node n is away");
 
         drained = true;
+        pass(86_400);
+        members = Set.of("n");
+        pass(86_400);
+        assertThat(done).isEmpty();
+
+        members = Set.of("m");
         pass(30);
         assertThat(done).containsExactly("fetch " + OTHER, "publish " + OTHER);
     }
@@ -304,9 +311,11 @@ class RecoveryPolicyTest {
                 Optional.of(new PlacedGeneration(SERVED, ASSIGNMENT, List.of(epoch))),
                 stall,
                 stuckAt,
-                Set.of(),
+                members,
                 drained ? Set.of("n") : Set.of(),
-                nodeAway ? Map.of() : Map.of("n", node.build()),
+                Map.of(
+                        nodeAway ? "m" : "n",
+                        nodeAway ? node.clone().clearGenerations().build() : node.build()),
                 false);
     }
 
