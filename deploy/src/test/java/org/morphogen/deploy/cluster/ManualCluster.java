@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.collect.Iterables;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,6 +211,23 @@ final class ManualCluster {
         machine(host)
                 .paste("cp ../desk/public/clients.* /etc/morphogen; cd ../desk/pki\n"
                         + indented("sudo install").replace("node-a", host));
+    }
+
+    /** Restarts each coordinator with this folder for backups. */
+    void backUpTo(Path backups) throws IOException {
+        for (String host : COORDINATORS) {
+            stop(host);
+            File file = machine(host).home().resolve("coordinator.yaml").toFile();
+            ObjectNode settings = YAML.readValue(file, ObjectNode.class);
+            settings.putObject("backups").put("to", backups.toString());
+            YAML.writeValue(file, settings);
+            start(host);
+        }
+    }
+
+    /** Returns a path in the folder that a machine mounts as /var/lib/morphogen. */
+    Path data(String host, String path) {
+        return machine(host).home().resolve("data").resolve(path);
     }
 
     /** Has a one-machine party join the cluster by this name. */

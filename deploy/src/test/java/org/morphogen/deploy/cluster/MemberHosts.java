@@ -3,6 +3,7 @@ package org.morphogen.deploy.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.ManagedChannel;
@@ -253,6 +254,12 @@ final class MemberHosts {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    long servedGeneration(String name) throws Exception {
+        String status = machine(name)
+                .paste("morphogen admin --config morphogen-party/admin.yaml status --output json 2>/dev/null || true");
+        return new ObjectMapper().readTree(status).required("generation").asLong();
     }
 
     /** Waits until both parties have a new block, and requires the same rows of them. */

@@ -99,6 +99,15 @@ class MembersIT {
             }
             assertThat(logs.toString().lines().filter(line -> line.matches(".*The backup .* is complete.*")))
                     .hasSize(1);
+
+            // Each machine has the only replica of its rows.
+            new Steps(hosts, wallet, "").outliveWindow();
+            hosts.switchOff(SECOND);
+            WorkFolder.remove(hosts.file(SECOND, "node"));
+            hosts.startAgain(SECOND);
+            System.out.println("a disk is lost: fresh answers after " + wallet.awaitFresh() + " s");
+            assertThat(hosts.outputs(FIRST, SECOND, THIRD)).doesNotContain("rejoining");
+            hosts.requireEqualDigests(SECOND);
             System.out.println(wallet.requireNoWrongAnswer() + " right answers");
         }
     }
@@ -126,6 +135,7 @@ class MembersIT {
             steps.optional("switch-off", steps::switchOffEach);
             steps.optional("power-cut", steps::cutPower);
             steps.optional("lost-rows", steps::loseRows);
+            steps.optional("late-disks", steps::mountTwoDisksLate);
             steps.optional("renewal", steps::renew);
             steps.optional("replace", steps::replaceFirst);
             steps.optional("refound", steps::shrinkAndRefound);
@@ -252,11 +262,6 @@ class MembersIT {
 
         /** One machine's rows come from the replicas. Once all have lost rows and snapshots, the leader's machine alone rejoins. */
         void loseRows() throws Exception {
-            // While the window still has the snapshot's block, nodes wait for that snapshot, and no rows count as lost.
-            while (hosts.chain.head() < 140) {
-                hosts.chain.pay();
-            }
-            wallet.awaitFresh();
             hosts.switchOff(SECOND);
             WorkFolder.remove(hosts.file(SECOND, "node"));
             hosts.startAgain(SECOND).awaitOutput(ANY_ONE);
@@ -276,6 +281,43 @@ class MembersIT {
             wallet.awaitFresh();
             assertThat(hosts.outputs(FIRST, SECOND, THIRD)).containsOnlyOnce("the party is rejoining");
             hosts.requireEqualDigests(SECOND);
+        }
+
+        /** The disks come once a remedy has begun. If that serves by then, they hide its rows, as a mount does. */
+        void mountTwoDisksLate() throws Exception {
+            outliveWindow();
+            long generation = hosts.servedGeneration(FIRST);
+            List<String> late = List.of(SECOND, THIRD);
+            for (String name : List.of(FIRST, SECOND, THIRD)) {
+                hosts.switchOff(name);
+            }
+            for (String name : late) {
+                Files.move(hosts.file(name, "node"), hosts.file(name, "../disk"));
+            }
+            for (String name : List.of(FIRST, SECOND, THIRD)) {
+                hosts.startAgain(name);
+            }
+            await().atMost(Waits.TIMEOUT)
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> hosts.outputs(FIRST, SECOND, THIRD).contains("Loading the party's snapshot"));
+            for (String name : late) {
+                hosts.switchOff(name);
+            }
+            for (String name : late) {
+                WorkFolder.remove(hosts.file(name, "node"));
+                Files.move(hosts.file(name, "../disk"), hosts.file(name, "node"));
+                hosts.startAgain(name);
+            }
+            hosts.awaitMachines(ANY_ONE, FIRST, SECOND, THIRD);
+            wallet.awaitFresh();
+            assertThat(hosts.servedGeneration(FIRST)).isEqualTo(generation);
+            hosts.requireEqualDigests(SECOND);
+        }
+
+        /** Within the window, an empty node loads the snapshot and the blocks since, so that no rows are lost. */
+        void outliveWindow() {
+            IntStream.range(0, 140).forEach(_ -> hosts.chain.pay());
+            wallet.awaitFresh();
         }
 
         /** The tables' renewal has a command only so that it comes now. A member's certificate is about to end too. */

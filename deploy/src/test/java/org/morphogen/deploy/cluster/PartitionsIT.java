@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Iterables;
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,10 @@ import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.fixture.Waits;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
+import org.morphogen.snapshot.Manifest;
 
 /** The manual's cluster loses hosts and links while clients read. The time until fresh answers is printed, and never asserted. */
 @Tag("alone")
@@ -48,6 +51,12 @@ class PartitionsIT {
     @EnabledIfSystemProperty(named = "released", matches = ".+")
     void theLastReleaseIsUpgradedUnderLookups() throws Exception {
         play(Upgrade.class);
+    }
+
+    @Test
+    @Tag("long")
+    void allRowsAndSnapshotsComeBackFromABackupWithTheRecords() throws Exception {
+        play(LostRows.class);
     }
 
     @Test
@@ -115,6 +124,36 @@ class PartitionsIT {
                                     ManualCluster.OTHER_PARTY,
                                     PaymentChain.PAYEE)))
                     .contains("balance");
+        }
+    }
+
+    /** The loss comes within the window of the first publication. */
+    static final class LostRows implements ClosedNetwork.Scenario {
+        @Override
+        public void play(Path folder) throws Exception {
+            Stage stage = new Stage(folder, ManualCluster.CHECKOUT);
+            ManualCluster cluster = stage.cluster;
+            Path backups = Files.createDirectory(folder.resolve("backups"));
+            cluster.backUpTo(backups);
+            await().atMost(Waits.TIMEOUT)
+                    .until(() -> MoreFiles.listFiles(backups).stream()
+                            .anyMatch(backup -> Files.exists(backup.resolve(Manifest.FILE))));
+            stage.awaitHealth();
+            String changes = cluster.admin("changes").out();
+            assertThat(changes).contains("mainnet");
+
+            for (String host : Iterables.concat(ManualCluster.COORDINATORS, ManualCluster.NODES)) {
+                cluster.switchOff(host);
+                WorkFolder.remove(cluster.data(host, "node"));
+                WorkFolder.remove(cluster.data(host, "snapshots/mainnet"));
+            }
+            cluster.repair();
+
+            System.out.println("all rows lost: seconds until fresh answers " + stage.readers.awaitFresh());
+            assertThat(cluster.admin("generations").out()).contains("recovered-");
+            assertThat(cluster.admin("changes").out())
+                    .containsIgnoringWhitespaces(changes.lines().toArray(String[]::new));
+            stage.finish();
         }
     }
 
