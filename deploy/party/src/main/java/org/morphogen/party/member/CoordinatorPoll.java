@@ -30,7 +30,11 @@ public final class CoordinatorPoll implements AutoCloseable {
     /** Holds nothing, so that no answer grows old here. */
     private final BlockingQueue<Answer> answers = new SynchronousQueue<>();
 
-    /** @param failure why there is no status */
+    /**
+     * What one poll has found.
+     *
+     * @param failure why there is no status
+     */
     public record Answer(Optional<PartyStatus> status, List<NodeInfo> nodes, String failure) {}
 
     /** Starts to poll. {@code listener} gets every answer, and must return quickly. */

@@ -1,5 +1,7 @@
 package org.morphogen.party.servers;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.Cache;
 import com.google.common.base.Suppliers;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -167,14 +169,17 @@ public final class PartyServers implements LocalServers {
                 .description("Restarts of a server that exited or hung.")
                 .tag("server", name)
                 .register(metrics);
+        // A server that keeps failing for one cause is reported once.
+        Cache<String, Boolean> causes = CacheBuilder.newBuilder().expireAfterAccess(Duration.ofMinutes(10)).build();
         Consumer<Supervisor.Exit> beforeRestart = exit -> {
             restarts.increment();
             // A full disk is reported by itself, and makes sound files look damaged.
             if (!folder.isFull()) {
                 loops.noteRestart(name);
-                progress.say("warning: Restarting the " + name + ". "
-                        + (name.equals(ZOOKEEPER) && exit.reportsDamage() ? setZooKeeperAside() : exit.error())
-                        + " See " + log + ".");
+                String cause = name.equals(ZOOKEEPER) && exit.reportsDamage() ? setZooKeeperAside() : exit.error();
+                if (causes.asMap().putIfAbsent(cause, true) == null) {
+                    progress.say("warning: Restarting the " + name + ". " + cause + " See " + log + ".");
+                }
             }
             prepareRestart.run();
         };
