@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.runtime.disk.WorkFolder;
 
 /** Where publications are while a coordinator passes them on: a limited number at once. Thread-safe. */
 public final class PublicationFolder {
@@ -17,13 +17,12 @@ public final class PublicationFolder {
     /** Creates the object, and removes what a process that has ended had not passed on yet. */
     public PublicationFolder(Path path) {
         this.path = path;
-        if (!Files.isDirectory(path)) {
-            return;
-        }
-        try (Stream<Path> files = Files.list(path)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
+        remove();
+    }
+
+    private void remove() {
+        try {
+            WorkFolder.remove(path);
         } catch (IOException e) {
             throw PublicationFile.failed(path, e);
         }
@@ -39,6 +38,9 @@ public final class PublicationFolder {
                     "This coordinator is already forwarding " + MAX_FILES + " publications. Try again later.");
         }
         try {
+            if (Files.isRegularFile(path)) {
+                remove();
+            }
             return new PublicationFile(path, maxBytes, free::release);
         } catch (RuntimeException e) {
             free.release();

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.leadership.FencedWriter;
@@ -61,19 +62,33 @@ public final class RoundControl implements AutoCloseable {
         return round;
     }
 
-    /** Returns the nodes with the most memory left. */
     private List<String> chooseHomes() {
-        List<String> chosen = context.nodes().observations().values().stream()
-                .filter(node -> node.status().isPresent() && context.mayTake().test(node))
-                .sorted(Comparator.comparingLong(RoundControl::freeBytes).reversed())
-                .limit(context.replicas().getAsInt())
-                .map(node -> node.registration().nodeId())
-                .toList();
+        List<String> chosen = roomiest(_ -> true);
         if (chosen.isEmpty()) {
             throw FailureReason.UNAVAILABLE.because(
                     "No node of this party can host a round. 'morphogen admin nodes' says why.");
         }
         return chosen;
+    }
+
+    /** Gives a round to other nodes too, if some have room for it. */
+    private synchronized void addHomes(RoundRecord round) {
+        List<String> more = roomiest(node -> fits(round, round.tableBytes(0), List.of(node)));
+        if (!more.isEmpty()) {
+            LOG.warn("Round {}: its nodes {} have left the cluster, so {} collect it", round.id(), round.homes(), more);
+            store.change(round.roundId(), now -> now.alsoAt(more));
+        }
+    }
+
+    /** Returns the eligible nodes with the most memory left. */
+    private List<String> roomiest(Predicate<String> eligible) {
+        return context.nodes().observations().values().stream()
+                .filter(node -> node.status().isPresent() && context.mayTake().test(node))
+                .sorted(Comparator.comparingLong(RoundControl::freeBytes).reversed())
+                .map(node -> node.registration().nodeId())
+                .filter(eligible)
+                .limit(context.replicas().getAsInt())
+                .toList();
     }
 
     private static long freeBytes(NodeObservation node) {
@@ -157,16 +172,20 @@ public final class RoundControl implements AutoCloseable {
         if (table > RoundPlan.MAX_TABLE_BYTES) {
             throw tooLarge("bytes of the table", RoundPlan.MAX_TABLE_BYTES);
         }
-        long others = store.all().stream()
-                .filter(other -> !other.id().equals(round.id()))
-                .filter(other -> other.homes().stream().anyMatch(round.homes()::contains))
-                .mapToLong(other -> other.tableBytes(0))
-                .sum();
-        if (table + others > context.settings().memory().bytes()) {
+        if (!fits(round, table, round.homes())) {
             throw FailureReason.CAPACITY_LACKING.because("Rounds may take "
                     + context.settings().memory().display()
                     + " on each node of this party, and this one would take more than is left.");
         }
+    }
+
+    private boolean fits(RoundRecord round, long tableBytes, List<String> nodes) {
+        long others = store.all().stream()
+                .filter(other -> !other.id().equals(round.id()))
+                .filter(other -> other.homes().stream().anyMatch(nodes::contains))
+                .mapToLong(other -> other.tableBytes(0))
+                .sum();
+        return tableBytes + others <= context.settings().memory().bytes();
     }
 
     private static MorphogenException tooLarge(String what, long limit) {
@@ -275,7 +294,7 @@ public final class RoundControl implements AutoCloseable {
 
     private void keeper(RoundId id) {
         keepers.computeIfAbsent(id, round -> {
-            RoundKeeper keeper = new RoundKeeper(round, store, homes, context, onLost);
+            RoundKeeper keeper = new RoundKeeper(round, store, homes, context, this::addHomes, onLost);
             Thread.ofVirtual().name("round-" + round).start(() -> {
                 // The round may have been started again, with the same id, while the keeper was about to end.
                 do {

@@ -1,5 +1,7 @@
 package org.morphogen.coordinator.round;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,10 +30,14 @@ final class RoundKeeper implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RoundKeeper.class);
     private static final long PAUSE_MILLIS = 1_000;
 
+    /** Longer than a node takes to restart. */
+    private static final Duration HOMES_AWAY = Duration.ofMinutes(1);
+
     private final RoundId id;
     private final RoundStore store;
     private final RoundReplicaClient homes;
     private final RoundContext context;
+    private final Consumer<RoundRecord> addHomes;
     private final Consumer<MorphogenException> onLost;
     private final Semaphore changes = new Semaphore(0);
     private final Set<String> underWay = new ConcurrentSkipListSet<>();
@@ -41,17 +47,23 @@ final class RoundKeeper implements Runnable {
 
     private volatile boolean closed;
 
+    /** When a node of the round was last in the cluster. For the keeper's thread only. */
+    private Instant homeSeen;
+
     RoundKeeper(
             RoundId id,
             RoundStore store,
             RoundReplicaClient homes,
             RoundContext context,
+            Consumer<RoundRecord> addHomes,
             Consumer<MorphogenException> onLost) {
         this.id = id;
         this.store = store;
         this.homes = homes;
         this.context = context;
+        this.addHomes = addHomes;
         this.onLost = onLost;
+        this.homeSeen = context.clock().instant();
     }
 
     /** Makes the keeper look at the round at once. */
@@ -102,6 +114,7 @@ final class RoundKeeper implements Runnable {
         if (!isOver && !round.deleted()) {
             dropped.clear();
             round.homes().forEach(home -> visit(round, home));
+            keepHoused(round);
             return;
         }
         for (String home : round.homes()) {
@@ -113,6 +126,15 @@ final class RoundKeeper implements Runnable {
         // Nodes that are away remove the round by themselves once its time is over.
         if (isOver || dropped.containsAll(round.homes())) {
             store.remove(id);
+        }
+    }
+
+    private void keepHoused(RoundRecord round) {
+        Instant now = context.clock().instant();
+        if (round.homes().stream().anyMatch(home -> context.nodes().link(home).isPresent())) {
+            homeSeen = now;
+        } else if (now.isAfter(homeSeen.plus(HOMES_AWAY))) {
+            addHomes.accept(round);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.morphogen.protocol.v1.Round;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundPlan;
@@ -139,6 +140,24 @@ public record RoundRecord(
                 .filter(one -> !lost.contains(one.publisher()))
                 .toList();
         return lost.isEmpty() ? this : with(kept, leftOut, Optional.empty(), ready, List.of());
+    }
+
+    /** The former homes stay, since they may come back with the publications, and must then be told of the round's end. */
+    RoundRecord alsoAt(List<String> more) {
+        return new RoundRecord(
+                id,
+                name,
+                publishers,
+                valueBytes,
+                keepSeconds,
+                ends,
+                Stream.concat(homes.stream(), more.stream()).distinct().toList(),
+                publications,
+                leftOut,
+                table,
+                ready,
+                deleted,
+                lost);
     }
 
     RoundRecord delete() {

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -66,6 +68,7 @@ class RoundLeadersTest {
         private final PublicationFolder publications;
         private final RoundContext context;
         private Optional<RoundControl> leader = Optional.empty();
+        private volatile Duration skipped = Duration.ZERO;
         private long term;
         private int troubles;
 
@@ -84,7 +87,7 @@ class RoundLeadersTest {
                     () -> 2,
                     new RoundSettings(new ByteSize(1 << 20), Optional.empty(), Optional.empty()),
                     publications,
-                    InstantSource.system());
+                    () -> Instant.now().plus(skipped));
             client.checkExists().creatingParentsIfNeeded().forPath(paths.rounds() + "/any");
             if (client.checkExists().forPath(paths.term()) == null) {
                 client.create().forPath(paths.term());
@@ -263,6 +266,52 @@ class RoundLeadersTest {
             silent.close();
             await().until(() -> party.leader().find(id).orElseThrow().lost().contains("a"));
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRoundWhoseNodesHaveAllLeftIsCollectedOnOthers() throws Exception {
+        try (TestZooKeeper zooKeeper = new TestZooKeeper(folder.resolve("zookeeper"));
+                Party party = new Party(zooKeeper, folder.resolve("publications"), 1)) {
+            RoundId id = new RoundId(1, 1);
+            Supplier<RoundRecord> stated =
+                    () -> party.leader().find(id).orElseThrow().stated();
+            party.leader().start("moved", id, new RoundPlan(List.of("a"), Long.BYTES, Duration.ofDays(7)));
+            byte[] records = new byte[RECORD_BYTES];
+            party.publish(id, "a", records);
+            await().until(() -> stated.get().ready().size() == 2);
+            RoundRecord before = stated.get();
+
+            before.homes()
+                    .forEach(home -> requireNonNull(party.nodes.remove(home)).close());
+            await().until(() -> {
+                party.skipped = party.skipped.plusMinutes(1);
+                return stated.get().missing().equals(List.of("a"));
+            });
+
+            assertThatThrownBy(() -> party.publish(id, "a", new byte[2 * RECORD_BYTES]))
+                    .hasMessageContaining("only the same pairs");
+            party.publish(id, "a", records);
+            await().until(() -> stated.get().ready().equals(List.copyOf(party.nodes.keySet())));
+            assertThat(stated.get().table()).isEqualTo(before.table());
+        }
+    }
+
+    @Test
+    void aDamagedFolderForPublicationsIsMadeAnew() throws IOException {
+        Path path = folder.resolve("publications");
+        Files.createDirectories(path.resolve("stray/inside"));
+        PublicationFolder publications = new PublicationFolder(path);
+        publications.create(1).close();
+
+        Files.delete(path);
+        publications.create(1).close();
+
+        Files.delete(path);
+        Files.createFile(path);
+        publications.create(1).close();
+
+        assertThat(path).isEmptyDirectory();
     }
 
     @Test

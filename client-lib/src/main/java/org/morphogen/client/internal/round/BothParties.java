@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.FailureText;
 import org.morphogen.failure.MorphogenException;
@@ -127,31 +128,55 @@ public final class BothParties {
     }
 
     /**
-     * Waits until both parties can answer for the round. A party 1 that stays behind is made what party 0 is.
+     * Waits until both parties can answer for the round. A party 1 that stays behind is made what party 0 is, and a party 0 that
+     * has lost publications gets party 1's.
      *
+     * @param isGenuine whether a publication comes from its publisher, as far as this client can tell
      * @throws MorphogenException DEADLINE_PASSED, naming who has not published; ROUND_UNKNOWN if the round has ended;
      *     PARTIES_DISAGREE if the parties got different bytes, or know the round by another name or plan
      */
-    public ReadyRound await(Round known, Duration time) {
-        RoundId id = SameRound.id(known);
+    ReadyRound await(Round known, Duration time, Predicate<RoundUpload> isGenuine) {
         long end = System.nanoTime() + time.toNanos();
-        Round at0 = SameRound.as(known, ready(id, party0, time));
+        Round at0 = awaitMending(known, party0, end, () -> returnLost(known, isGenuine));
+        return checked(at0, awaitMending(known, party1, end, () -> mend(known)));
+    }
+
+    private Round awaitMending(Round known, RoundParty party, long endNanos, Runnable mend) {
         while (true) {
             long begun = System.nanoTime();
             Duration pollTimeout =
                     Duration.ofMillis(ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
             try {
-                Duration left = Duration.ofNanos(Math.max(1, end - begun));
-                Round at1 = ready(id, party1, left.compareTo(pollTimeout) < 0 ? left : pollTimeout);
-                return checked(at0, SameRound.as(known, at1));
+                Duration left = Duration.ofNanos(Math.max(1, endNanos - begun));
+                return SameRound.as(
+                        known, ready(SameRound.id(known), party, left.compareTo(pollTimeout) < 0 ? left : pollTimeout));
             } catch (MorphogenException e) {
-                if (!isBehindOrAway(e) || System.nanoTime() >= end) {
+                boolean hasEnded = party.number() == 0 && e.reason() == FailureReason.ROUND_UNKNOWN;
+                if (hasEnded || !isBehindOrAway(e) || System.nanoTime() >= endNanos) {
                     throw e;
                 }
             }
             pause.accept(pollTimeout.minusNanos(Math.min(pollTimeout.toNanos(), System.nanoTime() - begun)));
-            mend(known);
+            mend.run();
         }
+    }
+
+    /**
+     * Brings party 0 what only party 1 lists. Party 1 gets a genuine publication only after party 0 has taken it, so party 0 has
+     * lost it, and still accepts no other.
+     */
+    private void returnLost(Round known, Predicate<RoundUpload> isGenuine) {
+        RoundId id = SameRound.id(known);
+        ifPossible(() -> {
+            // Party 1 is read first, so that a publication which is just arriving does not look lost.
+            Round at1 = party1.await(id, _ -> true, Duration.ofMillis(LEAST_PAUSE_MILLIS));
+            List<String> missing = missing(party0.find(id).orElseThrow(BothParties::gone));
+            SameRound.as(known, at1).getPublicationsList().stream()
+                    .filter(one -> missing.contains(one.getPublisher()))
+                    .map(one -> RoundUpload.of(one.getPublisher(), party1.publication(id, one.getSha256())))
+                    .filter(isGenuine)
+                    .forEach(lost -> party0.publish(id, lost));
+        });
     }
 
     private static boolean isBehindOrAway(MorphogenException e) {
@@ -164,12 +189,18 @@ public final class BothParties {
     private void mend(Round known) {
         RoundId id = SameRound.id(known);
         Round at0 = SameRound.as(known, party0.find(id).orElseThrow(BothParties::gone));
-        try {
+        ifPossible(() -> {
             // A reader deletes nothing: party 0 alone says that the other round of this name has ended.
             Round at1 = tryStartAtParty1(at0);
             if (at1.getId().equals(at0.getId())) {
                 copyContent(id, at0, SameRound.as(at0, at1), sha256 -> Optional.of(party0.publication(id, sha256)));
             }
+        });
+    }
+
+    private static void ifPossible(Runnable mending) {
+        try {
+            mending.run();
         } catch (MorphogenException e) {
             if (!isBehindOrAway(e) && e.reason() != FailureReason.NOT_ALLOWED) {
                 throw e;

@@ -83,10 +83,9 @@ final class ModelParty implements RoundParty {
             for (RoundPublication publication : changed.getPublicationsList()) {
                 all = all.concat(publication.getSha256());
             }
+            ByteString digest = ByteString.copyFrom(Sha256.of(all.toByteArray()).bytes());
             round.setState(Round.State.READY)
-                    .setTable(RoundTableInfo.newBuilder()
-                            .setSha256(ByteString.copyFrom(
-                                    Sha256.of(all.toByteArray()).bytes())));
+                    .setTable(RoundTableInfo.newBuilder().setLeavesPerWay(1).setMaster(digest).setSha256(digest));
         }
         rounds.put(changed.getId(), round.build());
         return round.build();
