@@ -146,6 +146,7 @@ public final class Coordinator implements AutoCloseable {
             this.metrics = new ProcessMetrics(settings.snapshots());
             this.maintenance = new Maintenance(
                     settings,
+                    client,
                     state,
                     library,
                     leader::commands,

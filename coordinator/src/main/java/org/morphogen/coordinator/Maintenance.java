@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.cluster.transfer.MissingSnapshots;
@@ -30,7 +31,9 @@ import org.morphogen.coordinator.health.condition.SnapshotReach;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.upkeep.backup.BackupFetch;
 import org.morphogen.coordinator.upkeep.backup.BackupStart;
+import org.morphogen.coordinator.upkeep.backup.BackupZnode;
 import org.morphogen.coordinator.upkeep.backup.Backups;
+import org.morphogen.coordinator.upkeep.backup.MissingBackups;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.coordinator.upkeep.recovery.OwnChain;
@@ -92,6 +95,7 @@ final class Maintenance implements AutoCloseable {
      */
     Maintenance(
             CoordinatorSettings settings,
+            CuratorFramework client,
             PartyStateReader state,
             SnapshotLibrary library,
             Supplier<Optional<LeaderCommands>> control,
@@ -137,7 +141,7 @@ final class Maintenance implements AutoCloseable {
                 () -> control.get().map(leading -> leading.term().number()).orElse(0L),
                 registry);
         this.missing = missingSnapshots();
-        this.backups = backups();
+        this.backups = backups(client);
         backups.ifPresent(made -> made.measure(registry));
     }
 
@@ -228,7 +232,7 @@ final class Maintenance implements AutoCloseable {
                 other -> GrpcChannels.channel(other, settings.tls(), Thread::startVirtualThread));
     }
 
-    private Optional<Backups> backups() {
+    private Optional<Backups> backups(CuratorFramework client) {
         return settings.backups()
                 .map(where -> new Backups(
                         settings.quietHours().isPresent() ? where.withinHours() : where,
@@ -241,6 +245,10 @@ final class Maintenance implements AutoCloseable {
                                 (serving, target, cancelled) -> {
                                     var _ = saver.save(serving, serving.getHead(), target, _ -> {}, cancelled);
                                 }),
+                        new MissingBackups(
+                                settings.coordinatorId(),
+                                new BackupZnode(client, cluster.mirror(), cluster.paths().backups()),
+                                () -> cluster.membership().coordinators().keySet()),
                         InstantSource.system(),
                         RandomGenerator.getDefault()));
     }
@@ -284,7 +292,7 @@ final class Maintenance implements AutoCloseable {
                 cluster.view().known().flatMap(view -> load(view.getServing().getGeneration()));
         return new MaintenanceState(
                 withForecast(renewal.statusAfter(load)),
-                backups.map(Backups::problem).orElse(""),
+                backups.map(Backups::problems).orElse(List.of()),
                 comparison.differences(),
                 load,
                 executionClients.unknownFork(),

@@ -14,7 +14,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * The state of a coordinator's maintenance tasks.
  *
  * @param renewal the next generation
- * @param backupProblem what is wrong with the backups; empty if nothing is
+ * @param backupProblems what is wrong with the backups
  * @param differences rows that differ although they should be equal; only the leader knows
  * @param load how full the served tables were found last
  * @param unknownFork a fork that an execution client announces and this release does not know
@@ -25,7 +25,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
  */
 public record MaintenanceState(
         RenewalStatus renewal,
-        String backupProblem,
+        List<Problem> backupProblems,
         List<Difference> differences,
         Optional<TableLoad> load,
         Optional<AnnouncedFork> unknownFork,
@@ -36,7 +36,7 @@ public record MaintenanceState(
     /** Nothing is due, and nothing is wrong. */
     public static final MaintenanceState NONE = new MaintenanceState(
             RenewalStatus.getDefaultInstance(),
-            "",
+            List.of(),
             List.of(),
             Optional.empty(),
             Optional.empty(),
@@ -46,6 +46,7 @@ public record MaintenanceState(
             List.of());
 
     public MaintenanceState {
+        backupProblems = List.copyOf(backupProblems);
         differences = List.copyOf(differences);
         warnings = List.copyOf(warnings);
         obstacles = List.copyOf(obstacles);

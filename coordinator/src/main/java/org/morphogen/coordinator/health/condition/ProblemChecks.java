@@ -40,7 +40,7 @@ final class ProblemChecks {
             TableFillingCheck::problems,
             ProblemChecks::fork,
             ProblemChecks::renewal,
-            ProblemChecks::backups,
+            party -> party.maintenance().backupProblems().stream(),
             party -> ShardCheck.problems(party, Kind.REPLICAS_MISSING),
             ProblemChecks::missingNodes,
             ProblemChecks::failingNodes,
@@ -210,18 +210,6 @@ final class ProblemChecks {
                 (party.view().hasServing() ? "The previous generation is served meanwhile. " : "")
                         + (isDue ? "It will be retried within an hour. " : "")
                         + "See 'Renew generations' in docs/operating/snapshots.md."));
-    }
-
-    private static Stream<Problem> backups(ObservedParty party) {
-        String problem = party.maintenance().backupProblem();
-        return problem.isEmpty()
-                ? Stream.empty()
-                : Stream.of(problem(
-                        Kind.BACKUP_FAILED,
-                        party.coordinatorId(),
-                        problem,
-                        "Earlier backups are kept. Coordinator " + party.coordinatorId()
-                                + " tries again every minute."));
     }
 
     private static Stream<Problem> missingNodes(ObservedParty party) {

@@ -23,6 +23,7 @@ import org.morphogen.coordinator.upkeep.saving.SnapshotTarget;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ public final class Backups implements AutoCloseable {
     /** How long changes by others may go unseen; some stores charge for each listing. */
     private static final Duration BETWEEN_LOOKS = Duration.ofHours(1);
 
-    /** While the party lacks rows, its advice names the newest backup, which another coordinator may have made. */
+    /** While a backup may be missing, or the party lacks rows: its advice then names the newest backup, whoever made it. */
     private static final Duration BETWEEN_LOOKS_IN_NEED = Duration.ofSeconds(15);
 
     /** A backup that has had no new file for this long counts as abandoned. */
@@ -47,6 +48,7 @@ public final class Backups implements AutoCloseable {
     private final BackupSettings settings;
     private final SnapshotStore store;
     private final Source source;
+    private final MissingBackups missing;
     private final InstantSource clock;
     private final StoredCheck check;
     private final Map<String, String> damaged = new HashMap<>();
@@ -94,10 +96,11 @@ public final class Backups implements AutoCloseable {
 
     /** Creates an object that works only in {@link #tryStep}. */
     public Backups(
-            BackupSettings settings, SnapshotStore store, Source source, InstantSource clock, RandomGenerator random) {
+            BackupSettings settings, SnapshotStore store, Source source, MissingBackups missing, InstantSource clock, RandomGenerator random) {
         this.settings = settings;
         this.store = store;
         this.source = source;
+        this.missing = missing;
         this.clock = clock;
         this.check = new StoredCheck(store, random);
     }
@@ -118,9 +121,18 @@ public final class Backups implements AutoCloseable {
                         .map(block -> new Backup(stored.name(), Long.parseLong(block), stored.changed())));
     }
 
-    /** Returns what is wrong with the backups; empty if nothing is. */
-    public String problem() {
-        return problem;
+    /** Returns what is wrong with the backups. */
+    public List<Problem> problems() {
+        Stream<Problem> failure = Stream.of(problem)
+                .filter(why -> !why.isEmpty())
+                .map(why -> Problem.newBuilder()
+                        .setKind(Problem.Kind.BACKUP_FAILED)
+                        .setSubject(missing.coordinatorId())
+                        .setDescription(why)
+                        .setAdvice("Earlier backups are kept. Coordinator " + missing.coordinatorId()
+                                + " tries again every minute.")
+                        .build());
+        return Stream.concat(failure, missing.problem().stream()).toList();
     }
 
     /** Registers how old the newest backup is; NaN if there is none. */
@@ -175,7 +187,8 @@ public final class Backups implements AutoCloseable {
         boolean hasRows = serving.filter(served -> served.getShardsList().stream()
                         .allMatch(shard -> shard.getReplicasList().stream().anyMatch(Replica::getReady)))
                 .isPresent();
-        if ((able && isDue(serving.get())) || !isWithin(hasRows ? BETWEEN_LOOKS : BETWEEN_LOOKS_IN_NEED, looked)) {
+        Duration betweenLooks = hasRows && missing.isSettled() ? BETWEEN_LOOKS : BETWEEN_LOOKS_IN_NEED;
+        if ((able && isDue(serving.get())) || !isWithin(betweenLooks, looked)) {
             look();
         }
         if (able && isDue(serving.get())) {
@@ -186,7 +199,7 @@ public final class Backups implements AutoCloseable {
                 checkNewest();
             } finally {
                 // A store that cannot be read must not fill up.
-                keepNewest(whole().stream(), "ones");
+                keepNewest(whole(own()).stream(), "ones");
             }
             keepNewest(own().stream().filter(backup -> damaged.containsKey(backup.name())), "damaged ones");
             look();
@@ -196,7 +209,7 @@ public final class Backups implements AutoCloseable {
     /** Checks backups until enough good ones are found, so that a damaged one does not displace a good one. */
     private void checkNewest() throws IOException {
         int good = 0;
-        for (Stored backup : whole()) {
+        for (Stored backup : whole(own())) {
             Optional<String> damage = check.damage(backup.name());
             if (damage.isPresent()) {
                 report(backup.name(), damage.get());
@@ -207,8 +220,14 @@ public final class Backups implements AutoCloseable {
     }
 
     private void look() throws IOException {
-        newest = whole().stream().findFirst();
+        List<Stored> own = own();
+        newest = whole(own).stream().findFirst();
         looked = clock.instant();
+        missing.compare(
+                own.stream().filter(Stored::whole).toList(),
+                newest.filter(_ -> source.leads().getAsBoolean()),
+                settings.keep(),
+                looked);
     }
 
     /** A backup that has the newest block already stays the newest one, however old it is. */
@@ -260,8 +279,7 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Returns this party's whole backups that are not known to be damaged, newest first. */
-    private List<Stored> whole() throws IOException {
-        List<Stored> own = own();
+    private List<Stored> whole(List<Stored> own) {
         damaged.keySet()
                 .removeIf(name -> own.stream().noneMatch(stored -> stored.name().equals(name)));
         return own.stream()

@@ -129,7 +129,7 @@ class ConditionWatchTest {
         nodeFreeBytes = freeBytes;
         maintenance = new MaintenanceState(
                 RenewalStatus.newBuilder().setBlock(5000).setPhase(phase).build(),
-                "",
+                List.of(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -251,7 +251,7 @@ class ConditionWatchTest {
         Optional<TableLoad> load = Optional.of(new TableLoad(100, "slot-groups", 943, 100, true));
         maintenance = new MaintenanceState(
                 RenewalStatus.newBuilder().setBlock(1_000_000).build(),
-                "",
+                List.of(),
                 List.of(),
                 load,
                 Optional.empty(),
@@ -269,7 +269,7 @@ class ConditionWatchTest {
 
         maintenance = new MaintenanceState(
                 RenewalStatus.newBuilder().setBlock(1_100).build(),
-                "",
+                List.of(),
                 List.of(),
                 load,
                 Optional.empty(),
@@ -289,7 +289,7 @@ class ConditionWatchTest {
                 .build();
         maintenance = new MaintenanceState(
                 RenewalStatus.getDefaultInstance(),
-                "",
+                List.of(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -478,7 +478,7 @@ class ConditionWatchTest {
                 .build());
         maintenance = new MaintenanceState(
                 RenewalStatus.getDefaultInstance(),
-                "",
+                List.of(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,9 @@ import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.upkeep.saving.SnapshotTarget;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.runtime.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -36,6 +40,8 @@ class BackupsTest {
     @TempDir
     Path folder;
 
+    private final SharedInMemory shared = new SharedInMemory();
+    private Set<String> running = Set.of("c1", "c2");
     private Path stored;
     private Backups backups;
     private Instant now = START;
@@ -50,12 +56,106 @@ class BackupsTest {
     void start() throws IOException {
         System.out.println("seed " + SEED);
         stored = Files.createDirectory(folder.resolve("stored"));
-        backups = new Backups(
-                new BackupSettings(stored.toString(), Duration.ofDays(1), 2),
-                SnapshotStore.at(stored.toString()),
-                new Backups.Source(1, () -> Optional.of(view()), () -> leads, () -> quiet, this::save),
+        backups = coordinator("c1", stored, () -> leads);
+    }
+
+    private Backups coordinator(String id, Path to, BooleanSupplier isLeader) {
+        return new Backups(
+                new BackupSettings(to.toString(), Duration.ofDays(1), 2),
+                SnapshotStore.at(to.toString()),
+                new Backups.Source(1, () -> Optional.of(view()), isLeader, () -> quiet, this::save),
+                new MissingBackups(id, shared, () -> running),
                 () -> now,
                 new Random(SEED));
+    }
+
+    private static final class SharedInMemory implements BackupRecord.Shared {
+        private BackupRecord record = BackupRecord.NONE;
+
+        @Override
+        public BackupRecord read() {
+            return record;
+        }
+
+        @Override
+        public void change(UnaryOperator<BackupRecord> change) {
+            record = change.apply(record);
+        }
+    }
+
+    /** Lets each coordinator look several times, over some minutes. */
+    private void settle(Backups... coordinators) throws IOException {
+        for (int minute = 0; minute < 5; minute++) {
+            now = now.plus(Duration.ofMinutes(1));
+            for (Backups coordinator : coordinators) {
+                coordinator.step();
+            }
+        }
+    }
+
+    @Test
+    void aStoreThatIsNotSharedIsReportedByAllCoordinators() throws IOException {
+        Backups other = coordinator("c2", Files.createDirectory(folder.resolve("own")), () -> !leads);
+        after(Duration.ZERO);
+        other.step();
+        assertThat(other.problems()).as("a shared mount may be late").isEmpty();
+
+        settle(backups, other);
+        assertThat(backups.problems()).isEqualTo(other.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.getKind()).isEqualTo(Problem.Kind.BACKUP_FAILED);
+            assertThat(problem.getDescription()).contains("at c2", "party-1-block-101 by c1");
+            assertThat(problem.getAdvice()).contains("same object store or shared mount");
+        });
+
+        leads = false;
+        block++;
+        settle(backups, other);
+        assertThat(other.problems().getFirst().getDescription()).contains("at c1, c2", "party-1-block-102 by c2");
+    }
+
+    @Test
+    void theReportEndsOnceTheStoreIsSharedOrTheCoordinatorIsGone() throws IOException {
+        Backups other = coordinator("c2", Files.createDirectory(folder.resolve("own")), () -> false);
+        after(Duration.ZERO);
+        settle(backups, other);
+
+        running = Set.of("c1");
+        assertThat(backups.problems()).isEmpty();
+        running = Set.of("c1", "c2");
+        assertThat(backups.problems()).hasSize(1);
+
+        coordinator("c2", stored, () -> false).step();
+        assertThat(backups.problems()).isEmpty();
+    }
+
+    @Test
+    void aStoreThatHasLostItsBackupsIsReportedThoughANewOneIsMade() throws IOException {
+        after(Duration.ZERO);
+        WorkFolder.remove(stored.resolve("party-1-block-101"));
+
+        after(Duration.ofHours(2));
+        settle(backups);
+        assertThat(names()).containsExactly("party-1-block-102");
+        assertThat(backups.problems().getFirst().getDescription()).contains("at c1", "party-1-block-101");
+
+        after(Duration.ofDays(1));
+        assertThat(backups.problems()).isEmpty();
+    }
+
+    /** A leader of an earlier release records nothing. */
+    @Test
+    void backupsThatNewerOnesHaveDisplacedAreNotMissed() throws IOException {
+        Backups other = coordinator("c2", stored, () -> false);
+        after(Duration.ZERO);
+        BackupRecord first = shared.read();
+        after(Duration.ofDays(1));
+        after(Duration.ofDays(1));
+        shared.change(_ -> first);
+
+        settle(other);
+
+        assertThat(names()).doesNotContain(first.expected().getFirst().name());
+        assertThat(other.problems()).isEmpty();
     }
 
     private ClusterView view() {
@@ -276,6 +376,7 @@ class BackupsTest {
                     chain = "other";
                     cancelled.add(stop.getAsBoolean());
                 }),
+                new MissingBackups("c1", shared, () -> running),
                 () -> now,
                 new Random(SEED));
 

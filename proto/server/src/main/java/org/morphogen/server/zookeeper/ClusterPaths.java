@@ -104,6 +104,11 @@ public record ClusterPaths(int party) {
         return root() + "/changes";
     }
 
+    /** Returns the path of the record of the backups that every coordinator should find. */
+    public String backups() {
+        return root() + "/backups";
+    }
+
     /** Returns the parent path of the rounds' records. */
     public String rounds() {
         return root() + "/rounds";
