@@ -109,14 +109,16 @@ public final class Publications {
         // No generation has the number 0, so all that nodes hold counts as taken.
         NodeChoice nodes = new NodeChoice(0, context.replicas().getAsInt());
         List<SizedChunk> chunks = SizedChunk.of(snapshot.manifest());
-        boolean needsPause = store.served()
-                        .filter(served -> !served.digest().equals(snapshot.digest()))
-                        .isPresent()
-                && store.superseded().isEmpty()
+        if (store.served().filter(served -> !served.digest().equals(snapshot.digest())).isEmpty()
+                || nodes.haveRoom(now, chunks)) {
+            return Room.NO_PAUSE;
+        }
+        if (new ReplicaGoal(store, context.replicas()).canRoll()) {
+            return Room.NEEDS_ROLL;
+        }
+        boolean needsPause = store.superseded().isEmpty()
                 && now.complete()
                 && !now.hasSurplus()
-                && !new ReplicaGoal(store, context.replicas()).canRoll()
-                && !nodes.haveRoom(now, chunks)
                 && nodes.haveRoomAlone(now, chunks);
         return needsPause ? Room.NEEDS_PAUSE : Room.NO_PAUSE;
     }

@@ -45,6 +45,7 @@ public final class Switchover {
     private volatile long joinedNanos;
     private Optional<Bytes32> verified = Optional.empty();
     private long verifiedNanos;
+    private boolean catchesUp;
     private long blockCheckedNanos;
     private long askedNanos;
     private long answeredNanos;
@@ -82,6 +83,7 @@ public final class Switchover {
         // A party that still waits asks again.
         joinedNanos = clock.nanos() - MAX_JOIN_SILENCE.toNanos();
         ready = Optional.empty();
+        catchesUp = false;
         attempt = Optional.empty();
         failure = Optional.empty();
         failures = 0;
@@ -91,15 +93,17 @@ public final class Switchover {
     boolean step(SnapshotDirectory next, Room room, Consumer<PublishOptions> leader) {
         if (attempt.isEmpty() && room == Room.NO_PAUSE) {
             ready = Optional.empty();
-            String hourly = "renewal-%d-%d"
-                    .formatted(
-                            next.manifest().block().number(),
-                            System.currentTimeMillis() / BETWEEN_PUBLICATIONS.toMillis());
-            leader.accept(new PublishOptions(false, false, PublishStrategy.ROLLING, hourly));
+            leader.accept(hourly(next, PublishStrategy.SIDE_BY_SIDE));
             return false;
         }
         if (attempt.isEmpty() && failure.isPresent() && isWithin(AFTER_FAILED_PAUSE.after(failures), failedNanos)) {
             throw failure.get();
+        }
+        if (attempt.isEmpty() && room == Room.NEEDS_ROLL) {
+            ready = Optional.empty();
+            requireServable(next);
+            leader.accept(hourly(next, PublishStrategy.ROLLING));
+            return false;
         }
         if (attempt.isEmpty() && room == Room.NEEDS_PAUSE && !areBothReady(next)) {
             return true;
@@ -107,6 +111,13 @@ public final class Switchover {
         ready = Optional.of(next.digest());
         pause(leader);
         return false;
+    }
+
+    private static PublishOptions hourly(SnapshotDirectory next, PublishStrategy strategy) {
+        String name = "renewal-%d-%d"
+                .formatted(
+                        next.manifest().block().number(), System.currentTimeMillis() / BETWEEN_PUBLICATIONS.toMillis());
+        return new PublishOptions(false, false, strategy, name);
     }
 
     private boolean areBothReady(SnapshotDirectory next) {
@@ -140,7 +151,10 @@ public final class Switchover {
         return false;
     }
 
-    /** The other party drops its generation on this party's word, so the word comes after the checks. */
+    /**
+     * The snapshot stands in for a backup of the replica that a roll gives up. For a pause, the other party drops its generation on
+     * this party's word. So both come after the checks.
+     */
     private void requireServable(SnapshotDirectory next) {
         if (!verified.equals(Optional.of(next.digest()))) {
             ready = Optional.empty();
@@ -150,16 +164,19 @@ public final class Switchover {
                 throw failed(e.advising("Run 'morphogen admin renew' at both parties."));
             }
             verified = Optional.of(next.digest());
+            catchesUp = false;
             verifiedNanos = clock.nanos();
             answeredNanos = verifiedNanos;
         }
-        if (ready.isEmpty() || !isWithin(BETWEEN_BLOCK_CHECKS, blockCheckedNanos)) {
+        if (!catchesUp || !isWithin(BETWEEN_BLOCK_CHECKS, blockCheckedNanos)) {
             ready = Optional.empty();
+            catchesUp = false;
             nextBlockProblem.apply(next.manifest()).ifPresent(why -> {
                 throw FailureReason.UNAVAILABLE
                         .because("The next snapshot cannot catch up. " + why)
                         .advising("If its blocks are gone for good, run 'morphogen admin renew' at both parties.");
             });
+            catchesUp = true;
             blockCheckedNanos = clock.nanos();
         }
     }

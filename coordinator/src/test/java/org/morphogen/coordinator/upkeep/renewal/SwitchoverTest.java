@@ -45,8 +45,34 @@ class SwitchoverTest {
     @Test
     void aPartyWithRoomNeitherWaitsNorLetsTheOtherPauseEarly() {
         assertThat(step(Room.NO_PAUSE)).isFalse();
+        assertThat(published).extracting(PublishOptions::strategy).containsExactly(PublishStrategy.SIDE_BY_SIDE);
+        assertThat(switchover.isReadyFor(next.digest())).isFalse();
+    }
+
+    @Test
+    void aRollNeitherWaitsNorLetsTheOtherPauseEarly() {
+        assertThat(step(Room.NEEDS_ROLL)).isFalse();
         assertThat(published).extracting(PublishOptions::strategy).containsExactly(PublishStrategy.ROLLING);
         assertThat(switchover.isReadyFor(next.digest())).isFalse();
+    }
+
+    @Test
+    void noReplicaIsGivenUpForADamagedSnapshot() throws IOException {
+        Files.write(next.path(next.manifest().files().iterator().next()), new byte[1]);
+
+        assertThat(refusal(Room.NEEDS_ROLL)).contains("admin renew");
+        assertThat(published).isEmpty();
+    }
+
+    @Test
+    void noReplicaIsGivenUpUntilTheSnapshotCanCatchUp() {
+        blockProblem = Optional.of("It is gone.");
+        assertThat(refusal(Room.NEEDS_ROLL)).contains("cannot catch up");
+        assertThat(published).isEmpty();
+
+        blockProblem = Optional.empty();
+        step(Room.NEEDS_ROLL);
+        assertThat(published).hasSize(1);
     }
 
     @Test
