@@ -47,7 +47,6 @@ import org.morphogen.coordinator.health.condition.DiskSpace;
 import org.morphogen.coordinator.health.condition.NewestBlockWatch;
 import org.morphogen.coordinator.health.condition.PartyMetrics;
 import org.morphogen.coordinator.health.condition.RecentBlocks;
-import org.morphogen.coordinator.health.condition.SupervisedAdvice;
 import org.morphogen.coordinator.round.NoRounds;
 import org.morphogen.coordinator.round.PublicationFolder;
 import org.morphogen.coordinator.round.RoundChanges;
@@ -163,7 +162,7 @@ public final class Coordinator implements AutoCloseable {
                     maintenance,
                     archiving,
                     () -> leader.abstains() || cluster.view().isZooKeeperAway());
-            this.report = report(state, maintenance, settings, library, machines);
+            this.report = report(state, maintenance, settings, library);
             Listeners listeners =
                     Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);
             // Calls may still run while everything else closes.
@@ -258,20 +257,12 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private static PartyReport report(
-            PartyStateReader state,
-            Maintenance maintenance,
-            CoordinatorSettings settings,
-            SnapshotLibrary library,
-            PartyMachines machines) {
+            PartyStateReader state, Maintenance maintenance, CoordinatorSettings settings, SnapshotLibrary library) {
         ConditionWatch condition = new ConditionWatch(
                 () -> state.observe(maintenance.state()),
                 view -> DiskSpace.of(settings.snapshots(), library, view),
                 InstantSource.system());
-        return new PartyReport(
-                state,
-                condition,
-                maintenance::state,
-                settings.supervisedBy().map(admin -> new SupervisedAdvice(admin, machines::areSeveral)));
+        return new PartyReport(state, condition, maintenance::state);
     }
 
     private void createSnapshotDirectory() {

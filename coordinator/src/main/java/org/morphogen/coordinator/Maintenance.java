@@ -28,6 +28,7 @@ import org.morphogen.coordinator.health.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.health.condition.Fallbacks;
 import org.morphogen.coordinator.health.condition.MaintenanceState;
 import org.morphogen.coordinator.health.condition.SnapshotReach;
+import org.morphogen.coordinator.health.condition.Supervision;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.upkeep.backup.BackupFetch;
 import org.morphogen.coordinator.upkeep.backup.BackupStart;
@@ -72,6 +73,7 @@ final class Maintenance implements AutoCloseable {
     private final CoordinatorSettings settings;
     private final ClusterState cluster;
     private final PartyStateReader state;
+    private final PartyMachines machines;
     private final MonotonicClock clock;
     private final ClosingStack tasks = new ClosingStack(_ -> {});
     private final SnapshotLibrary library;
@@ -111,6 +113,7 @@ final class Maintenance implements AutoCloseable {
         this.cluster = state.cluster();
         this.clock = clock;
         this.state = state;
+        this.machines = machines;
         this.library = library;
         this.control = control;
         this.saver = new SnapshotSaver(
@@ -131,7 +134,7 @@ final class Maintenance implements AutoCloseable {
                 nextBlock::problem);
         this.loads = new LoadHistory(settings.loadHistoryFile());
         this.renewal = new Renewal(renewalContext(), settings.snapshots(), clock);
-        this.recovery = recovery(machines, nextBlock);
+        this.recovery = recovery(nextBlock);
         this.comparison = new ReplicaAuditor(
                 settings.party(),
                 cluster.view(),
@@ -171,7 +174,7 @@ final class Maintenance implements AutoCloseable {
                 control);
     }
 
-    private Recovery recovery(PartyMachines machines, NextBlock nextBlock) {
+    private Recovery recovery(NextBlock nextBlock) {
         RecoveryFolders folders = new RecoveryFolders(library, settings.recoveryFolder());
         Rejoin rejoin = new Rejoin(
                 settings.recoverFrom(),
@@ -247,7 +250,10 @@ final class Maintenance implements AutoCloseable {
                                 }),
                         new MissingBackups(
                                 settings.coordinatorId(),
-                                new BackupZnode(client, cluster.mirror(), cluster.paths().backups()),
+                                new BackupZnode(
+                                        client,
+                                        cluster.mirror(),
+                                        cluster.paths().backups()),
                                 () -> cluster.membership().coordinators().keySet()),
                         InstantSource.system(),
                         RandomGenerator.getDefault()));
@@ -299,7 +305,8 @@ final class Maintenance implements AutoCloseable {
                 chainFacts.warnings(),
                 fallbacks(),
                 recovery.status(),
-                recovery.problems());
+                recovery.problems(),
+                new Supervision(settings.supervisedBy(), machines.areSeveral(), settings.recoverFrom()));
     }
 
     /** Synchronized, so that no thread notes an older check after a newer one. */

@@ -112,7 +112,7 @@ public enum FailureReason {
     RECORDS_LOST(
             Status.Code.FAILED_PRECONDITION,
             AskNext.NONE,
-            "Restore ZooKeeper's data, or run 'morphogen admin adopt' to rebuild the records from what nodes hold."),
+            "The leader rebuilds them from what nodes hold. With 'recoverFrom: none', restore ZooKeeper's data, or run 'morphogen admin adopt'."),
     /** A change requested from a coordinator that is not the leader. */
     NOT_LEADER(
             Status.Code.FAILED_PRECONDITION,

@@ -12,7 +12,6 @@ import org.morphogen.coordinator.health.condition.ConditionWatch;
 import org.morphogen.coordinator.health.condition.Fallbacks;
 import org.morphogen.coordinator.health.condition.MaintenanceState;
 import org.morphogen.coordinator.health.condition.ObservedParty;
-import org.morphogen.coordinator.health.condition.SupervisedAdvice;
 import org.morphogen.coordinator.health.condition.UnrecordedGeneration;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.protocol.v1.ClusterView;
@@ -26,11 +25,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 
 /** What a coordinator knows of its party, for administrators and for the status page. Thread-safe. */
-public record PartyReport(
-        PartyStateReader party,
-        ConditionWatch condition,
-        Supplier<MaintenanceState> maintenance,
-        Optional<SupervisedAdvice> supervised) {
+public record PartyReport(PartyStateReader party, ConditionWatch condition, Supplier<MaintenanceState> maintenance) {
     private static final Set<Problem.Kind> DOUBTFUL = Set.of(Problem.Kind.ZOOKEEPER_AWAY, Problem.Kind.RECORDS_LOST);
 
     /** Returns the party's condition and what it serves. */
@@ -45,7 +40,7 @@ public record PartyReport(
                 .setLeaderId(leader.map(CoordinatorRegistration::coordinatorId).orElse(""))
                 .setLeaderEndpoint(leader.map(CoordinatorRegistration::endpoint).orElse(""))
                 .setTerm(party.cluster().leaders().term())
-                .setCondition(supervised.map(advice -> advice.applyTo(checked)).orElse(checked))
+                .setCondition(checked)
                 .setView(view)
                 .addAllCoordinators(coordinators())
                 .putAllStalled(party.stalled())

@@ -81,7 +81,7 @@ public final class StandaloneZooKeeper implements AutoCloseable {
             throw FailureReason.RECORDS_LOST
                     .because("ZooKeeper cannot load its files in " + data + ": " + e.getMessage() + ".")
                     .advising(
-                            "Unless the disk is full, they are damaged: move them away, start it again, and run 'morphogen admin adopt'.")
+                            "Unless the disk is full, they are damaged: move them away, and start it again. The leader then rebuilds the records; with 'recoverFrom: none', run 'morphogen admin adopt'.")
                     .causedBy(e);
         }
     }

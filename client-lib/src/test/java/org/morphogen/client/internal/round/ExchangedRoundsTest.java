@@ -34,7 +34,8 @@ class ExchangedRoundsTest {
     void aRoundOfAReleasedWriterOpens() {
         Round round = released("step-3", 3);
 
-        assertThat(both.await(both.named("step-3"), TIME, _ -> true).at1().getId()).isEqualTo(round.getId());
+        assertThat(both.await(both.named("step-3"), TIME, _ -> true).at1().getId())
+                .isEqualTo(round.getId());
     }
 
     @Test

@@ -85,7 +85,10 @@ final class ModelParty implements RoundParty {
             }
             ByteString digest = ByteString.copyFrom(Sha256.of(all.toByteArray()).bytes());
             round.setState(Round.State.READY)
-                    .setTable(RoundTableInfo.newBuilder().setLeavesPerWay(1).setMaster(digest).setSha256(digest));
+                    .setTable(RoundTableInfo.newBuilder()
+                            .setLeavesPerWay(1)
+                            .setMaster(digest)
+                            .setSha256(digest));
         }
         rounds.put(changed.getId(), round.build());
         return round.build();

@@ -135,9 +135,7 @@ final class RowRecovery {
                     .append(';');
         }
         text.setCharAt(text.length() - 1, '.');
-        return text.append(" Start those that do not answer; if no node has the rows on its disk, 'morphogen admin"
-                        + " status' explains how to recover under SHARD_DOWN.")
-                .toString();
+        return text + " Under SHARD_DOWN, 'morphogen admin status' explains how to recover.";
     }
 
     /** Builds the command to copy rows, once it is known which replicas can supply them. */

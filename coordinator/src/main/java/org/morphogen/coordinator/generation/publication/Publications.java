@@ -109,17 +109,17 @@ public final class Publications {
         // No generation has the number 0, so all that nodes hold counts as taken.
         NodeChoice nodes = new NodeChoice(0, context.replicas().getAsInt());
         List<SizedChunk> chunks = SizedChunk.of(snapshot.manifest());
-        if (store.served().filter(served -> !served.digest().equals(snapshot.digest())).isEmpty()
+        if (store.served()
+                        .filter(served -> !served.digest().equals(snapshot.digest()))
+                        .isEmpty()
                 || nodes.haveRoom(now, chunks)) {
             return Room.NO_PAUSE;
         }
         if (new ReplicaGoal(store, context.replicas()).canRoll()) {
             return Room.NEEDS_ROLL;
         }
-        boolean needsPause = store.superseded().isEmpty()
-                && now.complete()
-                && !now.hasSurplus()
-                && nodes.haveRoomAlone(now, chunks);
+        boolean needsPause =
+                store.superseded().isEmpty() && now.complete() && !now.hasSurplus() && nodes.haveRoomAlone(now, chunks);
         return needsPause ? Room.NEEDS_PAUSE : Room.NO_PAUSE;
     }
 

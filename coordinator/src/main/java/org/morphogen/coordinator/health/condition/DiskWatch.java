@@ -23,8 +23,6 @@ final class DiskWatch {
 
     private static final String NODE_ADVICE =
             "Free space or enlarge the disk. A node with a full disk cannot apply blocks.";
-    private static final String COORDINATOR_ADVICE =
-            "Delete unused snapshots with 'morphogen admin prune', lower 'keepBlocks', or enlarge the disk.";
 
     private final Map<String, DiskTrend> trends = new HashMap<>();
 
@@ -77,9 +75,11 @@ final class DiskWatch {
                     NODE_ADVICE));
         }
         long needed = renews ? RENEWAL_SNAPSHOTS * space.snapshotBytes() : 0;
+        String advice = "Delete unused snapshots with " + party.supervision().admin("prune")
+                + ", lower 'keepBlocks', or enlarge the disk.";
         space.freeBytes()
-                .ifPresent(free -> disks.add(
-                        new Disk("coordinator " + party.coordinatorId(), free, needed, "renewal", COORDINATOR_ADVICE)));
+                .ifPresent(free ->
+                        disks.add(new Disk("coordinator " + party.coordinatorId(), free, needed, "renewal", advice)));
         return disks;
     }
 

@@ -16,25 +16,21 @@ public record Fallbacks(Optional<Copy> backup, Optional<Copy> snapshot, boolean 
     /** The state at a block, under a name that commands take. */
     public record Copy(String name, long block, Duration age) {}
 
-    /** Returns the cheapest way to get rows again when no node has them: the copy with the least to catch up. */
-    String wayBack() {
-        if (snapshot.filter(
+    /** Returns the cheapest way to get rows again by hand when no node has them: the copy with the least to catch up. */
+    String wayBack(Supervision supervision) {
+        return snapshot.filter(
                         own -> backup.isEmpty() || own.block() >= backup.get().block())
-                .isPresent()) {
-            return "run 'morphogen admin publish %s --again' (that snapshot is of block %d)."
-                    .formatted(
-                            snapshot.orElseThrow().name(),
-                            snapshot.orElseThrow().block());
-        }
-        return restore()
+                .map(own -> "run %s (that snapshot is of block %d)."
+                        .formatted(supervision.admin("publish " + own.name() + " --again"), own.block()))
+                .or(() -> restore(supervision))
                 .orElse("have the other party run 'morphogen admin save', download that snapshot with 'morphogen"
                         + " snapshot fetch', and publish it: this coordinator has neither a backup nor a"
                         + " snapshot that can catch up.");
     }
 
-    Optional<String> restore() {
-        return backup.map(newest -> "run 'morphogen admin restore' (newest backup: block %d, %s old)."
-                .formatted(newest.block(), roughly(newest.age())));
+    Optional<String> restore(Supervision supervision) {
+        return backup.map(newest -> "run %s (newest backup: block %d, %s old)."
+                .formatted(supervision.admin("restore"), newest.block(), roughly(newest.age())));
     }
 
     private static String roughly(Duration age) {

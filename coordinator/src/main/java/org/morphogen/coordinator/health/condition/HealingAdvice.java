@@ -7,14 +7,14 @@ import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
 
-/** Says of a node that is away whether the party heals by itself, and when. */
+/** Says of a node that is away whether a cluster of one's own heals by itself, and when. */
 final class HealingAdvice {
     private HealingAdvice() {}
 
     /** Returns the problem, which has its start time, with that advice added if it is about such a node. */
     static Problem addedTo(Problem problem, ObservedParty party, Instant now) {
         boolean isAway = problem.getKind() == Kind.NODE_MISSING || problem.getKind() == Kind.NODE_UNREACHABLE;
-        if (!isAway || ShardCheck.fewestReady(party) == 0) {
+        if (!isAway || party.supervision().isSupervised() || ShardCheck.fewestReady(party) == 0) {
             return problem;
         }
         List<List<String>> shards = party.view().getServing().getShardsList().stream()

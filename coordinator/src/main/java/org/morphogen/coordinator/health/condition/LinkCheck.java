@@ -56,7 +56,9 @@ final class LinkCheck {
                                     coordinator,
                                     "Coordinator " + coordinator + " cannot reach " + cut
                                             + ", although another coordinator can.",
-                                    "Check the network and the firewalls between them, and that coordinator's 'tls'. The nodes need no restart."));
+                                    party.supervision().hasMembers()
+                                            ? "Check the network and the firewalls between these machines."
+                                            : "Check the network and the firewalls between them, and that coordinator's 'tls'. The nodes need no restart."));
         });
     }
 

@@ -22,6 +22,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * @param fallbacks what the party could come back with
  * @param recovery what this coordinator has done to bring it back
  * @param obstacles why that does not succeed
+ * @param supervision what else happens without the operator
  */
 public record MaintenanceState(
         RenewalStatus renewal,
@@ -32,7 +33,8 @@ public record MaintenanceState(
         List<PartyWarning> warnings,
         Fallbacks fallbacks,
         RecoveryStatus recovery,
-        List<Problem> obstacles) {
+        List<Problem> obstacles,
+        Supervision supervision) {
     /** Nothing is due, and nothing is wrong. */
     public static final MaintenanceState NONE = new MaintenanceState(
             RenewalStatus.getDefaultInstance(),
@@ -43,7 +45,8 @@ public record MaintenanceState(
             List.of(),
             Fallbacks.NONE,
             RecoveryStatus.getDefaultInstance(),
-            List.of());
+            List.of(),
+            Supervision.NONE);
 
     public MaintenanceState {
         backupProblems = List.copyOf(backupProblems);

@@ -18,6 +18,7 @@ import org.morphogen.coordinator.health.probe.BlockAge;
 import org.morphogen.coordinator.health.probe.ClientAddress;
 import org.morphogen.coordinator.health.probe.ProbeFailure;
 import org.morphogen.coordinator.health.probe.ProbeResults;
+import org.morphogen.coordinator.upkeep.recovery.RecoverFrom;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
@@ -69,6 +70,27 @@ public record ObservedParty(
         nodes = Map.copyOf(nodes);
         coordinators = Set.copyOf(coordinators);
         links = Map.copyOf(links);
+    }
+
+    Supervision supervision() {
+        return maintenance.supervision();
+    }
+
+    /** Whether the leader replaces lost rows. Without records, only a roster tells it that no node is merely away. */
+    boolean recoversRows() {
+        return supervision().recovers()
+                && (supervision().isSupervised() || recordsContradiction().isEmpty());
+    }
+
+    /** Returns how rows that no node has come back, as the end of a sentence. */
+    String wayBack() {
+        if (!recoversRows()) {
+            return maintenance.fallbacks().wayBack(supervision());
+        }
+        String sources = supervision().recoverFrom() == RecoverFrom.ANY
+                ? "a snapshot, a backup or the other party"
+                : "a snapshot or a backup";
+        return "the party recovers by itself, from " + sources + ". If it cannot, its leader reports CANNOT_HEAL.";
     }
 
     /** Whether another coordinator than this one reaches a node. */

@@ -154,8 +154,8 @@ record OtherPartyCheck(ObservedParty party) {
         return problem(
                 "",
                 "The parties have different states of block " + Math.min(ownHead, theirHead) + ".",
-                "If only one has followed a reorg so far, this resolves itself. Otherwise compare 'morphogen admin"
-                        + " digests' at both.");
+                "If only one has followed a reorg so far, this resolves itself. Otherwise compare "
+                        + party.supervision().admin("digests") + " at both.");
     }
 
     /** Returns what to do for this party, which is behind. */
@@ -193,8 +193,10 @@ record OtherPartyCheck(ObservedParty party) {
                 "",
                 "The parties have no snapshot in common: this one serves %s, and %s serves %s."
                         .formatted(snapshot(own), other(), snapshot(theirs)),
-                "Agree on one snapshot with its operator. To take the newer one, %s runs 'morphogen snapshot fetch' and 'morphogen admin publish'."
-                        .formatted(isOwnOlder ? "this party" : other()));
+                "Agree on one snapshot with its operator. To take the newer one, %s runs 'morphogen snapshot fetch' and %s."
+                        .formatted(
+                                isOwnOlder ? "this party" : other(),
+                                (isOwnOlder ? party.supervision() : Supervision.NONE).admin("publish")));
     }
 
     private static String snapshot(ServedGeneration generation) {

@@ -71,13 +71,12 @@ final class ProbeChecks {
                 .wrongSeal()
                 .filter(_ -> party.maintenance().differences().isEmpty())
                 .stream()
-                .map(
-                        table -> ProblemChecks.problem(
-                                Kind.ROWS_DIFFER,
-                                "",
-                                "The parties' answers to a lookup in table " + table
-                                        + " do not add up, so some lookups fail.",
-                                "If it lasts for two minutes, compare what 'morphogen admin digests --block N' prints at both parties."));
+                .map(table -> ProblemChecks.problem(
+                        Kind.ROWS_DIFFER,
+                        "",
+                        "The parties' answers to a lookup in table " + table + " do not add up, so some lookups fail.",
+                        "If it lasts for two minutes, compare what "
+                                + party.supervision().admin("digests --block N") + " prints at both parties."));
     }
 
     static ProbeCoverage coverage(ObservedParty party) {

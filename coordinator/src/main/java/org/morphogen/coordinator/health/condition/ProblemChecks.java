@@ -7,6 +7,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.cluster.membership.NodeObservation;
+import org.morphogen.coordinator.following.epoch.StallReason;
+import org.morphogen.coordinator.upkeep.recovery.RecoverFrom;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.PartyCondition;
@@ -58,6 +60,9 @@ final class ProblemChecks {
     private static final Set<Kind> FATAL = Set.of(
             Kind.SHARD_DOWN, Kind.NO_COMMON_BLOCK, Kind.OTHER_PARTY_AWAY, Kind.NO_CLIENT_ACCESS, Kind.BLOCK_TOO_OLD);
 
+    private static final String RESTARTS =
+            "The party restarts a server that exits or hangs. If this persists, its output says why.";
+
     private ProblemChecks() {}
 
     /** Returns all problems; {@link ProblemHistory} adds their start times. */
@@ -105,16 +110,47 @@ final class ProblemChecks {
     }
 
     private static String firstGeneration(ObservedParty party) {
-        Optional<String> restore = party.maintenance().fallbacks().restore();
-        if (party.nodes().isEmpty()) {
-            return "Start the nodes. If they hold rows from before, this command then shows how to serve them again;"
-                    + " otherwise " + restore.orElse("publish a snapshot with 'morphogen admin publish'.");
-        }
+        Supervision supervision = party.supervision();
+        boolean hasServed = !party.view().getPaused().isEmpty()
+                || party.recordsContradiction().isPresent();
         if (party.recordsContradiction().isPresent() && party.lossWithoutNodes().isEmpty()) {
             return "Nodes hold rows from before: see RECORDS_LOST.";
         }
+        if (hasServed && party.recoversRows()) {
+            return "Once all nodes run, " + party.wayBack();
+        }
+        if (!hasServed && supervision.isSupervised()) {
+            return "The party publishes its snapshot by itself. If you need to act, its output says so.";
+        }
+        Optional<String> restore = party.maintenance().fallbacks().restore(supervision);
+        if (party.nodes().isEmpty()) {
+            return "Start the nodes. If they hold rows from before, "
+                    + (supervision.recovers()
+                            ? "the party serves them again"
+                            : "this command then shows how to serve them again")
+                    + "; otherwise " + restore.orElse("publish a snapshot with " + supervision.admin("publish") + ".");
+        }
         return restore.map(command -> "To serve what the party had, " + command)
-                .orElse("Publish a snapshot with 'morphogen admin publish'.");
+                .orElse("Publish a snapshot with " + supervision.admin("publish") + ".");
+    }
+
+    private static String quorumAdvice(ObservedParty party, String ownCluster, String oneMachine) {
+        Supervision supervision = party.supervision();
+        return supervision.choose(
+                ownCluster,
+                oneMachine,
+                "That passes by itself while most of the voting machines are up. If it lasts for minutes, start those that "
+                        + supervision.admin("machines") + " shows as away. Only if they are lost for good, run "
+                        + supervision.admin("remove --refound") + " with their names.");
+    }
+
+    private static String awayAdvice(ObservedParty party, String ownCluster) {
+        Supervision supervision = party.supervision();
+        return supervision.choose(
+                ownCluster,
+                RESTARTS,
+                supervision.admin("machines") + " shows whether its machine is away. Start that, or remove it if it is"
+                        + " lost for good. On a machine that is up, the party restarts its servers itself.");
     }
 
     private static Stream<Problem> zooKeeper(ObservedParty party) {
@@ -126,8 +162,11 @@ final class ProblemChecks {
                         "Coordinator " + party.coordinatorId()
                                 + " has no connection to ZooKeeper: it cannot know which coordinator leads,"
                                 + " nor whether the view that it sends to clients is still current.",
-                        "Start ZooKeeper, or repair the network between them. If other coordinators reach it, this"
-                                + " one is cut off."));
+                        quorumAdvice(
+                                party,
+                                "Start ZooKeeper, or repair the network between them. If other coordinators reach it, this"
+                                        + " one is cut off.",
+                                RESTARTS)));
     }
 
     private static Stream<Problem> differences(ObservedParty party) {
@@ -142,7 +181,10 @@ final class ProblemChecks {
                         Kind.NO_LEADER,
                         "",
                         "There is no leader: nothing can be published, and no new blocks are applied.",
-                        "Another coordinator takes over within seconds. If none does, read the coordinators' logs."));
+                        quorumAdvice(
+                                party,
+                                "Another coordinator takes over within seconds. If none does, read the coordinators' logs.",
+                                "The coordinator leads again within a minute of reaching ZooKeeper.")));
     }
 
     private static Stream<Problem> head(ObservedParty party) {
@@ -155,11 +197,24 @@ final class ProblemChecks {
                                         + party.headBlock()
                                         + ", and no newer blocks are being applied. "
                                         + party.stalled(),
-                                "See 'When the head stalls' in docs/operating/troubleshooting.md for each reason.")
+                                stallAdvice(party))
                         .toBuilder()
                         .setCode(party.stall().reason().code())
                         .setSince(party.view().getServing().getHeadSince())
                         .build());
+    }
+
+    private static String stallAdvice(ObservedParty party) {
+        StallReason reason = party.stall().reason();
+        if (reason == StallReason.ROWS_LOST) {
+            return "See SHARD_DOWN.";
+        }
+        boolean rejoins = party.supervision().recoverFrom() == RecoverFrom.ANY
+                && (party.supervision().isSupervised() || party.otherParty().isNamed());
+        return reason == StallReason.NO_BLOCKS && rejoins
+                ? "Check that the execution client is running. If the blocks are gone for good, the party rejoins the"
+                        + " other one automatically."
+                : "See 'When the head stalls' in docs/operating/troubleshooting.md for each reason.";
     }
 
     private static Stream<Problem> lag(ObservedParty party) {
@@ -182,7 +237,8 @@ final class ProblemChecks {
                         "",
                         "A table is crowded: some keys have found no row. Clients still find them, in a list that all"
                                 + " of them fetch for each block.",
-                        "Run 'morphogen admin renew' at both parties soon: the next generation has new hash seeds and"
+                        "Run " + party.supervision().admin("renew")
+                                + " at both parties soon: the next generation has new hash seeds and"
                                 + " more room. When the list reaches 1 MiB, the head stalls."))
                 : Stream.empty();
     }
@@ -223,7 +279,9 @@ final class ProblemChecks {
                                 "Node " + replica.getNodeId()
                                         + " should hold rows but is not registered in ZooKeeper; it was at "
                                         + replica.getEndpoint() + ".",
-                                "Start it again, or start another node with its nodeId. If it is running, repair its link to ZooKeeper."))
+                                awayAdvice(
+                                        party,
+                                        "Start it again, or start another node with its nodeId. If it is running, repair its link to ZooKeeper.")))
                 // A node can be a replica of several shards.
                 .distinct();
     }
@@ -232,7 +290,7 @@ final class ProblemChecks {
         return party.nodes().values().stream()
                 .sorted(NodeObservation.BY_ID)
                 .filter(node -> !isMisnamed(party, node) && !party.isBehindCut(node))
-                .flatMap(ProblemChecks::failing);
+                .flatMap(node -> failing(party, node));
     }
 
     /** Whether a node does not count as answering because of its certificate, which is a problem of its own. */
@@ -250,15 +308,17 @@ final class ProblemChecks {
                 .flatMap(node -> party.admission().obstacle(node).stream());
     }
 
-    private static Stream<Problem> failing(NodeObservation node) {
+    private static Stream<Problem> failing(ObservedParty party, NodeObservation node) {
         String id = node.registration().nodeId();
         if (node.isUnreachable()) {
             return Stream.of(problem(
                     Kind.NODE_UNREACHABLE,
                     id,
                     "Node " + id + " is registered but does not answer. " + node.problem(),
-                    "Check whether its process hangs, and whether coordinators can reach "
-                            + node.registration().endpoint() + "."));
+                    awayAdvice(
+                            party,
+                            "Check whether its process hangs, and whether coordinators can reach "
+                                    + node.registration().endpoint() + ".")));
         }
         return node.status().filter(status -> status.getState() == NodeStatus.State.DEGRADED).stream()
                 .map(status -> problem(
@@ -270,6 +330,8 @@ final class ProblemChecks {
                                         .filter(problem -> !problem.isEmpty())
                                         .findFirst()
                                         .orElse("Its log has the details."),
-                        "If this persists, read the node's log. Restart the node if its engine has failed."));
+                        party.stall().reason() == StallReason.ROWS_LOST
+                                ? "See SHARD_DOWN."
+                                : "If this persists, read the node's log. Restart the node if its engine has failed."));
     }
 }

@@ -14,17 +14,18 @@ final class RecordChecks {
         String effect = party.lossWithoutNodes().isPresent()
                 ? " No running node holds rows."
                 : " Lookups continue, but nothing is changed and no blocks are applied.";
-        String withoutRows = party.lossWithoutNodes().isPresent()
-                ? " If the nodes' rows are lost too, "
-                        + party.maintenance().fallbacks().wayBack()
-                : "";
         return party.recordsContradiction().stream()
-                .map(why -> ProblemChecks.problem(
-                        Kind.RECORDS_LOST,
-                        "",
-                        why + effect,
-                        "Restore ZooKeeper's data, or start all nodes and then run 'morphogen admin adopt'."
-                                + withoutRows));
+                .map(why -> ProblemChecks.problem(Kind.RECORDS_LOST, "", why + effect, lostAdvice(party)));
+    }
+
+    private static String lostAdvice(ObservedParty party) {
+        Supervision supervision = party.supervision();
+        String records = supervision.recovers()
+                ? "The party rebuilds the records once all nodes run and have loaded their rows."
+                : "Restore ZooKeeper's data, or start all nodes and then run " + supervision.admin("adopt") + ".";
+        return party.lossWithoutNodes().isPresent()
+                ? records + " If the nodes' rows are lost too, " + party.wayBack()
+                : records;
     }
 
     static Stream<Problem> nodesOfOtherClusters(ObservedParty party) {
@@ -36,8 +37,10 @@ final class RecordChecks {
                                 Kind.NODE_OF_OTHER_CLUSTER,
                                 id,
                                 "Node " + id + " holds rows of another cluster, so this party sends it no commands.",
-                                "Check 'zookeeper' in its settings. To make it join this party, stop it, run"
-                                        + " 'morphogen node --leave-cluster' and start it again.")));
+                                party.supervision().hasMembers()
+                                        ? "Remove its machine, and add it again with an empty folder."
+                                        : "Check 'zookeeper' in its settings. To make it join this party, stop it, run"
+                                                + " 'morphogen node --leave-cluster' and start it again.")));
     }
 
     static Stream<Problem> unrecorded(ObservedParty party) {
@@ -49,7 +52,7 @@ final class RecordChecks {
                         "generation " + generation,
                         "Nodes hold generation " + generation
                                 + ", of which ZooKeeper has no record, and keep it; it takes up their memory.",
-                        "If it is not needed, 'morphogen admin abandon " + generation + "' deletes it."));
+                        "If it is not needed, " + party.supervision().admin("abandon " + generation) + " deletes it."));
     }
 
     /**

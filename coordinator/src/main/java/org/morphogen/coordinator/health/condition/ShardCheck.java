@@ -93,13 +93,21 @@ final class ShardCheck {
                     name,
                     "%d of %d replicas of %s answer%s."
                             .formatted(ready, party.replicas(), name, flaws().isEmpty() ? "" : ": " + flaws()),
-                    shard.getReplicasCount() < party.replicas()
-                            ? "It was placed on fewer nodes than 'replicas' asks for now: publish the snapshot again"
-                                    + " with 'morphogen admin publish NAME --again'."
-                            : ports().orElse("Start or repair these nodes; if one is loading or catching up,"
-                                    + " wait for it.")));
+                    replicasAdvice()));
         }
         return Optional.empty();
+    }
+
+    private String replicasAdvice() {
+        if (party.supervision().isSupervised()) {
+            return ports().orElse(
+                            "The party restores its replicas by itself, once enough machines are up and have room."
+                                    + " It waits 'healAfter', by default 15 minutes, for a machine that is away.");
+        }
+        return shard.getReplicasCount() < party.replicas()
+                ? "It is placed on fewer nodes than 'replicas' asks for. The leader adds replicas once nodes have room; "
+                        + party.supervision().admin("plan") + " shows whether they do."
+                : ports().orElse("Start or repair these nodes; if one is loading or catching up, wait for it.");
     }
 
     /** Returns advice if a replica's only problem is that clients or the leader cannot reach it. */
@@ -115,25 +123,29 @@ final class ShardCheck {
     }
 
     private String wayBack() {
-        String command = party.maintenance().fallbacks().wayBack();
+        String wayBack = party.wayBack();
         List<String> away = shard.getReplicasList().stream()
                 .map(Replica::getNodeId)
                 .filter(id -> Optional.ofNullable(party.nodes().get(id))
                         .map(NodeObservation::isUnreachable)
                         .orElse(true))
                 .toList();
+        if (!away.isEmpty() && party.supervision().isSupervised()) {
+            return "If the node is starting, loading or catching up, wait for it. Any other cause is listed below.";
+        }
         if (!away.isEmpty() && !party.zooKeeperConnected()) {
             return "Coordinator " + party.coordinatorId()
                     + " reaches neither them nor ZooKeeper, so check its network first.";
         }
         if (!away.isEmpty()) {
             return "Start or repair " + String.join(" or ", away)
-                    + ". If the rows are gone for good, start empty nodes and " + command;
+                    + ". If the rows are gone for good, start empty nodes and " + wayBack;
         }
         if (areRowsLost() || party.lossWithoutNodes().isPresent()) {
-            return "The rows are lost, and waiting does not help: " + command;
+            return (party.recoversRows() ? "The rows are lost: " : "The rows are lost, and waiting does not help: ")
+                    + wayBack;
         }
-        return "If a node is loading or catching up, wait for it. If the rows are gone for good, " + command;
+        return "If a node is loading or catching up, wait for it. If the rows are gone for good, " + wayBack;
     }
 
     private boolean areRowsLost() {
@@ -184,7 +196,7 @@ final class ShardCheck {
                 .isPresent();
         return Optional.of(
                 hasProblem
-                        ? "is not applying blocks ('morphogen admin nodes' says why)"
+                        ? "is not applying blocks (" + party.supervision().admin("nodes") + " says why)"
                         : "is not at the newest block yet");
     }
 }

@@ -17,16 +17,18 @@ record TableFillingCheck(TableLoad load, long headBlock, long renewalBlock) {
     static Stream<Problem> problems(ObservedParty party) {
         long renewal = party.maintenance().renewal().getBlock();
         return party.maintenance().load().stream()
-                .flatMap(load -> new TableFillingCheck(load, party.headBlock(), renewal).problem().stream());
+                .flatMap(load ->
+                        new TableFillingCheck(load, party.headBlock(), renewal).problem(party.supervision()).stream());
     }
 
-    Optional<Problem> problem() {
+    Optional<Problem> problem(Supervision supervision) {
         // A renewal that is not served a day after its block is stuck, and must not suppress the warning.
         if (renewalBlock != 0 && Math.abs(renewalBlock - headBlock) <= LoadTrend.DAY_BLOCKS) {
             return Optional.empty();
         }
         if (load.needsRenewal()) {
             return Optional.of(filling(
+                    supervision,
                     load.table(),
                     "was %d.%d%% full at block %d"
                             .formatted(load.perMille() / 10, load.perMille() % 10, load.block())));
@@ -34,14 +36,14 @@ record TableFillingCheck(TableLoad load, long headBlock, long renewalBlock) {
         return load.trend()
                 .flatMap(LoadTrend::firstFull)
                 .filter(full -> full.block() - headBlock <= NOTICE_BLOCKS && !renewsBefore(full.block()))
-                .map(full -> filling(full.table(), "is expected to be full around block " + full.block()));
+                .map(full -> filling(supervision, full.table(), "is expected to be full around block " + full.block()));
     }
 
     private boolean renewsBefore(long block) {
         return renewalBlock > headBlock && renewalBlock + LoadTrend.DAY_BLOCKS <= block;
     }
 
-    private Problem filling(String table, String finding) {
+    private Problem filling(Supervision supervision, String table, String finding) {
         boolean isOverdue = renewalBlock != 0 && renewalBlock < headBlock;
         return ProblemChecks.problem(
                 Problem.Kind.TABLES_FILLING,
@@ -49,8 +51,9 @@ record TableFillingCheck(TableLoad load, long headBlock, long renewalBlock) {
                 "Table %s %s, and %s. When it is full, the head stalls."
                         .formatted(table, finding, isOverdue ? "the renewal is overdue" : "no renewal is due soon"),
                 isOverdue
-                        ? "Run 'morphogen admin status' to see what the renewal is waiting for."
-                        : "Run 'morphogen admin renew' at both parties within days. If 'morphogen snapshot inspect' shows"
+                        ? "Run " + supervision.admin("status") + " to see what the renewal is waiting for."
+                        : "Run " + supervision.admin("renew")
+                                + " at both parties within days. If 'morphogen snapshot inspect' shows"
                                 + " the sizing 'fixed', rebuild the snapshot instead: see docs/operating/upgrades.md.");
     }
 }

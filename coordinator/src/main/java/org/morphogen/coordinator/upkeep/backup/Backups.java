@@ -96,7 +96,12 @@ public final class Backups implements AutoCloseable {
 
     /** Creates an object that works only in {@link #tryStep}. */
     public Backups(
-            BackupSettings settings, SnapshotStore store, Source source, MissingBackups missing, InstantSource clock, RandomGenerator random) {
+            BackupSettings settings,
+            SnapshotStore store,
+            Source source,
+            MissingBackups missing,
+            InstantSource clock,
+            RandomGenerator random) {
         this.settings = settings;
         this.store = store;
         this.source = source;

@@ -54,10 +54,11 @@ public final class MissingBackups {
         BackupRecord next = newest.map(stored -> new Made(stored.name(), coordinatorId, millis(stored)))
                 .map(made -> before.withNewest(made, missing(before, whole, keep)))
                 .orElse(before);
-        missingSince = missing(next, whole, keep).isEmpty() ? Optional.empty() : missingSince.or(() -> Optional.of(now));
+        missingSince =
+                missing(next, whole, keep).isEmpty() ? Optional.empty() : missingSince.or(() -> Optional.of(now));
         boolean lacks = missingSince
-                .filter(since -> !now.isBefore(since.plus(PATIENCE))
-                        || before.lacking().contains(coordinatorId))
+                .filter(since ->
+                        !now.isBefore(since.plus(PATIENCE)) || before.lacking().contains(coordinatorId))
                 .isPresent();
         BackupRecord after = next.withLacking(coordinatorId, lacks);
         if (!after.equals(before)) {
@@ -70,8 +71,10 @@ public final class MissingBackups {
     private static List<Made> missing(BackupRecord record, List<Stored> whole, int keep) {
         return record.expected().stream()
                 .filter(made -> whole.stream().noneMatch(stored -> stored.name().equals(made.name())))
-                .filter(made ->
-                        whole.stream().filter(stored -> millis(stored) > made.millis()).count() < keep)
+                .filter(made -> whole.stream()
+                                .filter(stored -> millis(stored) > made.millis())
+                                .count()
+                        < keep)
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.protobuf.ByteString;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.coordinator.cluster.membership.ClusterRecord;
 import org.morphogen.coordinator.cluster.membership.CoordinatorLinks;
 import org.morphogen.coordinator.cluster.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.cluster.membership.NodeAdmission;
@@ -25,10 +29,12 @@ import org.morphogen.coordinator.cluster.otherparty.OtherPartyReach;
 import org.morphogen.coordinator.following.epoch.Stall;
 import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.following.epoch.TableLoad;
+import org.morphogen.coordinator.generation.records.PartyRecords;
 import org.morphogen.coordinator.health.probe.BlockAge;
 import org.morphogen.coordinator.health.probe.ClientAddress;
 import org.morphogen.coordinator.health.probe.ProbeFailure;
 import org.morphogen.coordinator.health.probe.ProbeResults;
+import org.morphogen.coordinator.upkeep.recovery.RecoverFrom;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
@@ -72,6 +78,10 @@ class ConditionWatchTest {
     private List<String> nodeIds = List.of("n1");
     private Map<String, CoordinatorLinks> links = Map.of();
     private int missedPolls;
+    private StallReason stall = StallReason.WRONG_STATE;
+    private boolean ready = true;
+    private Optional<PartyRecords> records = Optional.empty();
+    private Optional<ClusterView> lastView = Optional.empty();
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
     private final ConditionWatch watch = new ConditionWatch(() -> party, _ -> space, () -> now);
@@ -136,7 +146,8 @@ class ConditionWatchTest {
                 List.of(),
                 new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ZERO),
                 RecoveryStatus.getDefaultInstance(),
-                List.of());
+                List.of(),
+                Supervision.NONE);
         party = party(true, "", 100);
     }
 
@@ -258,7 +269,8 @@ class ConditionWatchTest {
                 List.of(),
                 Fallbacks.NONE,
                 RecoveryStatus.getDefaultInstance(),
-                List.of());
+                List.of(),
+                Supervision.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).singleElement().satisfies(problem -> {
@@ -276,7 +288,8 @@ class ConditionWatchTest {
                 List.of(),
                 Fallbacks.NONE,
                 RecoveryStatus.getDefaultInstance(),
-                List.of());
+                List.of(),
+                Supervision.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).isEmpty();
@@ -296,7 +309,8 @@ class ConditionWatchTest {
                 List.of(pruned),
                 Fallbacks.NONE,
                 RecoveryStatus.getDefaultInstance(),
-                List.of());
+                List.of(),
+                Supervision.NONE);
         party = party(true, "", 100);
 
         PartyCondition condition = watch.check();
@@ -460,10 +474,13 @@ class ConditionWatchTest {
         Optional<Fallbacks.Copy> older = Optional.of(new Fallbacks.Copy("first", 5, Duration.ZERO));
         Optional<Fallbacks.Copy> same = Optional.of(new Fallbacks.Copy("first", 90, Duration.ZERO));
 
-        assertThat(new Fallbacks(backup, older, true, Duration.ZERO).wayBack())
+        assertThat(new Fallbacks(backup, older, true, Duration.ZERO).wayBack(Supervision.NONE))
                 .isEqualTo("run 'morphogen admin restore' (newest backup: block 90, 3 hours old).");
-        assertThat(new Fallbacks(backup, same, true, Duration.ZERO).wayBack()).contains("publish first --again");
-        assertThat(Fallbacks.NONE.wayBack()).contains("admin save").doesNotContain("restore");
+        assertThat(new Fallbacks(backup, same, true, Duration.ZERO).wayBack(Supervision.NONE))
+                .contains("publish first --again");
+        assertThat(Fallbacks.NONE.wayBack(Supervision.NONE))
+                .contains("admin save")
+                .doesNotContain("restore");
     }
 
     @Test
@@ -485,13 +502,132 @@ class ConditionWatchTest {
                 List.of(),
                 new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)),
                 RecoveryStatus.getDefaultInstance(),
-                List.of());
+                List.of(),
+                Supervision.NONE);
         party = party(true, "", 100);
         assertThat(watch.check().getProblems(0).getAdvice()).contains("cannot heal by itself");
 
         nodeIds = List.of("n1", "n3");
         party = party(true, "", 100);
         assertThat(watch.check().getProblems(0).getAdvice()).contains("at about 2026-12-17T08:15:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', ANY", "'', OWN", "admin.yaml, ANY", "admin.yaml, OWN"})
+    void nobodyIsToldToMendWhatTheLeaderRecovers(String adminSettings, RecoverFrom recoverFrom) {
+        supervise(adminSettings, false, recoverFrom);
+
+        loseRows();
+        assertThat(advice(Kind.SHARD_DOWN)).contains("by itself", "CANNOT_HEAL");
+        assertThat(advice(Kind.SHARD_DOWN).contains("other party")).isEqualTo(recoverFrom == RecoverFrom.ANY);
+        assertThat(advice(Kind.HEAD_STALLED)).contains("SHARD_DOWN");
+        assertThat(allAdvice()).doesNotContain("publish", "restore", "adopt");
+
+        loseRecordsAndNodes();
+        assertThat(advice(Kind.RECORDS_LOST)).contains("rebuilds the records");
+        assertThat(allAdvice()).doesNotContain("publish", "Restore", "adopt");
+        assertThat(allAdvice().contains("restore"))
+                .as("without a roster or records, the leader replaces no rows")
+                .isEqualTo(adminSettings.isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', morphogen admin", "my party/admin.yaml, morphogen admin --config \"my party/admin.yaml\""})
+    void withoutRecoveryTheAdviceNamesTheCommands(String adminSettings, String admin) {
+        supervise(adminSettings, false, RecoverFrom.NONE);
+
+        loseRows();
+        assertThat(advice(Kind.SHARD_DOWN)).contains("'" + admin + " restore'").doesNotContain("by itself");
+
+        loseRecordsAndNodes();
+        assertThat(advice(Kind.RECORDS_LOST)).contains("'" + admin + " adopt'", "'" + admin + " restore'");
+    }
+
+    @Test
+    void aPartyRestartsItsServersAndMembersPointToTheirMachines() {
+        nodeIds = List.of();
+        party = party(false, "", 100);
+        assertThat(allAdvice()).contains("Start ZooKeeper", "Start it again");
+
+        supervise("admin.yaml", false, RecoverFrom.ANY);
+        party = party(false, "", 100);
+        assertThat(advice(Kind.NODE_MISSING))
+                .isEqualTo(advice(Kind.ZOOKEEPER_AWAY))
+                .contains("restarts a server");
+        assertThat(allAdvice()).doesNotContain("Start", "start empty nodes");
+
+        supervise("admin.yaml", true, RecoverFrom.ANY);
+        party = party(false, "", 100);
+        assertThat(advice(Kind.NODE_MISSING)).contains("'morphogen admin --config admin.yaml machines'", "remove it");
+        assertThat(advice(Kind.ZOOKEEPER_AWAY)).contains("'morphogen admin --config admin.yaml remove --refound'");
+    }
+
+    @Test
+    void missedBlocksCallForARejoinOnlyWhereThatIsAllowed() {
+        supervise("admin.yaml", false, RecoverFrom.ANY);
+        party = party(true, "Why.", 100);
+        assertThat(advice(Kind.HEAD_STALLED)).contains("When the head stalls");
+
+        stall = StallReason.NO_BLOCKS;
+        party = party(true, "Why.", 100);
+        assertThat(advice(Kind.HEAD_STALLED)).contains("execution client", "rejoins the other one");
+
+        supervise("admin.yaml", false, RecoverFrom.OWN);
+        party = party(true, "Why.", 100);
+        assertThat(advice(Kind.HEAD_STALLED)).doesNotContain("rejoins");
+    }
+
+    @Test
+    void theOtherPartysCommandDoesNotNameThisPartysSettings() {
+        supervise("admin.yaml", false, RecoverFrom.ANY);
+
+        assertThat(fatal(Kind.NO_COMMON_BLOCK, other(90, 96)).getAdvice()).contains("its 'morphogen admin status'");
+    }
+
+    private void supervise(String adminSettings, boolean hasMembers, RecoverFrom recoverFrom) {
+        Fallbacks.Copy backup = new Fallbacks.Copy("b", 90, Duration.ZERO);
+        maintenance = new MaintenanceState(
+                RenewalStatus.getDefaultInstance(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                new Fallbacks(Optional.of(backup), Optional.empty(), true, Duration.ZERO),
+                RecoveryStatus.getDefaultInstance(),
+                List.of(),
+                new Supervision(
+                        Optional.of(adminSettings)
+                                .filter(file -> !file.isEmpty())
+                                .map(Path::of),
+                        hasMembers,
+                        recoverFrom));
+    }
+
+    private void loseRows() {
+        stall = StallReason.ROWS_LOST;
+        ready = false;
+        party = party(true, "No node has the rows.", 100);
+    }
+
+    private void loseRecordsAndNodes() {
+        lastView = Optional.of(party.view());
+        records =
+                Optional.of(new PartyRecords(new ClusterRecord("ab".repeat(16), 0), List.of(), Map.of(), Map.of(), 0));
+        nodeIds = List.of();
+        party = party(true, "", 100);
+    }
+
+    private String advice(Kind kind) {
+        return watch.check().getProblemsList().stream()
+                .filter(problem -> problem.getKind() == kind)
+                .findFirst()
+                .orElseThrow()
+                .getAdvice();
+    }
+
+    private String allAdvice() {
+        return watch.check().getProblemsList().stream().map(Problem::getAdvice).collect(Collectors.joining(" "));
     }
 
     private Problem fatal(Kind kind, ServedGeneration.Builder theirs) {
@@ -575,15 +711,15 @@ class ConditionWatchTest {
                 .addChunks(WayChunks.newBuilder()
                         .setTable("t")
                         .addRanges(ChunkRange.newBuilder().setCount(4)))
-                .addReplicas(Replica.newBuilder().setNodeId("n1").setReady(true))
+                .addReplicas(Replica.newBuilder().setNodeId("n1").setReady(ready))
                 .build();
         ServedGeneration serving = ServedGeneration.newBuilder()
                 .setGeneration(1)
                 .setHead(EpochBinding.newBuilder().setBlockNumber(100).setOverflow(DeltaCodec.bytes(overflow)))
                 .addAllWindow(window(97, 100))
                 .setHeadSince(1_790_000_000L)
-                .setStalled(StallReason.WRONG_STATE.sentence())
-                .setStallCode(StallReason.WRONG_STATE.code())
+                .setStalled(stall.sentence())
+                .setStallCode(stall.code())
                 .addShards(shard)
                 .addAllShards(furtherShards)
                 .build();
@@ -595,11 +731,11 @@ class ConditionWatchTest {
                         : Optional.empty(),
                 1,
                 ClusterView.newBuilder().setVersion(3).setServing(serving).build(),
-                new Stall(StallReason.WRONG_STATE, stalled),
+                new Stall(stall, stalled),
                 OptionalLong.of(newestBlock),
-                Optional.empty(),
+                records,
                 maintenance,
-                Optional.empty(),
+                lastView,
                 nodeIds.stream()
                         .collect(Collectors.toMap(
                                 id -> id,

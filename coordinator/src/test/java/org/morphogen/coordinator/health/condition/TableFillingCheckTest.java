@@ -29,7 +29,9 @@ class TableFillingCheckTest {
     }
 
     private static Optional<String> warning(TableLoad load, long renewal) {
-        return new TableFillingCheck(load, HEAD, renewal).problem().map(Problem::getDescription);
+        return new TableFillingCheck(load, HEAD, renewal)
+                .problem(Supervision.NONE)
+                .map(Problem::getDescription);
     }
 
     @Test

@@ -101,11 +101,14 @@ class BackupsTest {
         assertThat(other.problems()).as("a shared mount may be late").isEmpty();
 
         settle(backups, other);
-        assertThat(backups.problems()).isEqualTo(other.problems()).singleElement().satisfies(problem -> {
-            assertThat(problem.getKind()).isEqualTo(Problem.Kind.BACKUP_FAILED);
-            assertThat(problem.getDescription()).contains("at c2", "party-1-block-101 by c1");
-            assertThat(problem.getAdvice()).contains("same object store or shared mount");
-        });
+        assertThat(backups.problems())
+                .isEqualTo(other.problems())
+                .singleElement()
+                .satisfies(problem -> {
+                    assertThat(problem.getKind()).isEqualTo(Problem.Kind.BACKUP_FAILED);
+                    assertThat(problem.getDescription()).contains("at c2", "party-1-block-101 by c1");
+                    assertThat(problem.getAdvice()).contains("same object store or shared mount");
+                });
 
         leads = false;
         block++;
