@@ -153,13 +153,14 @@ test('viem reports skipped blocks, and keeps its filter', async (t) => {
   const [logs, errors]: any[][] = [[], []];
   const client = createPublicClient({ transport: custom(ethereum), pollingInterval: 10 });
   t.after(client.watchEvent({ onLogs: (some) => logs.push(...some), onError: (error) => errors.push(error) }));
-  await until(() => calls.includes('eth_newFilter'));
+  const filters = () => calls.filter((method) => method === 'eth_newFilter').length;
+  await until(filters);
 
   await mine(8, LARGE);
-  await until(() => numbersOf(logs).includes(9) || calls.lastIndexOf('eth_newFilter') > 0);
+  await until(() => numbersOf(logs).includes(9) || filters() > 1);
 
   assert.match(errors[0].message, /has skipped blocks/);
-  assert.deepEqual([calls.lastIndexOf('eth_newFilter'), problems[0].facts], [0, { skipped: 'filter' }]);
+  assert.deepEqual([filters(), problems[0].facts], [1, { skipped: 'filter' }]);
 });
 
 function objectsOf(value: unknown): object[] {
