@@ -218,6 +218,11 @@ public final class DataDirectory implements AutoCloseable {
         return Files.isDirectory(folder) ? numbersIn(folder) : List.of();
     }
 
+    /** Operators take the folder for a sign that a replacement does not serve yet. */
+    public void removeEmptySetAside() {
+        var _ = root.resolve(SET_ASIDE).toFile().delete();
+    }
+
     /** Whether the folder has any generation, held or set aside. */
     public boolean hasRows() {
         return !generations().isEmpty() || !setAsideGenerations().isEmpty();

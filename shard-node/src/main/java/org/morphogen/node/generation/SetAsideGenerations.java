@@ -119,6 +119,7 @@ final class SetAsideGenerations {
         } finally {
             listed.remove(generation);
         }
+        directory.removeEmptySetAside();
         LOG.info("Generation {} goes on from the rows that were set aside", generation);
     }
 
@@ -129,6 +130,7 @@ final class SetAsideGenerations {
         listed.computeIfPresent(generation, (_, old) -> new Aside(numberAlone(generation), old.bytes()));
         folder.remove();
         listed.remove(generation);
+        directory.removeEmptySetAside();
     }
 
     /** Deletes generations until the disk has {@code neededBytes} free, or none is left. */

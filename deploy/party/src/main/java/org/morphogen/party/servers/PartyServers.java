@@ -1,8 +1,8 @@
 package org.morphogen.party.servers;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.Cache;
 import com.google.common.base.Suppliers;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -170,7 +170,9 @@ public final class PartyServers implements LocalServers {
                 .tag("server", name)
                 .register(metrics);
         // A server that keeps failing for one cause is reported once.
-        Cache<String, Boolean> causes = CacheBuilder.newBuilder().expireAfterAccess(Duration.ofMinutes(10)).build();
+        Cache<String, Boolean> causes = CacheBuilder.newBuilder()
+                .expireAfterAccess(Duration.ofMinutes(10))
+                .build();
         Consumer<Supervisor.Exit> beforeRestart = exit -> {
             restarts.increment();
             // A full disk is reported by itself, and makes sound files look damaged.

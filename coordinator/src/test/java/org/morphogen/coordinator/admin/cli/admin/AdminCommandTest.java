@@ -135,6 +135,7 @@ class AdminCommandTest {
                         "lookups",
                         "coordinators",
                         "catchingUp",
+                        "recovering",
                         "names",
                         "webNames",
                         "engines",
