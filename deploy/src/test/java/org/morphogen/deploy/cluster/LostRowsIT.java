@@ -1,5 +1,7 @@
 package org.morphogen.deploy.cluster;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.collect.Iterables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +27,6 @@ import org.morphogen.transport.Endpoint;
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LostRowsIT {
-    private static final String ROWS = "node/generations/0000000001";
     private static final String RELOADS = "Loading the party's snapshot";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -139,8 +140,14 @@ class LostRowsIT {
     private void loseAChunkEach() throws IOException {
         a.stop();
         b.stop();
-        Files.delete(files(a.file(ROWS), ".checkpoint").getFirst());
-        Files.delete(files(b.file(ROWS), ".checkpoint").getLast());
+        Files.delete(files(rows(a), ".checkpoint").getFirst());
+        Files.delete(files(rows(b), ".checkpoint").getLast());
+    }
+
+    private static Path rows(PartyService party) throws IOException {
+        return Iterables.getOnlyElement(MoreFiles.listFiles(party.file("node/generations")).stream()
+                .filter(Files::isDirectory)
+                .toList());
     }
 
     private static long generation(PartyService party) {
@@ -149,7 +156,7 @@ class LostRowsIT {
 
     /** A checkpoint may take the place of the snapshot's file at any time. */
     private static List<Path> chunks(PartyService party) throws IOException {
-        return files(party.file(ROWS), ".rows", ".checkpoint").stream()
+        return files(rows(party), ".rows", ".checkpoint").stream()
                 .map(file -> Path.of(file.toString().replace(".checkpoint", "")))
                 .distinct()
                 .toList();
