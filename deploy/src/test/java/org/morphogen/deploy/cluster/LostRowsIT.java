@@ -1,10 +1,10 @@
 package org.morphogen.deploy.cluster;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.collect.Iterables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
