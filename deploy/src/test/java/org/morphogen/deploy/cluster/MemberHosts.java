@@ -197,6 +197,11 @@ final class MemberHosts {
 
     /** Has the other party join, and starts the blocks and a wallet that knows only the first machine. */
     GatewayReader startOtherPartyAndWallet() throws Exception {
+        return startOtherPartyAndWallet(CHECKOUT);
+    }
+
+    GatewayReader startOtherPartyAndWallet(Path release) throws Exception {
+        install(OTHER, release);
         var _ = PeriodicTask.start("blocks", MonotonicClock.SYSTEM, Duration.ofSeconds(3), chain::pay);
         Files.copy(file(FIRST, "join-token"), machine(OTHER).home().resolve("join-token"));
         start(
@@ -209,7 +214,7 @@ final class MemberHosts {
                 List.of(
                         "env",
                         javaOptions(),
-                        CHECKOUT + "/morphogen",
+                        release + "/morphogen",
                         "gateway",
                         FIRST,
                         OTHER,

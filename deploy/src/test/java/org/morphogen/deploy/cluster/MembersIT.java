@@ -54,6 +54,39 @@ class MembersIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "released", matches = ".+")
+    void threeMembersOfTheLastReleaseAreUpgradedWithoutAFailedLookup() throws Exception {
+        Files.writeString(folder.resolve("released"), System.getProperty("released"));
+        ClosedNetwork.play(Upgrade.class, folder, "pebble", "nft");
+    }
+
+    /** The other party and the wallet stay with the last release. */
+    static final class Upgrade implements ClosedNetwork.Scenario {
+
+        @Override
+        public void play(Path folder) throws Exception {
+            MemberHosts hosts = new MemberHosts(folder);
+            Path released = Path.of(Files.readString(folder.resolve("released")));
+            for (String name : List.of(FIRST, SECOND, THIRD)) {
+                hosts.install(name, released);
+            }
+            hosts.start(FIRST, firstCommand() + " --state " + hosts.chain.genesis).awaitOutput("waiting for the other party");
+            Steps steps = new Steps(hosts, hosts.startOtherPartyAndWallet(released), "");
+            steps.wallet().awaitFresh();
+            var _ = steps.wallet().takeFailures();
+            steps.add(SECOND, "It survives the loss of " + SECOND, FIRST, SECOND);
+            steps.add(THIRD, ANY_ONE, FIRST, SECOND, THIRD);
+
+            for (String name : List.of(FIRST, SECOND, THIRD)) {
+                steps.upgrade(name);
+            }
+
+            hosts.requireEqualDigests(THIRD);
+            System.out.println(steps.wallet().requireNoWrongAnswer() + " right answers");
+        }
+    }
+
+    @Test
     void threeMachinesServeAndBackUpAStateOfWhichEachHoldsHalf() throws Exception {
         ClosedNetwork.play(LargeState.class, folder, "pebble", "nft");
     }
