@@ -127,7 +127,7 @@ class SetAsideTest {
 
         node.generations().discard(2, 0, 1);
         assertThat(aside()).isEmpty();
-        assertThat(data.resolve("set-aside")).isEmptyDirectory();
+        assertThat(data.resolve("set-aside")).doesNotExist();
         assertThat(node.directory().generations()).containsExactly(2L);
     }
 

@@ -169,7 +169,7 @@ public final class BothParties {
         RoundId id = SameRound.id(known);
         ifPossible(() -> {
             // Party 1 is read first, so that a publication which is just arriving does not look lost.
-            Round at1 = party1.await(id, _ -> true, Duration.ofMillis(LEAST_PAUSE_MILLIS));
+            Round at1 = party1.await(id, any -> true, Duration.ofMillis(LEAST_PAUSE_MILLIS));
             List<String> missing = missing(party0.find(id).orElseThrow(BothParties::gone));
             SameRound.as(known, at1).getPublicationsList().stream()
                     .filter(one -> missing.contains(one.getPublisher()))
