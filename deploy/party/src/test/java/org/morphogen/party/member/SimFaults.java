@@ -1,0 +1,234 @@
+package org.morphogen.party.member;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The events of which stories are made. Each fault ends after a time, but what it has destroyed stays lost. */
+record SimFaults(Simulation simulation, SimWorld world) {
+
+    SimFaults(Simulation simulation) {
+        this(simulation, simulation.world);
+    }
+
+    /** Returns the story that follows from a seed. */
+    static Simulation story(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        boolean memoryForTwo = random.nextInt(3) == 0;
+        SimWorld.Setup setup = new SimWorld.Setup(
+                random.nextInt(1, 6),
+                random.nextInt(1, 3),
+                memoryForTwo,
+                memoryForTwo || random.nextInt(3) > 0,
+                random.nextInt(4) == 0 ? 600 : Long.MAX_VALUE);
+        Simulation simulation = new Simulation(setup, random.nextInt(4) == 0 ? 0 : random.nextInt(20_000), random);
+        SimSources sources = simulation.world.sources;
+        sources.hasOtherParty = random.nextBoolean();
+        if (random.nextBoolean()) {
+            sources.backup =
+                    Optional.of(sources.snapshot(SimWorld.FIRST_BLOCK - random.nextInt(7_200), random.nextInt(5) > 0));
+        }
+        simulation.world.tell("other party: " + sources.hasOtherParty + ", backup: " + sources.backup);
+        SimFaults faults = new SimFaults(simulation);
+        Duration time = Duration.ofSeconds(10);
+        for (int left = random.nextInt(1, 7); left > 0; left--) {
+            simulation.after(time, faults::any);
+            time = time.plus(faults.someTime().dividedBy(3));
+        }
+        return simulation;
+    }
+
+    /** Returns from a second to two hours, with each order of magnitude equally likely. */
+    private Duration someTime() {
+        return Duration.ofSeconds((long) StrictMath.pow(7_200, world.random.nextDouble()));
+    }
+
+    private SimMachine someMachine() {
+        List<SimMachine> remaining = world.remaining();
+        return remaining.get(world.random.nextInt(remaining.size()));
+    }
+
+    private List<SimMachine> someMachines() {
+        SimMachine one = someMachine();
+        return world.remaining().stream()
+                .filter(machine -> machine.equals(one) || world.random.nextInt(3) == 0)
+                .toList();
+    }
+
+    private void any() {
+        Runnable lateDisks = () -> someMachines()
+                .forEach(machine -> lateDisk(machine, someTime().plusSeconds(world.random.nextInt(300))));
+        List<Runnable> events = List.of(
+                () -> someMachines().forEach(machine -> powerOff(machine, someTime())),
+                () -> crashAtStep(someMachine(), world.random.nextInt(1, 8), someTime()),
+                () -> cut(someMachine(), someMachines(), world.random.nextBoolean(), someTime()),
+                lateDisks,
+                lateDisks,
+                lateDisks,
+                () -> someMachines().forEach(this::loseRows),
+                () -> damageRows(someMachine(), world.random.nextInt(SimNode.SHARDS)),
+                () -> someMachines().forEach(machine -> loseSnapshots(machine, world.random.nextBoolean())),
+                () -> loseRecords(world.random.nextBoolean() ? world.remaining() : someMachines()),
+                () -> damageZooKeeper(someMachine()),
+                () -> fillDisk(someMachine(), world.random.nextBoolean(), someTime()),
+                () -> outage(world.random.nextBoolean(), someTime()),
+                () -> loseMachine(someMachine(), someTime()),
+                () -> simulation.operator.remove(someMachine()),
+                simulation.operator::enrol,
+                this::renew);
+        events.get(world.random.nextInt(events.size())).run();
+        if (world.random.nextInt(4) == 0) {
+            crashAtStep(someMachine(), world.random.nextInt(1, 12), someTime());
+        }
+    }
+
+    void powerOff(SimMachine machine, Duration time) {
+        machine.tell("is switched off");
+        machine.stop();
+        simulation.after(time, () -> powerOn(machine));
+    }
+
+    private void powerOn(SimMachine machine) {
+        machine.crashAfter(0);
+        if (!machine.isUp() && !machine.isGone) {
+            machine.tell("starts");
+            machine.start();
+        }
+    }
+
+    void crashAtStep(SimMachine machine, int steps, Duration untilRestart) {
+        machine.crashAfter(steps);
+        simulation.after(untilRestart, () -> powerOn(machine));
+    }
+
+    void cut(SimMachine from, List<SimMachine> others, boolean bothWays, Duration time) {
+        for (SimMachine to : others) {
+            if (!to.equals(from)) {
+                cut(from, to, time);
+                if (bothWays) {
+                    cut(to, from, time);
+                }
+            }
+        }
+    }
+
+    private void cut(SimMachine from, SimMachine to, Duration time) {
+        from.tell("cannot reach " + to);
+        world.cut(from, to);
+        simulation.after(time, () -> {
+            from.tell("reaches " + to);
+            world.mend(from, to);
+        });
+    }
+
+    /** The node restarts on an empty folder. Its disk is mounted later, and hides what the node has written meanwhile. */
+    void lateDisk(SimMachine machine, Duration time) {
+        SimNode node = machine.node;
+        if (node.late.isEmpty()) {
+            machine.tell("starts without its node's disk");
+            node.late = Optional.of(node.disk);
+            node.disk = new TreeMap<>();
+            node.start();
+            simulation.after(time, () -> {
+                machine.tell("gets its node's disk");
+                node.disk = node.late.orElseThrow();
+                node.late = Optional.empty();
+                node.start();
+            });
+        }
+    }
+
+    void loseRows(SimMachine machine) {
+        machine.tell("loses its node's folder");
+        machine.node.disk.clear();
+        machine.node.start();
+    }
+
+    void damageRows(SimMachine machine, int shard) {
+        machine.tell("finds the files of shard " + shard + " damaged");
+        machine.node.held().forEach(rows -> rows.sound &= ~(1 << shard));
+        machine.node.start();
+    }
+
+    void loseSnapshots(SimMachine machine, boolean onlyDamaged) {
+        machine.tell(onlyDamaged ? "has damaged snapshots" : "loses its snapshots");
+        machine.library.replaceAll((digest, copy) -> new SimSources.Snapshot(digest, copy.block(), false));
+        if (!onlyDamaged) {
+            machine.library.clear();
+        }
+    }
+
+    /** Otherwise a loss could leave only records that are out of date, which the model of the leader does not cover. */
+    private boolean areInStep() {
+        return world.remaining().stream().allMatch(machine -> machine.zooKeeper.quorum.isPresent());
+    }
+
+    void loseRecords(List<SimMachine> machines) {
+        if (areInStep()) {
+            world.tell(machines + " lose ZooKeeper's folder");
+            machines.forEach(machine -> machine.zooKeeper.loseFolder());
+        }
+    }
+
+    void damageZooKeeper(SimMachine machine) {
+        if (areInStep()) {
+            machine.tell("finds ZooKeeper's layout and epochs damaged");
+            machine.zooKeeper.stop();
+            machine.zooKeeper.layout = Optional.empty();
+            machine.zooKeeper.hasEpochs = false;
+        }
+    }
+
+    void fillDisk(SimMachine machine, boolean onlyNode, Duration time) {
+        machine.tell("has a full disk" + (onlyNode ? " under its node" : ""));
+        machine.node.isFull = true;
+        if (!onlyNode) {
+            machine.isFull = true;
+            machine.zooKeeper.stop();
+        }
+        simulation.after(time, () -> {
+            machine.tell("has room again");
+            machine.node.isFull = false;
+            machine.isFull = false;
+        });
+    }
+
+    void outage(boolean ofBackup, Duration time) {
+        String name = ofBackup ? SimSources.BACKUP : SimSources.OTHER_PARTY;
+        Consumer<Integer> count =
+                ofBackup ? by -> world.sources.backupOutages += by : by -> world.sources.otherPartyOutages += by;
+        world.tell(name + " is down");
+        count.accept(1);
+        simulation.after(time, () -> {
+            world.tell(name + " is back");
+            count.accept(-1);
+        });
+    }
+
+    void loseMachine(SimMachine machine, Duration untilRemoval) {
+        if (areInStep()
+                && machine.member.roster().active().stream()
+                        .anyMatch(other ->
+                                other.getNumber() != machine.number && !world.machine(other.getNumber()).isGone)) {
+            machine.tell("is lost for good");
+            machine.stop();
+            machine.isGone = true;
+            simulation.after(untilRemoval, () -> simulation.operator.remove(machine));
+        }
+    }
+
+    /** Publishes a snapshot of the served block, with a pause if there is no room for both. */
+    void renew() {
+        world.invariants
+                .leader()
+                .filter(_ -> world.invariants.servesAtHead())
+                .ifPresent(leader -> leader.machine.run(() -> {
+                    SimSources.Snapshot snapshot = world.sources.snapshot(world.chainHead(), true);
+                    leader.machine.library.put(snapshot.digest(), snapshot);
+                    leader.stage(snapshot, "renewal");
+                }));
+    }
+}

@@ -1,0 +1,195 @@
+package org.morphogen.party.member;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.cluster.placement.AssignmentRecord;
+import org.morphogen.coordinator.cluster.placement.ConsecutiveChunks;
+import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
+import org.morphogen.coordinator.cluster.placement.ShardRecord;
+import org.morphogen.coordinator.following.epoch.StallReason;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
+import org.morphogen.coordinator.generation.records.GenerationState;
+import org.morphogen.coordinator.generation.records.PlacedGeneration;
+
+/** A model of how a term's leader places rows, and of how they get to the nodes and follow the chain. */
+final class SimRows {
+
+    private static final Duration HEAL_AFTER = Duration.ofMinutes(5);
+    private static final Duration PER_BLOCK = Duration.ofMillis(450);
+    private static final Duration PULL = Duration.ofSeconds(30);
+
+    /** For so many blocks after a snapshot, a node can load lost rows from it. */
+    private static final int WINDOW = 128;
+
+    private final SimWorld world;
+    private final SimMachine leader;
+    private final SimRecords records;
+    private final Map<String, Long> seenNanos = new HashMap<>();
+    private final long sinceNanos;
+
+    SimRows(SimWorld world, SimMachine leader, SimRecords records) {
+        this.world = world;
+        this.leader = leader;
+        this.records = records;
+        this.sinceNanos = world.nanos;
+    }
+
+    static AssignmentRecord assignment(long generation, long version, Function<Integer, List<SimMachine>> holders) {
+        List<ShardRecord> shards = IntStream.range(0, SimNode.SHARDS)
+                .mapToObj(shard -> new ShardRecord(
+                        shard,
+                        holders.apply(shard).stream()
+                                .map(machine -> new ReplicaRecord(machine.node.id, ""))
+                                .toList(),
+                        ConsecutiveChunks.of(SimNode.chunks(1 << shard))))
+                .toList();
+        return new AssignmentRecord(generation, version, shards);
+    }
+
+    static AssignmentRecord spread(long generation, List<SimMachine> nodes, int replicas) {
+        return assignment(generation, 1, shard -> IntStream.range(0, Math.min(replicas, nodes.size()))
+                .mapToObj(replica -> nodes.get((shard * replicas + replica) % nodes.size()))
+                .toList());
+    }
+
+    /** Returns the shards that these machines' nodes can answer at a block. */
+    static int soundAt(List<SimMachine> nodes, long generation, long block) {
+        int mask = 0;
+        for (SimMachine machine : nodes) {
+            SimNode.Rows rows = machine.node.disk.get(generation);
+            mask |= rows != null && !rows.isAside && machine.node.works() ? rows.soundAt(block) : 0;
+        }
+        return mask;
+    }
+
+    List<SimMachine> eligible(List<SimMachine> answering) {
+        return answering.stream()
+                .filter(machine -> machine.node.works() && !records.drained.contains(machine.node.id))
+                .toList();
+    }
+
+    /** Moves the served shards off nodes that are drained or long away. A node is let go only once another has its shard. */
+    void heal(List<SimMachine> answering) {
+        answering.forEach(machine -> seenNanos.put(machine.node.id, world.nanos));
+        records.served().ifPresent(served -> {
+            List<List<SimMachine>> holders = served.assignment().shards().stream()
+                    .map(shard -> holders(shard, served, answering))
+                    .toList();
+            if (served.assignment().shards().stream()
+                    .anyMatch(shard ->
+                            holders.get(shard.id()).size() != shard.replicas().size())) {
+                leader.step();
+                records.assignments.put(
+                        served.generation(),
+                        assignment(served.generation(), served.assignment().version() + 1, holders::get));
+                leader.tell("moves the shards to " + holders);
+            }
+        });
+    }
+
+    private List<SimMachine> holders(ShardRecord shard, PlacedGeneration served, List<SimMachine> answering) {
+        List<SimMachine> present = shard.replicas().stream()
+                .map(replica -> world.machine(replica.nodeId()))
+                .toList();
+        List<SimMachine> staying = present.stream()
+                .filter(machine -> !records.drained.contains(machine.node.id)
+                        && !world.hasPassed(HEAL_AFTER, seenNanos.getOrDefault(machine.node.id, sinceNanos)))
+                .toList();
+        Predicate<List<SimMachine>> haveShard =
+                nodes -> (soundAt(nodes, served.generation(), served.block()) >> shard.id() & 1) == 1;
+        Optional<SimMachine> spare = eligible(answering).stream()
+                .filter(machine -> staying.size() < world.setup.replicas() && !present.contains(machine))
+                .findFirst();
+        if (spare.isPresent() && haveShard.test(answering)) {
+            return Stream.concat(present.stream(), spare.stream()).toList();
+        }
+        return staying.size() < present.size()
+                        && haveShard.test(
+                                staying.stream().filter(answering::contains).toList())
+                ? staying
+                : present;
+    }
+
+    /** Lets nodes get what they lack, from another replica or else from the snapshot. */
+    void supply(List<SimMachine> answering) {
+        for (long generation : records.assignments.keySet()) {
+            GenerationRecord record = records.get(generation);
+            long head = records.heads.getOrDefault(generation, record.base().block().number());
+            int available = soundAt(answering, generation, head);
+            for (SimMachine machine : answering) {
+                machine.node
+                        .held(generation)
+                        .filter(rows -> machine.node.works() && rows.soundAt(head) != rows.wanted)
+                        .ifPresent(rows -> supply(machine, rows, record, head, available));
+            }
+        }
+    }
+
+    private void supply(SimMachine machine, SimNode.Rows rows, GenerationRecord record, long head, int available) {
+        int before = rows.soundAt(head);
+        int sound = before | (rows.wanted & available);
+        if (sound != rows.wanted
+                && head - record.base().block().number() <= WINDOW
+                && SimLeader.source(world, machine, record.digest()).isPresent()) {
+            rows.pulledNanos = OptionalLong.of(rows.pulledNanos.orElse(world.nanos + PULL.toNanos()));
+            sound = world.nanos >= rows.pulledNanos.getAsLong() ? rows.wanted : sound;
+        } else {
+            rows.pulledNanos = OptionalLong.empty();
+        }
+        if (sound != before && (rows.sound & ~sound) == 0) {
+            rows.sound = sound;
+            rows.block = head;
+            rows.pulledNanos = sound == rows.wanted ? OptionalLong.empty() : rows.pulledNanos;
+            machine.tell("gets rows of generation " + rows.generation + " at block " + head);
+        }
+    }
+
+    /** Applies the blocks for which there has been time to each generation that has all its shards. */
+    void follow(List<SimMachine> answering, long elapsedNanos) {
+        for (long generation : List.copyOf(records.heads.keySet())) {
+            long head = Objects.requireNonNull(records.heads.get(generation));
+            StallReason stall = stall(answering, generation, head);
+            if (stall == StallReason.NONE) {
+                long next = Math.min(world.chainHead(), head + elapsedNanos / PER_BLOCK.toNanos());
+                answering.stream()
+                        .filter(machine -> machine.node.works())
+                        .flatMap(machine -> machine.node.held(generation).stream())
+                        .filter(rows -> rows.block == head)
+                        .forEach(rows -> rows.block = next);
+                records.heads.put(generation, next);
+            }
+            if (generation == records.serving && stall != records.stall) {
+                records.stall = stall;
+                leader.tell("has generation " + generation + " at block " + head + " with the stall " + stall);
+            } else if (records.get(generation).state() == GenerationState.STAGING) {
+                records.stagedStuckAt = stall == StallReason.NONE ? OptionalLong.empty() : OptionalLong.of(head);
+            }
+        }
+    }
+
+    private StallReason stall(List<SimMachine> answering, long generation, long head) {
+        int missing = SimNode.ALL & ~soundAt(answering, generation, head);
+        if (missing == 0) {
+            return world.canFollow(head) ? StallReason.NONE : StallReason.NO_BLOCKS;
+        }
+        // The follower reports the loss even while another replica of the shard is away.
+        for (SimMachine machine : answering) {
+            if (machine.node
+                    .held(generation)
+                    .filter(rows -> machine.node.works() && rows.pulledNanos.isEmpty() && (rows.wanted & missing) != 0)
+                    .isPresent()) {
+                return StallReason.ROWS_LOST;
+            }
+        }
+        return StallReason.REFUSED;
+    }
+}

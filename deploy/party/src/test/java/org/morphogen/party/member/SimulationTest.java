@@ -1,0 +1,51 @@
+package org.morphogen.party.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.morphogen.fixture.Seeds;
+import org.morphogen.fixture.Tier;
+
+/** Runs seeded stories of one to five machines. {@code -Dmorphogen.seed=N -Dmorphogen.stories=1} repeats one. */
+@Tag("sized")
+class SimulationTest {
+
+    /** Returns the story of a seed if it breaks an invariant. */
+    private static Optional<String> failure(long seed) {
+        Simulation simulation = SimFaults.story(seed);
+        try {
+            var _ = simulation.run();
+            return Optional.empty();
+        } catch (AssertionError | RuntimeException e) {
+            return Optional.of("-Dmorphogen.seed=" + seed + ": " + e + "\n" + String.join("\n", simulation.world.story()));
+        }
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void everyStoryKeepsTheInvariants() {
+        long first = Seeds.seed();
+        int stories = Integer.getInteger("morphogen.stories", Tier.size(200, 100_000));
+        List<String> failures = LongStream.range(first, first + stories)
+                .parallel()
+                .mapToObj(SimulationTest::failure)
+                .flatMap(Optional::stream)
+                .toList();
+
+        assertThat(failures.size())
+                .withFailMessage(() -> "%d of %d stories fail. The shortest is that of %s"
+                        .formatted(
+                                failures.size(),
+                                stories,
+                                failures.stream()
+                                        .min(Comparator.comparingInt(String::length))
+                                        .orElseThrow()))
+                .isZero();
+    }
+}
