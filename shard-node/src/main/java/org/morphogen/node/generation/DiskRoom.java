@@ -30,19 +30,20 @@ public final class DiskRoom {
     }
 
     /** Returns the room below which a disk is nearly full. A checkpoint writes a chunk beside its old file. */
-    static long neededToGoOn(long largestChunkBytes) {
+    public static long neededToGoOn(long largestChunkBytes) {
         return largestChunkBytes + MARGIN_BYTES;
     }
 
     /**
      * Returns the generations to delete, in order, until {@code neededBytes} are free or none is left: incomplete ones
-     * before whole ones, and older before newer.
+     * before whole ones, and those of an earlier block first. A replacement that was still catching up has the higher number.
      *
      * @param freeBytes what is free now, without what is set aside
      */
     public static List<Long> toDelete(long freeBytes, long neededBytes, Collection<Aside> aside) {
         List<Aside> ordered = new ArrayList<>(aside);
         ordered.sort(Comparator.comparing(Aside::isWhole)
+                .thenComparingLong(one -> one.status().getHead().getBlockNumber())
                 .thenComparingLong(one -> one.status().getGeneration()));
         List<Long> deleted = new ArrayList<>();
         long lackingBytes = neededBytes - freeBytes;

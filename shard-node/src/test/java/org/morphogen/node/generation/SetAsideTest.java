@@ -179,6 +179,15 @@ class SetAsideTest {
     }
 
     @Test
+    void aReplacementThatWasStillCatchingUpGoesBeforeNewerRows() {
+        GenerationStatus.Builder newer = whole(1).toBuilder();
+        newer.getHeadBuilder().setBlockNumber(whole(2).getHead().getBlockNumber() + 1);
+        List<DiskRoom.Aside> all = List.of(new DiskRoom.Aside(newer.build(), 10), new DiskRoom.Aside(whole(2), 10));
+
+        assertThat(DiskRoom.toDelete(5, 15, all)).containsExactly(2L);
+    }
+
+    @Test
     void leavesADiskAloneThatIsMountedLate() throws IOException {
         hold(2);
         Files.move(data.resolve("lock"), folder.resolve("hidden-lock"));
