@@ -27,6 +27,9 @@ public record KeptRowsPolicy(
         Map<String, NodeStatus> nodes,
         boolean followsChain) {
 
+    /** How the attempt of a publication begins that is to replace rows which were not all there. */
+    public static final String FOR_MISSING_ROWS = "recovery-rows-missing-";
+
     /** Returns the generation to go back to: its missing rows have turned up, and are the newest that the party has. */
     public Optional<PlacedGeneration> turnedUp() {
         return incomplete()
@@ -66,9 +69,15 @@ public record KeptRowsPolicy(
                 .anyMatch(record -> record.keepsFiles() || !serves(0));
     }
 
+    /** Rows that turn up just before the pause for their replacement are recorded as whole. */
     private Stream<PlacedGeneration> incomplete() {
+        boolean wereMissing = served.isEmpty()
+                && generations.stream()
+                        .anyMatch(record -> record.state() == GenerationState.STAGING
+                                && record.attempt().startsWith(FOR_MISSING_ROWS));
         return generations.stream()
-                .filter(record -> record.kept().filter(KeptRows::incomplete).isPresent())
+                .filter(record -> record.kept().filter(KeptRows::incomplete).isPresent()
+                        || (wereMissing && record.keepsFiles()))
                 .flatMap(record -> PlacedGeneration.kept(record).stream());
     }
 

@@ -182,7 +182,7 @@ public final class Recovery implements AutoCloseable {
         now.staged()
                 .ifPresent(
                         stuck -> commands.abandonStaged(stuck.generation(), "It was stuck, and the party had a loss."));
-        String attempt = Situation.attemptFor(loss) + UUID.randomUUID();
+        String attempt = now.attempt(loss) + UUID.randomUUID();
         var _ = commands.publish(fetched.get(), new PublishOptions(true, false, PublishStrategy.PAUSE, attempt));
         progress.notice(
                 "Loading the party's snapshot '" + fetched.get().folder().getFileName() + "'.");

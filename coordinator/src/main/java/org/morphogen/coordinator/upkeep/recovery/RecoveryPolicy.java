@@ -113,7 +113,7 @@ public final class RecoveryPolicy {
         return turn.running().orElse(null) instanceof Fetch fetch
                 && (watch.isWellFor(LossWatch.CONFIRMATION, now)
                         || watch.hasFollowedFor(LossWatch.CONFIRMATION, now)
-                        || (fetch.loss() == Loss.RECORDS && now.chunksReady() > fetch.chunksReady()));
+                        || ((fetch.loss() == Loss.RECORDS || now.recordsLost()) && now.chunksReady() > fetch.chunksReady()));
     }
 
     /** Whether the party has been well for so long that nothing which a recovery has fetched is needed any more. */
@@ -190,7 +190,7 @@ public final class RecoveryPolicy {
                     ? List.of(problem(
                             "",
                             lost + ", and recovery has waited for half an hour. " + String.join(" ", now.awaited()),
-                            "Start or repair that node. If it is lost for good, drain it, or remove its machine."))
+                            "Start or repair that node. If it is lost for good, remove its machine with --force, or drain it if it is no machine's."))
                     : List.of();
         }
         return turn.obstacles().entrySet().stream()

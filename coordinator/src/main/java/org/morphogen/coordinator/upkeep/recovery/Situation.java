@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.following.epoch.StallReason;
+import org.morphogen.coordinator.generation.nodes.KeptRowsPolicy;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
 import org.morphogen.coordinator.generation.records.KeptRows;
@@ -54,6 +55,13 @@ public record Situation(
         return ATTEMPT + loss.name().toLowerCase(Locale.ROOT) + "-";
     }
 
+    /** Like {@link #attemptFor}, and marks a publication that is needless as soon as the served rows are all there. */
+    public String attempt(Loss loss) {
+        return loss == Loss.ROWS && served.filter(now -> !now.isWhole(nodes)).isPresent()
+                ? KeptRowsPolicy.FOR_MISSING_ROWS
+                : attemptFor(loss);
+    }
+
     /** Returns nothing while a publication makes progress, since that may be the remedy. */
     public Optional<Loss> loss() {
         if (recordsLost) {
@@ -95,8 +103,9 @@ public record Situation(
 
     /** Returns a sentence for each node that may yet bring rows. No recovery begins while there is one. */
     public List<String> awaited() {
-        Stream<PlacedGeneration> placed =
-                recordsLost ? Stream.empty() : served.or(() -> last().flatMap(PlacedGeneration::kept)).stream();
+        // Nothing drains the node of a machine that is removed while only a kept generation names it.
+        Optional<PlacedGeneration> kept = last().flatMap(PlacedGeneration::kept).filter(_ -> members.isEmpty());
+        Stream<PlacedGeneration> placed = recordsLost ? Stream.empty() : served.or(() -> kept).stream();
         return Stream.of(placed.flatMap(PlacedGeneration::nodeIds), members.stream(), nodes.keySet().stream())
                 .flatMap(ids -> ids)
                 .distinct()
@@ -122,9 +131,9 @@ public record Situation(
         };
     }
 
-    /** Draining a node that is away says that it will not come back. */
+    /** Draining a node that is away says that it will not come back. A member is also drained while it leaves in good order. */
     private Set<String> gone() {
-        return Sets.difference(drained, nodes.keySet());
+        return Sets.difference(drained, Sets.union(nodes.keySet(), members));
     }
 
     /** Returns the generation that is served, or else the one that was served last. */

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.morphogen.coordinator.cluster.placement.ConsecutiveChunks;
 import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.following.epoch.StallReason;
+import org.morphogen.coordinator.generation.nodes.KeptRowsPolicy;
 import org.morphogen.coordinator.generation.records.EpochRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
@@ -54,6 +57,7 @@ class RecoveryPolicyTest {
     private long rejoinSeconds;
     private StallReason stall = StallReason.NONE;
     private OptionalLong stuckAt = OptionalLong.empty();
+    private Set<String> members = Set.of();
     private boolean staged;
     private boolean recordsLost;
     private boolean leads = true;
@@ -137,6 +141,52 @@ class RecoveryPolicyTest {
         drained = true;
         pass(30);
         assertThat(done).containsExactly("fetch " + OTHER, "publish " + OTHER);
+    }
+
+    /** A machine that leaves in good order is drained too. */
+    @Test
+    void aDrainedMemberThatIsAwayIsAwaitedUntilItIsGivenUp() {
+        members = Set.of("n");
+        drained = true;
+        nodeAway = true;
+        stall = StallReason.ROWS_LOST;
+        pass(86_400);
+        assertThat(done).isEmpty();
+
+        members = Set.of();
+        pass(30);
+        assertThat(done).containsExactly("fetch " + OTHER, "publish " + OTHER);
+    }
+
+    @Test
+    void onlyMembersAreAwaitedForAKeptGeneration() {
+        GenerationRecord kept = SERVED.keeping(now().served().orElseThrow().toKeep(Map.of()));
+        Function<Set<String>, Situation> withMembers = ids -> new Situation(
+                0, true, false, List.of(kept), Optional.empty(), stall, stuckAt, ids, Set.of(), Map.of("m", node.build()), true);
+
+        assertThat(withMembers.apply(Set.of("m")).awaited()).isEmpty();
+        assertThat(withMembers.apply(Set.of("m", "n")).awaited()).containsExactly("Node n is away.");
+        assertThat(withMembers.apply(Set.of()).awaited()).containsExactly("Node n is away.");
+    }
+
+    @Test
+    void rowsThatTurnUpJustBeforeThePauseAreReturnedTo() {
+        String despiteWholeRows = now().attempt(Loss.ROWS);
+        node.getGenerationsBuilder(0).setChunksReady(0);
+        String forMissingRows = now().attempt(Loss.ROWS);
+        node.getGenerationsBuilder(0).setChunksReady(1);
+
+        assertThat(forMissingRows).startsWith(Situation.attemptFor(Loss.ROWS));
+        assertThat(turnedUpAfterPause(forMissingRows)).isPresent();
+        assertThat(turnedUpAfterPause(despiteWholeRows)).isEmpty();
+    }
+
+    private Optional<PlacedGeneration> turnedUpAfterPause(String attempt) {
+        Situation now = now();
+        GenerationRecord kept = SERVED.keeping(now.served().orElseThrow().toKeep(now.nodes()));
+        GenerationRecord staging = new GenerationRecord(
+                2, GenerationState.STAGING, "", Bytes32.ZERO, SERVED.base(), Optional.empty(), attempt + UUID.randomUUID(), "", Optional.empty(), Optional.empty());
+        return new KeptRowsPolicy(List.of(kept, staging), Optional.empty(), List.of(), now.nodes(), true).turnedUp();
     }
 
     @Test
@@ -235,6 +285,20 @@ class RecoveryPolicyTest {
         assertThat(policy.cancels(now())).isTrue();
     }
 
+    @Test
+    void aFetchForRowsIsCancelledIfTheyTurnUpAfterTheRecordsWereLost() {
+        stall = StallReason.ROWS_LOST;
+        node.getGenerationsBuilder(0).setChunksReady(0);
+        while (!(policy.running().orElse(null) instanceof RecoveryStep.Fetch)) {
+            second();
+        }
+        recordsLost = true;
+        assertThat(policy.cancels(now())).isFalse();
+
+        node.getGenerationsBuilder(0).setChunksReady(1);
+        assertThat(policy.cancels(now())).isTrue();
+    }
+
     private void offer(String name, WayBack.Source source, int days) {
         ownWays.add(new WayBack(name, source.time(MAINNET, days * BLOCKS_A_DAY), Optional.empty()));
     }
@@ -304,7 +368,7 @@ class RecoveryPolicyTest {
                 Optional.of(new PlacedGeneration(SERVED, ASSIGNMENT, List.of(epoch))),
                 stall,
                 stuckAt,
-                Set.of(),
+                members,
                 drained ? Set.of("n") : Set.of(),
                 nodeAway ? Map.of() : Map.of("n", node.build()),
                 false);
