@@ -13,7 +13,6 @@ import org.morphogen.coordinator.upkeep.recovery.RecoveryStep.Outcome;
 import org.morphogen.coordinator.upkeep.recovery.RecoveryStep;
 import org.morphogen.coordinator.upkeep.recovery.Situation;
 import org.morphogen.coordinator.upkeep.recovery.WayBack;
-import org.morphogen.protocol.v1.Member;
 import org.morphogen.protocol.v1.Problem;
 
 /** A simulated coordinator. It drives {@link RecoveryPolicy} as the coordinator's {@code Recovery} does. */
@@ -87,11 +86,7 @@ final class SimCoordinator {
                 records.served(),
                 records.stall,
                 records.stagedStuckAt,
-                roster.members().stream()
-                        .filter(entry ->
-                                entry.getState() == Member.State.ACTIVE || entry.getState() == Member.State.LEAVING)
-                        .map(Roster::nodeId)
-                        .collect(Collectors.toSet()),
+                Set.copyOf(roster.nodeIds()),
                 Set.copyOf(records.drained),
                 SimLeader.statuses(answering),
                 roster.record().getPublished());
@@ -145,7 +140,7 @@ final class SimCoordinator {
             now.wholeKept().filter(_ -> now.served().isEmpty()).ifPresent(leader::returnTo);
         } else {
             leader.abandon("it is stuck");
-            leader.stage(fetched.get(), Situation.attemptFor(loss));
+            leader.stage(fetched.get(), now.attempt(loss));
         }
         return new Outcome.Done();
     }

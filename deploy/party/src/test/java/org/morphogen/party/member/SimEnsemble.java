@@ -96,7 +96,7 @@ final class SimEnsemble {
     }
 
     void tick() {
-        List.copyOf(quorums).forEach(this::keep);
+        endBrokenQuorums();
         List<Server> looking = world.machines.stream()
                 .map(machine -> machine.zooKeeper)
                 .filter(server -> server.runs && server.quorum.isEmpty())
@@ -109,6 +109,10 @@ final class SimEnsemble {
             long zxid = quorum.leader.zxid + 1;
             quorum.servers.forEach(server -> server.zxid = zxid);
         }
+    }
+
+    void endBrokenQuorums() {
+        List.copyOf(quorums).forEach(this::keep);
     }
 
     private void keep(Quorum quorum) {

@@ -22,7 +22,7 @@ record SimFaults(Simulation simulation, SimWorld world) {
                 random.nextInt(1, 6),
                 random.nextInt(1, 3),
                 memoryForTwo,
-                memoryForTwo || random.nextInt(3) > 0,
+                random.nextInt(memoryForTwo ? 2 : 1, 4),
                 random.nextInt(4) == 0 ? 600 : Long.MAX_VALUE);
         Simulation simulation = new Simulation(setup, random.nextInt(4) == 0 ? 0 : random.nextInt(20_000), random);
         SimSources sources = simulation.world.sources;
@@ -169,6 +169,7 @@ record SimFaults(Simulation simulation, SimWorld world) {
     void loseRecords(List<SimMachine> machines) {
         if (areInStep()) {
             world.tell(machines + " lose ZooKeeper's folder");
+            world.hasLostRecords = true;
             machines.forEach(machine -> machine.zooKeeper.loseFolder());
         }
     }
@@ -184,14 +185,14 @@ record SimFaults(Simulation simulation, SimWorld world) {
 
     void fillDisk(SimMachine machine, boolean onlyNode, Duration time) {
         machine.tell("has a full disk" + (onlyNode ? " under its node" : ""));
-        machine.node.isFull = true;
+        machine.node.foreignBytes += machine.node.freeBytes();
         if (!onlyNode) {
             machine.isFull = true;
             machine.zooKeeper.stop();
         }
         simulation.after(time, () -> {
             machine.tell("has room again");
-            machine.node.isFull = false;
+            machine.node.foreignBytes = 0;
             machine.isFull = false;
         });
     }
@@ -226,7 +227,7 @@ record SimFaults(Simulation simulation, SimWorld world) {
                 .leader()
                 .filter(_ -> world.invariants.servesAtHead())
                 .ifPresent(leader -> leader.machine.run(() -> {
-                    SimSources.Snapshot snapshot = world.sources.snapshot(world.chainHead(), true);
+                    SimSources.Snapshot snapshot = world.sources.renewed();
                     leader.machine.library.put(snapshot.digest(), snapshot);
                     leader.stage(snapshot, "renewal");
                 }));

@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.morphogen.coordinator.upkeep.recovery.RecoveryStep;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.RosterRecord;
 
 /** What must hold in every story. It judges by the model's disks and links, and never by what the product derives from them. */
@@ -26,6 +28,7 @@ final class SimInvariants {
 
     private final Set<Long> verified = new HashSet<>();
     private final Map<String, RosterRecord> rosters = new HashMap<>();
+    private Optional<Bytes32> lastServed = Optional.empty();
     private long upToDateNanos;
 
     SimInvariants(SimWorld world) {
@@ -41,6 +44,12 @@ final class SimInvariants {
     void served(PlacedGeneration now) {
         served.put(now.generation(), now);
         world.reached = Math.max(world.reached, now.block());
+        lastServed = Optional.of(now.record().digest());
+    }
+
+    /** Returns the snapshot of the generation that was served last. */
+    Optional<Bytes32> lastServed() {
+        return lastServed;
     }
 
     void verified(long generation) {
@@ -53,21 +62,32 @@ final class SimInvariants {
                 "Two rosters have the same version.");
     }
 
-    /** No sound row is deleted. A generation that has never been served is only a copy of its snapshot. */
-    void deleting(SimMachine machine, SimNode.Rows rows, boolean forRoom, Runnable deletion) {
+    /**
+     * No sound row is deleted, unless it has been replaced or moved, or the disk lacks room for a verified replacement. A
+     * generation that has never been served is only a copy of its snapshot.
+     *
+     * @param neededBytes the room for which the rows go; 0 if the leader has ordered it
+     */
+    void deleting(SimMachine machine, SimNode.Rows rows, long neededBytes, Runnable deletion) {
         PlacedGeneration last = served.get(rows.generation);
         boolean isSound = last != null && rows.soundAt(last.block()) != 0 && isWhole(last, true);
+        boolean lacksRoom = machine.node.freeBytes() < neededBytes;
         deletion.run();
         if (last == null || !isSound) {
             return;
         }
         boolean isReplaced =
                 world.lastView.filter(now -> now.block() >= last.block() && isWhole(now, false)).isPresent();
-        boolean isForced = forRoom
-                && !world.setup.diskForTwo()
-                && machine.node.held().stream().anyMatch(other -> verified.contains(other.generation));
-        boolean isMoved = world.lastView.equals(Optional.of(last)) && isWhole(last, true);
+        boolean isForced = lacksRoom
+                && machine.node.held().stream().anyMatch(other -> verified.contains(other.generation))
+                && machine.node.aside().stream().noneMatch(other -> isWorse(other, rows));
+        boolean isMoved = world.lastView.filter(now -> now.generation() == last.generation()).isPresent() && isWhole(last, true);
         require(isReplaced || isForced || isMoved, "Sound rows have been deleted.");
+    }
+
+    /** A node can tell only what its own share lacks, and how old that is. */
+    private static boolean isWorse(SimNode.Rows one, SimNode.Rows other) {
+        return other.sound == other.wanted && (one.sound != one.wanted || one.block < other.block);
     }
 
     private boolean isWhole(PlacedGeneration generation, boolean withLateDisks) {
@@ -118,10 +138,31 @@ final class SimInvariants {
 
     private boolean ignoresNewerRows(SimLeader leader) {
         long block = leader.records.heads.getOrDefault(leader.records.serving, 0L);
+        // A renewal that has paused the party is given its time.
+        boolean isPaused = leader.records.serving == 0
+                && leader.records.all().stream()
+                        .filter(GenerationRecord::keepsFiles)
+                        .flatMap(record -> record.kept().stream())
+                        .anyMatch(kept -> kept.block() == world.reached && kept.assignment().isPresent() && !kept.incomplete());
         return block < world.reached
+                && !isPaused
                 && leader.answering().containsAll(world.remaining())
+                && leader.records.roster.nodeIds().stream().noneMatch(id -> world.machine(id).isGone)
                 && world.remaining().stream().allMatch(machine -> machine.node.works())
-                && served.values().stream().anyMatch(last -> last.block() == world.reached && isWhole(last, false));
+                && served.values().stream().anyMatch(last -> canReturnTo(last, leader));
+    }
+
+    /** Once the records of a generation are lost, the party returns to it only by adopting rows that nodes have loaded. */
+    private boolean canReturnTo(PlacedGeneration last, SimLeader leader) {
+        SimRecords records = leader.records;
+        long generation = last.generation();
+        return last.block() == world.reached
+                && isWhole(last, false)
+                && (!world.hasLostRecords
+                        || records.placed(generation).isPresent()
+                        || Optional.ofNullable(records.generations.get(generation)).flatMap(PlacedGeneration::kept).isPresent()
+                        || (SimRebuilding.isNeeded(world, records, leader.answering())
+                                && SimRows.soundAt(leader.answering(), generation, last.block()) == SimNode.ALL));
     }
 
     Optional<SimLeader> leader() {
@@ -145,11 +186,9 @@ final class SimInvariants {
         return leader().filter(leader -> !leader.coordinator.problems().isEmpty()
                         && leader.coordinator.problems().stream()
                                 .noneMatch(problem -> problem.getDescription().contains("has waited"))
-                        && world.sources.usable(leader.machine).isEmpty()
+                        && !world.sources.canHelp(leader.machine)
                         && served.values().stream()
-                                .noneMatch(last -> last.block() == world.reached
-                                        && world.canFollow(last.block())
-                                        && isWhole(last, false)))
+                                .noneMatch(last -> world.canFollow(last.block()) && canReturnTo(last, leader)))
                 .isPresent();
     }
 }

@@ -260,13 +260,13 @@ final class SimLeader {
                     unwanted(node).map(held -> () -> node.drop(held, kept.setsAside(held.generation)));
             Stream<Runnable> discards = kept.discards(node.id).stream().map(aside -> () -> node.discard(aside));
             Stream<Runnable> holds = records.assignments.values().stream()
-                    .filter(assignment -> node.works()
+                    .filter(assignment -> node.accepts()
                             && node.share(assignment) != 0
                             && node.held(assignment.generation())
                                     .filter(held -> held.version == assignment.version())
                                     .isEmpty())
-                    .map(assignment -> () -> node.hold(records.get(assignment.generation()), assignment));
-            Stream.concat(Stream.concat(drops, discards), holds).findFirst().ifPresent(command -> {
+                    .map(assignment -> () -> node.hold(records.get(assignment.generation()), assignment, records.head(assignment.generation())));
+            Stream.concat(Stream.concat(drops, holds), discards).findFirst().ifPresent(command -> {
                 machine.step();
                 other.run(() -> {
                     other.step();

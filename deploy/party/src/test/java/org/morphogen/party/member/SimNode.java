@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -14,17 +15,27 @@ import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.node.generation.DiskRoom;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.snapshot.ChunkId;
 
-/** A model of a node and its disk. A generation has three shards of one chunk each, and a set of shards is a bit mask. */
+/**
+ * A model of a node and its disk, which drives {@link DiskRoom}. A generation has three shards, and a set of shards is a bit
+ * mask. The leader sees each shard as one chunk.
+ */
 final class SimNode {
 
     static final int SHARDS = 3;
     static final int ALL = (1 << SHARDS) - 1;
 
     private static final long CHUNK_BYTES = 1L << 30;
+    private static final long SHARD_BYTES = 4 * CHUNK_BYTES;
+    private static final Duration PULL = Duration.ofSeconds(30);
+
+    /** For so many blocks after a snapshot, a node can load lost rows from it. */
+    private static final int WINDOW = 128;
+
     private static final List<ByteString> DIGESTS = IntStream.rangeClosed(0, ALL)
             .mapToObj(mask -> DeltaCodec.bytes(ChunkId.digest(chunks(mask))))
             .toList();
@@ -39,6 +50,9 @@ final class SimNode {
         long block;
         boolean isAside;
 
+        /** The block at which the leader last wanted them. */
+        long head;
+
         /** When the missing chunks will have come from the snapshot; empty unless they are on their way. */
         OptionalLong pulledNanos = OptionalLong.empty();
 
@@ -50,6 +64,10 @@ final class SimNode {
         int soundAt(long head) {
             return block == head ? sound : 0;
         }
+
+        long bytes() {
+            return Integer.bitCount(sound) * SHARD_BYTES;
+        }
     }
 
     final String id;
@@ -58,10 +76,12 @@ final class SimNode {
     /** The disk that is not mounted yet. Meanwhile the node uses the folder beneath it. */
     Optional<NavigableMap<Long, Rows>> late = Optional.empty();
 
-    boolean isFull;
+    /** What other files take of the disk. */
+    long foreignBytes;
 
     private final SimWorld world;
     private final SimMachine machine;
+    private long largestShareBytes = SHARD_BYTES;
     private long loadedNanos;
     private boolean isLoading;
 
@@ -100,11 +120,63 @@ final class SimNode {
             isLoading = false;
             machine.tell("has loaded its rows");
         }
+        List<Rows> held = held();
+        if (!held.isEmpty()) {
+            makeRoom(DiskRoom.neededToGoOn(CHUNK_BYTES));
+        }
+        held.forEach(this::pull);
     }
 
-    /** Whether it can take commands, rows and blocks. */
+    /** A node loads from the snapshot by itself, also while no leader is at work. */
+    private void pull(Rows rows) {
+        if (works()
+                && rows.soundAt(rows.head) != rows.wanted
+                && rows.block <= rows.head
+                && rows.head - world.sources.blockOf(rows.snapshot) <= WINDOW
+                && SimLeader.source(world, machine, rows.snapshot).isPresent()) {
+            rows.pulledNanos = OptionalLong.of(rows.pulledNanos.orElse(world.nanos + PULL.toNanos()));
+            if (world.nanos >= rows.pulledNanos.getAsLong()) {
+                receive(rows, rows.wanted);
+            }
+        } else {
+            rows.pulledNanos = OptionalLong.empty();
+        }
+    }
+
+    void receive(Rows rows, int shards) {
+        rows.sound = shards;
+        rows.block = rows.head;
+        rows.pulledNanos = OptionalLong.empty();
+        machine.tell("gets rows of generation " + rows.generation + " at block " + rows.block);
+    }
+
+    /** Whether it can take rows and blocks. */
     boolean works() {
-        return !isLoading && !isFull;
+        return !isLoading && freeBytes() > 0;
+    }
+
+    /** Whether it can be told to hold a generation. */
+    boolean accepts() {
+        return !isLoading && freeBytes() + asideBytes() > 0;
+    }
+
+    /** The disk is as large as its share has ever needed, and only other files fill it to the last byte. */
+    long freeBytes() {
+        long free = (world.setup.diskGenerations() - 1) * largestShareBytes
+                + DiskRoom.neededToBegin(largestShareBytes)
+                - foreignBytes;
+        for (Rows rows : disk.values()) {
+            free -= rows.bytes();
+        }
+        return Math.max(free, foreignBytes > 0 ? 0 : CHUNK_BYTES);
+    }
+
+    private long asideBytes() {
+        return aside().stream().mapToLong(Rows::bytes).sum();
+    }
+
+    List<Rows> aside() {
+        return disk.values().stream().filter(rows -> rows.isAside).toList();
     }
 
     Optional<Rows> held(long generation) {
@@ -115,20 +187,30 @@ final class SimNode {
         return disk.values().stream().filter(rows -> !rows.isAside).toList();
     }
 
-    void hold(GenerationRecord record, AssignmentRecord assignment) {
+    void hold(GenerationRecord record, AssignmentRecord assignment, long head) {
+        boolean isNew = !disk.containsKey(record.generation());
         Rows rows = disk.computeIfAbsent(record.generation(), generation -> new Rows(generation, record.digest()));
         rows.isAside = false;
         rows.version = assignment.version();
         rows.wanted = share(assignment);
+        rows.head = head;
         if ((rows.sound & ~rows.wanted) != 0) {
-            world.invariants.deleting(machine, rows, false, () -> rows.sound &= rows.wanted);
+            world.invariants.deleting(machine, rows, 0, () -> rows.sound &= rows.wanted);
         }
-        makeRoom(rows);
+        long shareBytes = Integer.bitCount(rows.wanted) * SHARD_BYTES;
+        largestShareBytes = Math.max(largestShareBytes, shareBytes);
+        if (isNew) {
+            makeRoom(DiskRoom.neededToBegin(shareBytes));
+        }
+        pull(rows);
     }
 
-    private void makeRoom(Rows rows) {
-        if (!world.setup.diskForTwo() && rows.sound != rows.wanted) {
-            List.copyOf(disk.values()).stream().filter(old -> old.isAside).forEach(old -> delete(old, true));
+    private void makeRoom(long neededBytes) {
+        List<DiskRoom.Aside> aside = aside().stream()
+                .map(rows -> new DiskRoom.Aside(status(rows, rows.sound), rows.bytes()))
+                .toList();
+        for (long generation : DiskRoom.toDelete(freeBytes(), neededBytes, aside)) {
+            delete(Objects.requireNonNull(disk.get(generation)), neededBytes);
         }
     }
 
@@ -138,21 +220,21 @@ final class SimNode {
             rows.pulledNanos = OptionalLong.empty();
             machine.tell("sets generation " + rows.generation + " aside");
         } else {
-            delete(rows, false);
+            delete(rows, 0);
         }
     }
 
     void discard(long generation) {
-        Optional.ofNullable(disk.get(generation)).filter(rows -> rows.isAside).ifPresent(rows -> delete(rows, false));
+        Optional.ofNullable(disk.get(generation)).filter(rows -> rows.isAside).ifPresent(rows -> delete(rows, 0));
     }
 
-    private void delete(Rows rows, boolean forRoom) {
-        machine.tell("deletes generation " + rows.generation + (forRoom ? " for room" : ""));
-        world.invariants.deleting(machine, rows, forRoom, () -> disk.remove(rows.generation));
+    private void delete(Rows rows, long neededBytes) {
+        machine.tell("deletes generation " + rows.generation + (neededBytes > 0 ? " for room" : ""));
+        world.invariants.deleting(machine, rows, neededBytes, () -> disk.remove(rows.generation));
     }
 
     NodeStatus status() {
-        NodeStatus.Builder status = NodeStatus.newBuilder().setNodeId(id).setDiskFreeBytes(isFull ? 0 : CHUNK_BYTES);
+        NodeStatus.Builder status = NodeStatus.newBuilder().setNodeId(id).setDiskFreeBytes(freeBytes() + asideBytes());
         NodeStatus.State state = NodeStatus.State.EMPTY;
         for (Rows rows : disk.values()) {
             if (rows.isAside) {

@@ -37,13 +37,41 @@ final class SimOperator {
         if (console.isPresent()) {
             quorumNanos = world.nanos;
             console.get().run(() -> commands.removeIf(command -> command.test(console.get())));
+            world.invariants.leader().ifPresent(this::repair);
         } else if (world.hasPassed(BEFORE_REFOUNDING, quorumNanos)) {
             refound();
         }
     }
 
+    /** Mends what CANNOT_HEAL names, where that is a machine that runs. */
+    private void repair(SimLeader leader) {
+        for (SimMachine machine : world.remaining()) {
+            // If the voters have lost their folders, a server that has kept its own is ahead of their epochs, and cannot follow.
+            if (machine.zooKeeper.epoch > leader.machine.zooKeeper.epoch && reports(leader, machine.node.id + " is away")) {
+                machine.tell("has its ZooKeeper's folder deleted");
+                machine.zooKeeper.loseFolder();
+            }
+            // Refounding keeps a machine that was leaving, but does not end its drain.
+            if (reports(leader, "could not be published")
+                    && leader.records.roster.active().contains(machine.entry)
+                    && leader.records.drained.remove(machine.node.id)) {
+                machine.tell("has its drain undone");
+            }
+        }
+    }
+
+    private static boolean reports(SimLeader leader, String cause) {
+        return leader.coordinator.problems().stream().anyMatch(problem -> problem.getDescription().contains(cause));
+    }
+
     void enrol() {
         commands.add(console -> {
+enrol(console);
+return true;
+});
+    }
+
+    private void enrol(SimMachine console) {
             if (world.remaining().size() < MAX_MACHINES) {
                 Member entry = Rosters.machine(world.machines.size() + 1);
                 // The new machine exists before the call, and repeats a call whose answer is lost.
@@ -55,8 +83,6 @@ final class SimOperator {
                 added.tell("enrols");
                 console.run(() -> console.member.update(roster -> roster.enrol(entry)));
             }
-            return true;
-        });
     }
 
     /** Removes a machine, with {@code --force} if it is lost for good. */
@@ -66,7 +92,11 @@ final class SimOperator {
                 return console.member.update(Removals.begin(machine.entry, machine.isGone));
             } catch (MorphogenException refusal) {
                 world.tell("The removal of " + machine + " is refused: " + refusal.getMessage());
-                return true;
+                // A lost machine that is the last one to stay can go only once another has been added.
+                if (machine.isGone && console.zooKeeper.records.roster.members().stream().noneMatch(entry -> entry.getState() == Member.State.ENROLLED)) {
+                    enrol(console);
+                }
+                return !machine.isGone;
             }
         });
     }

@@ -86,6 +86,11 @@ final class SimRecords {
         return Objects.requireNonNull(generations.get(generation));
     }
 
+    /** Returns the block that a generation has reached, or begins at. */
+    long head(long generation) {
+        return heads.getOrDefault(generation, get(generation).base().block().number());
+    }
+
     Optional<PlacedGeneration> placed(long generation) {
         return Optional.ofNullable(heads.get(generation))
                 .map(head -> new PlacedGeneration(

@@ -16,7 +16,6 @@ import org.morphogen.coordinator.cluster.placement.ConsecutiveChunks;
 import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.following.epoch.StallReason;
-import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
 import org.morphogen.coordinator.generation.records.PlacedGeneration;
 
@@ -25,10 +24,6 @@ final class SimRows {
 
     private static final Duration HEAL_AFTER = Duration.ofMinutes(5);
     private static final Duration PER_BLOCK = Duration.ofMillis(450);
-    private static final Duration PULL = Duration.ofSeconds(30);
-
-    /** For so many blocks after a snapshot, a node can load lost rows from it. */
-    private static final int WINDOW = 128;
 
     private final SimWorld world;
     private final SimMachine leader;
@@ -73,7 +68,7 @@ final class SimRows {
 
     List<SimMachine> eligible(List<SimMachine> answering) {
         return answering.stream()
-                .filter(machine -> machine.node.works() && !records.drained.contains(machine.node.id))
+                .filter(machine -> machine.node.accepts() && !records.drained.contains(machine.node.id))
                 .toList();
     }
 
@@ -119,37 +114,20 @@ final class SimRows {
                 : present;
     }
 
-    /** Lets nodes get what they lack, from another replica or else from the snapshot. */
+    /** Lets nodes copy what they lack from other replicas. Rows of an earlier block go only once all can be replaced. */
     void supply(List<SimMachine> answering) {
         for (long generation : records.assignments.keySet()) {
-            GenerationRecord record = records.get(generation);
-            long head = records.heads.getOrDefault(generation, record.base().block().number());
+            long head = records.head(generation);
             int available = soundAt(answering, generation, head);
             for (SimMachine machine : answering) {
-                machine.node
-                        .held(generation)
-                        .filter(rows -> machine.node.works() && rows.soundAt(head) != rows.wanted)
-                        .ifPresent(rows -> supply(machine, rows, record, head, available));
+                machine.node.held(generation).filter(_ -> machine.node.works()).ifPresent(rows -> {
+                    rows.head = head;
+                    int sound = rows.soundAt(head) | (rows.wanted & available);
+                    if (sound != rows.soundAt(head) && (rows.sound & ~sound) == 0) {
+                        machine.node.receive(rows, sound);
+                    }
+                });
             }
-        }
-    }
-
-    private void supply(SimMachine machine, SimNode.Rows rows, GenerationRecord record, long head, int available) {
-        int before = rows.soundAt(head);
-        int sound = before | (rows.wanted & available);
-        if (sound != rows.wanted
-                && head - record.base().block().number() <= WINDOW
-                && SimLeader.source(world, machine, record.digest()).isPresent()) {
-            rows.pulledNanos = OptionalLong.of(rows.pulledNanos.orElse(world.nanos + PULL.toNanos()));
-            sound = world.nanos >= rows.pulledNanos.getAsLong() ? rows.wanted : sound;
-        } else {
-            rows.pulledNanos = OptionalLong.empty();
-        }
-        if (sound != before && (rows.sound & ~sound) == 0) {
-            rows.sound = sound;
-            rows.block = head;
-            rows.pulledNanos = sound == rows.wanted ? OptionalLong.empty() : rows.pulledNanos;
-            machine.tell("gets rows of generation " + rows.generation + " at block " + head);
         }
     }
 
@@ -164,7 +142,10 @@ final class SimRows {
                         .filter(machine -> machine.node.works())
                         .flatMap(machine -> machine.node.held(generation).stream())
                         .filter(rows -> rows.block == head)
-                        .forEach(rows -> rows.block = next);
+                        .forEach(rows -> {
+                            rows.block = next;
+                            rows.head = next;
+                        });
                 records.heads.put(generation, next);
             }
             if (generation == records.serving && stall != records.stall) {

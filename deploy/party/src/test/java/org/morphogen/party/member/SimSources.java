@@ -4,13 +4,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
+import org.morphogen.coordinator.generation.records.PlacedGeneration;
 import org.morphogen.coordinator.upkeep.recovery.Loss;
 import org.morphogen.coordinator.upkeep.recovery.Situation;
 import org.morphogen.coordinator.upkeep.recovery.WayBack;
@@ -45,6 +47,12 @@ final class SimSources {
     private final SimWorld world;
     private final Map<Bytes32, Long> blocks = new HashMap<>();
 
+    /** By snapshot, how many renewals came before it. A copy from before a renewal is of no use after it. */
+    private final Map<Bytes32, Integer> renewals = new HashMap<>();
+
+    /** What recoveries have fetched. */
+    private final Set<Bytes32> installed = new HashSet<>();
+
     SimSources(SimWorld world) {
         this.world = world;
     }
@@ -52,7 +60,22 @@ final class SimSources {
     Snapshot snapshot(long block, boolean isSound) {
         Bytes32 digest = SimRecords.digest(blocks.size());
         blocks.put(digest, block);
+        renewals.put(digest, world.invariants.lastServed().map(renewals::get).orElse(0));
         return new Snapshot(digest, block, isSound);
+    }
+
+    Snapshot renewed() {
+        Snapshot renewed = snapshot(world.chainHead(), true);
+        renewals.put(renewed.digest(), blocks.size());
+        return renewed;
+    }
+
+    private boolean belongs(Snapshot copy, Optional<Bytes32> lost) {
+        return lost.isEmpty() || Objects.equals(renewals.get(copy.digest()), renewals.get(lost.get()));
+    }
+
+    private Stream<Snapshot> ownSnapshots(SimMachine machine, Optional<Bytes32> lost) {
+        return machine.library.values().stream().filter(own -> belongs(own, lost) || installed.contains(own.digest()));
     }
 
     /** Returns what a snapshot's manifest says, which the supervisor restores if it is lost. */
@@ -69,12 +92,13 @@ final class SimSources {
                 .filter(_ -> loss == Loss.GENERATION)
                 .ifPresent(kept -> ways.add(
                         way("the kept rows", WayBack.Source.KEPT_ROWS, kept.block(), Optional.empty(), false)));
-        machine.library.values().stream()
+        Optional<Bytes32> lost = (loss == Loss.RECORDS ? world.lastView.map(PlacedGeneration::record) : now.last()).map(GenerationRecord::digest);
+        ownSnapshots(machine, lost)
                 .filter(own -> !loss.leavesRows() || own.block() > now.head())
                 .sorted(Comparator.comparingLong(own -> -own.block()))
                 .limit(3)
                 .forEach(own -> ways.add(copy(name(own), WayBack.Source.SNAPSHOT, own, false)));
-        backup.filter(_ -> !loss.leavesRows())
+        backup.filter(copy -> !loss.leavesRows() && belongs(copy, lost))
                 .ifPresent(copy -> ways.add(copy(BACKUP, WayBack.Source.BACKUP, copy, backupOutages > 0)));
         ways.add(
                 hasOtherParty
@@ -108,23 +132,21 @@ final class SimSources {
 
     /** Returns what a download has brought; empty if it has failed. */
     Optional<Snapshot> fetch(Remedy remedy) {
-        return switch (remedy.source()) {
+        Optional<Snapshot> fetched = switch (remedy.source()) {
             case KEPT_ROWS, SNAPSHOT -> remedy.snapshot();
             case BACKUP -> remedy.snapshot().filter(copy -> copy.isSound() && backupOutages == 0);
             case OTHER_PARTY ->
                 otherPartyOutages == 0 ? Optional.of(snapshot(world.chainHead(), true)) : Optional.empty();
         };
+        fetched.filter(_ -> remedy.source() != WayBack.Source.SNAPSHOT).ifPresent(copy -> installed.add(copy.digest()));
+        return fetched;
     }
 
-    /** Returns the names of the sources that would in truth bring the party on this machine back now. */
-    Set<String> usable(SimMachine machine) {
-        Set<String> names = new TreeSet<>();
-        Predicate<Snapshot> helps = copy -> copy.isSound() && world.canFollow(copy.block());
-        machine.library.values().stream().filter(helps).forEach(own -> names.add(name(own)));
-        backup.filter(helps).filter(_ -> backupOutages == 0).ifPresent(_ -> names.add(BACKUP));
-        if (hasOtherParty && otherPartyOutages == 0) {
-            names.add(OTHER_PARTY);
-        }
-        return names;
+    /** Whether a source would in truth bring the party on this machine back, once all outages are over. */
+    boolean canHelp(SimMachine machine) {
+        Optional<Bytes32> lost = world.invariants.lastServed();
+        return hasOtherParty
+                || Stream.concat(ownSnapshots(machine, lost), backup.filter(copy -> belongs(copy, lost)).stream())
+                        .anyMatch(copy -> copy.isSound() && world.canFollow(copy.block()));
     }
 }

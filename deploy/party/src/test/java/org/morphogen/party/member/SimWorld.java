@@ -17,10 +17,10 @@ final class SimWorld {
      * What stays the same throughout a story.
      *
      * @param memoryForTwo whether the nodes have memory for two generations
-     * @param diskForTwo whether their disks have room for two
+     * @param diskGenerations for how many generations their disks have room
      * @param historyBlocks how far back the execution client can feed blocks
      */
-    record Setup(int machines, int replicas, boolean memoryForTwo, boolean diskForTwo, long historyBlocks) {}
+    record Setup(int machines, int replicas, boolean memoryForTwo, int diskGenerations, long historyBlocks) {}
 
     /** Ends what a machine is doing, between two of its steps. */
     static final class Crash extends RuntimeException {
@@ -43,6 +43,7 @@ final class SimWorld {
     long nanos;
     long terms;
     long lastGeneration;
+    boolean hasLostRecords;
 
     /** The highest block that the party has served, up to which it has archived the blocks. */
     long reached = FIRST_BLOCK;

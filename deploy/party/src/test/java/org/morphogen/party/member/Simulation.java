@@ -65,10 +65,9 @@ final class Simulation {
                 machine.library.put(snapshot.digest(), snapshot);
             }
             if (machine.node.share(served.assignment()) != 0) {
-                machine.node.hold(served.record(), served.assignment());
+                machine.node.hold(served.record(), served.assignment(), SimWorld.FIRST_BLOCK);
                 SimNode.Rows rows = machine.node.held(1).orElseThrow();
-                rows.sound = rows.wanted;
-                rows.block = SimWorld.FIRST_BLOCK;
+                machine.node.receive(rows, rows.wanted);
             }
         }
     }
@@ -119,6 +118,7 @@ final class Simulation {
         for (SimMachine machine : world.machines) {
             machine.coordinator.ifPresent(coordinator -> machine.run(coordinator::tick));
             machine.run(machine.member::tick);
+            world.ensemble.endBrokenQuorums();
         }
         operator.tick();
         world.invariants.check();
