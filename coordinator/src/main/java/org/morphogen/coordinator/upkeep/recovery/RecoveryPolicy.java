@@ -193,7 +193,10 @@ public final class RecoveryPolicy {
                             "Start or repair that node. If it is lost for good, remove its machine with --force, or drain it if it is no machine's."))
                     : List.of();
         }
-        return turn.obstacles().entrySet().stream()
+        // Each fetch brings a snapshot that is untried, so the ways may never run out.
+        Map<String, String> obstacles = new TreeMap<>(turn.obstacles());
+        now.publicationProblem().filter(_ -> now.keepsFailing()).ifPresent(why -> obstacles.put("", why));
+        return obstacles.entrySet().stream()
                 .map(obstacle -> problem(
                         obstacle.getKey(),
                         lost + ", and the party cannot recover"

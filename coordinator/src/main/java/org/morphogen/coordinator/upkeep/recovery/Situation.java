@@ -50,6 +50,8 @@ public record Situation(
     /** Less than the files of a few blocks. */
     private static final long MIN_FREE_BYTES = 8 << 20;
 
+    private static final int FAILURES_IN_A_ROW = 3;
+
     /** Returns how the attempt of a publication that mends this loss begins. */
     public static String attemptFor(Loss loss) {
         return ATTEMPT + loss.name().toLowerCase(Locale.ROOT) + "-";
@@ -173,6 +175,14 @@ public record Situation(
     Optional<String> publicationProblem() {
         return failed().filter(Situation::isOwn)
                 .map(record -> "Generation " + record.generation() + " could not be published: " + record.problem());
+    }
+
+    /** Whether so many publications of a recovery have failed in a row that the cause is hardly their snapshots. */
+    boolean keepsFailing() {
+        return generations.reversed().stream()
+                        .takeWhile(record -> record.state() == GenerationState.FAILED && isOwn(record))
+                        .count()
+                >= FAILURES_IN_A_ROW;
     }
 
     private Optional<GenerationRecord> failed() {

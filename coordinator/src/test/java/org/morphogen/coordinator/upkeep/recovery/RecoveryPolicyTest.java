@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class RecoveryPolicyTest {
                     ConsecutiveChunks.of(List.of(new ChunkId("state", 0, 0))))));
 
     private final List<String> done = new ArrayList<>();
+    private final List<GenerationRecord> failed = new ArrayList<>();
     private final List<WayBack> ownWays = new ArrayList<>();
     private final NodeStatus.Builder node = NodeStatus.newBuilder().setState(NodeStatus.State.READY);
     private RecoveryPolicy policy = RecoveryPolicy.since(0);
@@ -181,11 +183,27 @@ class RecoveryPolicyTest {
         assertThat(turnedUpAfterPause(despiteWholeRows)).isEmpty();
     }
 
+    @Test
+    void publicationsThatKeepFailingAreReportedThoughWaysAreLeft() {
+        stall = StallReason.ROWS_LOST;
+        for (long number = 2; number <= 4; number++) {
+            pass(1);
+            assertThat(obstacles()).isEmpty();
+            failed.add(attempted(number, GenerationState.FAILED, Situation.attemptFor(Loss.ROWS), "No node has room."));
+        }
+
+        assertThat(obstacles()).contains("Generation 4 could not be published: No node has room.");
+    }
+
+    private static GenerationRecord attempted(long number, GenerationState state, String attempt, String problem) {
+        return new GenerationRecord(
+                number, state, "", Bytes32.ZERO, SERVED.base(), Optional.empty(), attempt + UUID.randomUUID(), problem, Optional.empty(), Optional.empty());
+    }
+
     private Optional<PlacedGeneration> turnedUpAfterPause(String attempt) {
         Situation now = now();
         GenerationRecord kept = SERVED.keeping(now.served().orElseThrow().toKeep(now.nodes()));
-        GenerationRecord staging = new GenerationRecord(
-                2, GenerationState.STAGING, "", Bytes32.ZERO, SERVED.base(), Optional.empty(), attempt + UUID.randomUUID(), "", Optional.empty(), Optional.empty());
+        GenerationRecord staging = attempted(2, GenerationState.STAGING, attempt, "");
         return new KeptRowsPolicy(List.of(kept, staging), Optional.empty(), List.of(), now.nodes(), true).turnedUp();
     }
 
@@ -364,7 +382,7 @@ class RecoveryPolicyTest {
                 TimeUnit.SECONDS.toNanos(seconds),
                 leads,
                 recordsLost,
-                staged ? List.of(SERVED, generation(2, GenerationState.STAGING)) : List.of(SERVED),
+                staged ? List.of(SERVED, generation(2, GenerationState.STAGING)) : Stream.concat(Stream.of(SERVED), failed.stream()).toList(),
                 Optional.of(new PlacedGeneration(SERVED, ASSIGNMENT, List.of(epoch))),
                 stall,
                 stuckAt,

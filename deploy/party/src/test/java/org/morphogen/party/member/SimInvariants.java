@@ -152,17 +152,31 @@ final class SimInvariants {
                 && served.values().stream().anyMatch(last -> canReturnTo(last, leader));
     }
 
-    /** Once the records of a generation are lost, the party returns to it only by adopting rows that nodes have loaded. */
+    /**
+     * Whether these are the newest rows, and the party can tell that they are whole. It knows a node's files only by the share
+     * that it last gave the node, and a generation whose records are lost only by adopting rows that nodes have loaded.
+     */
     private boolean canReturnTo(PlacedGeneration last, SimLeader leader) {
         SimRecords records = leader.records;
         long generation = last.generation();
         return last.block() == world.reached
-                && isWhole(last, false)
+                && recognized(last) == SimNode.ALL
                 && (!world.hasLostRecords
                         || records.placed(generation).isPresent()
                         || Optional.ofNullable(records.generations.get(generation)).flatMap(PlacedGeneration::kept).isPresent()
                         || (SimRebuilding.isNeeded(world, records, leader.answering())
                                 && SimRows.soundAt(leader.answering(), generation, last.block()) == SimNode.ALL));
+    }
+
+    private int recognized(PlacedGeneration last) {
+        int shards = 0;
+        for (SimMachine machine : world.remaining()) {
+            SimNode.Rows rows = machine.node.disk.get(last.generation());
+            if (rows != null && rows.wanted == machine.node.share(last.assignment())) {
+                shards |= rows.soundAt(last.block());
+            }
+        }
+        return shards;
     }
 
     Optional<SimLeader> leader() {
