@@ -62,10 +62,10 @@ public record KeptRowsPolicy(
                                         && held.getProblem().isEmpty()));
     }
 
-    /** Whether a node that drops this generation is to keep its files. No retired rows go while the served ones are not all there. */
+    /** Whether a node that drops this generation is to keep its files. No retired or moved rows go while the served ones are not all there. */
     public boolean setsAside(long generation) {
         return generations.stream()
-                .filter(record -> record.generation() == generation && record.state() == GenerationState.RETIRED)
+                .filter(record -> record.generation() == generation && (record.state() == GenerationState.RETIRED || record.state() == GenerationState.SERVING))
                 .anyMatch(record -> record.keepsFiles() || !serves(0));
     }
 
@@ -100,17 +100,18 @@ public record KeptRowsPolicy(
     public List<Long> discards(String nodeId) {
         return Stream.ofNullable(nodes.get(nodeId))
                 .flatMap(status -> status.getSetAsideList().stream()
-                        .filter(aside -> !isNeeded(aside.getGeneration(), status)
+                        .filter(aside -> !isNeeded(aside.getGeneration(), nodeId, status)
                                 && serves(aside.getHead().getBlockNumber())))
                 .map(GenerationStatus::getGeneration)
                 .toList();
     }
 
-    private boolean isNeeded(long generation, NodeStatus node) {
+    private boolean isNeeded(long generation, String nodeId, NodeStatus node) {
         boolean isHeld = node.getGenerationsList().stream().anyMatch(held -> held.getGeneration() == generation);
+        boolean hasMoved = served.filter(now -> now.generation() == generation && now.nodeIds().noneMatch(nodeId::equals)).isPresent();
         return generations.stream()
                 .filter(record -> record.generation() == generation)
-                .anyMatch(record -> record.keepsFiles() || (!record.state().isFinal() && !isHeld));
+                .anyMatch(record -> record.keepsFiles() || (!record.state().isFinal() && !isHeld && !hasMoved));
     }
 
     /** Without a chain, whatever is served stays at its block. */

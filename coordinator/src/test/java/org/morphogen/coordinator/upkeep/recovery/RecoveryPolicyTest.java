@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -181,6 +182,19 @@ class RecoveryPolicyTest {
         assertThat(forMissingRows).startsWith(Situation.attemptFor(Loss.ROWS));
         assertThat(turnedUpAfterPause(forMissingRows)).isPresent();
         assertThat(turnedUpAfterPause(despiteWholeRows)).isEmpty();
+    }
+
+    @Test
+    void rowsThatHaveMovedAreKeptWhileTheirNewNodeLacksThem() {
+        NodeStatus left = NodeStatus.newBuilder().addSetAside(node.getGenerations(0)).build();
+        Supplier<KeptRowsPolicy> kept = () ->
+                new KeptRowsPolicy(List.of(SERVED), now().served(), List.of(), Map.of("n", node.build(), "left", left), true);
+        assertThat(kept.get().setsAside(1)).isFalse();
+        assertThat(kept.get().discards("left")).containsExactly(1L);
+
+        node.getGenerationsBuilder(0).setChunksReady(0);
+        assertThat(kept.get().setsAside(1)).isTrue();
+        assertThat(kept.get().discards("left")).isEmpty();
     }
 
     @Test
