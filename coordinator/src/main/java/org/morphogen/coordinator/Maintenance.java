@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.cluster.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.cluster.transfer.MissingSnapshots;
@@ -27,10 +28,13 @@ import org.morphogen.coordinator.health.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.health.condition.Fallbacks;
 import org.morphogen.coordinator.health.condition.MaintenanceState;
 import org.morphogen.coordinator.health.condition.SnapshotReach;
+import org.morphogen.coordinator.health.condition.Supervision;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.upkeep.backup.BackupFetch;
 import org.morphogen.coordinator.upkeep.backup.BackupStart;
+import org.morphogen.coordinator.upkeep.backup.BackupZnode;
 import org.morphogen.coordinator.upkeep.backup.Backups;
+import org.morphogen.coordinator.upkeep.backup.MissingBackups;
 import org.morphogen.coordinator.upkeep.join.JoinClient;
 import org.morphogen.coordinator.upkeep.join.JoinToken;
 import org.morphogen.coordinator.upkeep.recovery.OwnChain;
@@ -69,6 +73,7 @@ final class Maintenance implements AutoCloseable {
     private final CoordinatorSettings settings;
     private final ClusterState cluster;
     private final PartyStateReader state;
+    private final PartyMachines machines;
     private final MonotonicClock clock;
     private final ClosingStack tasks = new ClosingStack(_ -> {});
     private final SnapshotLibrary library;
@@ -92,6 +97,7 @@ final class Maintenance implements AutoCloseable {
      */
     Maintenance(
             CoordinatorSettings settings,
+            CuratorFramework client,
             PartyStateReader state,
             SnapshotLibrary library,
             Supplier<Optional<LeaderCommands>> control,
@@ -107,6 +113,7 @@ final class Maintenance implements AutoCloseable {
         this.cluster = state.cluster();
         this.clock = clock;
         this.state = state;
+        this.machines = machines;
         this.library = library;
         this.control = control;
         this.saver = new SnapshotSaver(
@@ -127,7 +134,7 @@ final class Maintenance implements AutoCloseable {
                 nextBlock::problem);
         this.loads = new LoadHistory(settings.loadHistoryFile());
         this.renewal = new Renewal(renewalContext(), settings.snapshots(), clock);
-        this.recovery = recovery(machines, nextBlock);
+        this.recovery = recovery(nextBlock);
         this.comparison = new ReplicaAuditor(
                 settings.party(),
                 cluster.view(),
@@ -137,7 +144,7 @@ final class Maintenance implements AutoCloseable {
                 () -> control.get().map(leading -> leading.term().number()).orElse(0L),
                 registry);
         this.missing = missingSnapshots();
-        this.backups = backups();
+        this.backups = backups(client);
         backups.ifPresent(made -> made.measure(registry));
     }
 
@@ -167,7 +174,7 @@ final class Maintenance implements AutoCloseable {
                 control);
     }
 
-    private Recovery recovery(PartyMachines machines, NextBlock nextBlock) {
+    private Recovery recovery(NextBlock nextBlock) {
         RecoveryFolders folders = new RecoveryFolders(library, settings.recoveryFolder());
         Rejoin rejoin = new Rejoin(
                 settings.recoverFrom(),
@@ -228,7 +235,7 @@ final class Maintenance implements AutoCloseable {
                 other -> GrpcChannels.channel(other, settings.tls(), Thread::startVirtualThread));
     }
 
-    private Optional<Backups> backups() {
+    private Optional<Backups> backups(CuratorFramework client) {
         return settings.backups()
                 .map(where -> new Backups(
                         settings.quietHours().isPresent() ? where.withinHours() : where,
@@ -241,6 +248,13 @@ final class Maintenance implements AutoCloseable {
                                 (serving, target, cancelled) -> {
                                     var _ = saver.save(serving, serving.getHead(), target, _ -> {}, cancelled);
                                 }),
+                        new MissingBackups(
+                                settings.coordinatorId(),
+                                new BackupZnode(
+                                        client,
+                                        cluster.mirror(),
+                                        cluster.paths().backups()),
+                                () -> cluster.membership().coordinators().keySet()),
                         InstantSource.system(),
                         RandomGenerator.getDefault()));
     }
@@ -284,14 +298,15 @@ final class Maintenance implements AutoCloseable {
                 cluster.view().known().flatMap(view -> load(view.getServing().getGeneration()));
         return new MaintenanceState(
                 withForecast(renewal.statusAfter(load)),
-                backups.map(Backups::problem).orElse(""),
+                backups.map(Backups::problems).orElse(List.of()),
                 comparison.differences(),
                 load,
                 executionClients.unknownFork(),
                 chainFacts.warnings(),
                 fallbacks(),
                 recovery.status(),
-                recovery.problems());
+                recovery.problems(),
+                new Supervision(settings.supervisedBy(), machines.areSeveral(), settings.recoverFrom()));
     }
 
     /** Synchronized, so that no thread notes an older check after a newer one. */

@@ -27,9 +27,6 @@ public record KeptRowsPolicy(
         Map<String, NodeStatus> nodes,
         boolean followsChain) {
 
-    /** How the attempt of a publication begins that is to replace rows which were not all there. */
-    public static final String FOR_MISSING_ROWS = "recovery-rows-missing-";
-
     /** Returns the generation to go back to: its missing rows have turned up, and are the newest that the party has. */
     public Optional<PlacedGeneration> turnedUp() {
         return incomplete()
@@ -69,15 +66,9 @@ public record KeptRowsPolicy(
                 .anyMatch(record -> record.keepsFiles() || !serves(0));
     }
 
-    /** Rows that turn up just before the pause for their replacement are recorded as whole. */
     private Stream<PlacedGeneration> incomplete() {
-        boolean wereMissing = served.isEmpty()
-                && generations.stream()
-                        .anyMatch(record -> record.state() == GenerationState.STAGING
-                                && record.attempt().startsWith(FOR_MISSING_ROWS));
         return generations.stream()
-                .filter(record -> record.kept().filter(KeptRows::incomplete).isPresent()
-                        || (wereMissing && record.keepsFiles()))
+                .filter(record -> record.kept().filter(KeptRows::incomplete).isPresent())
                 .flatMap(record -> PlacedGeneration.kept(record).stream());
     }
 
@@ -98,7 +89,7 @@ public record KeptRowsPolicy(
 
     /** Returns the generations whose files a node has set aside, and may delete. */
     public List<Long> discards(String nodeId) {
-        return Stream.ofNullable(nodes.get(nodeId))
+        return Optional.ofNullable(nodes.get(nodeId)).stream()
                 .flatMap(status -> status.getSetAsideList().stream()
                         .filter(aside -> !isNeeded(aside.getGeneration(), nodeId, status)
                                 && serves(aside.getHead().getBlockNumber())))

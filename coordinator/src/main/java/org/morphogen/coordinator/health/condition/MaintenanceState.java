@@ -14,7 +14,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * The state of a coordinator's maintenance tasks.
  *
  * @param renewal the next generation
- * @param backupProblem what is wrong with the backups; empty if nothing is
+ * @param backupProblems what is wrong with the backups
  * @param differences rows that differ although they should be equal; only the leader knows
  * @param load how full the served tables were found last
  * @param unknownFork a fork that an execution client announces and this release does not know
@@ -22,30 +22,34 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * @param fallbacks what the party could come back with
  * @param recovery what this coordinator has done to bring it back
  * @param obstacles why that does not succeed
+ * @param supervision what else happens without the operator
  */
 public record MaintenanceState(
         RenewalStatus renewal,
-        String backupProblem,
+        List<Problem> backupProblems,
         List<Difference> differences,
         Optional<TableLoad> load,
         Optional<AnnouncedFork> unknownFork,
         List<PartyWarning> warnings,
         Fallbacks fallbacks,
         RecoveryStatus recovery,
-        List<Problem> obstacles) {
+        List<Problem> obstacles,
+        Supervision supervision) {
     /** Nothing is due, and nothing is wrong. */
     public static final MaintenanceState NONE = new MaintenanceState(
             RenewalStatus.getDefaultInstance(),
-            "",
+            List.of(),
             List.of(),
             Optional.empty(),
             Optional.empty(),
             List.of(),
             Fallbacks.NONE,
             RecoveryStatus.getDefaultInstance(),
-            List.of());
+            List.of(),
+            Supervision.NONE);
 
     public MaintenanceState {
+        backupProblems = List.copyOf(backupProblems);
         differences = List.copyOf(differences);
         warnings = List.copyOf(warnings);
         obstacles = List.copyOf(obstacles);

@@ -82,6 +82,10 @@ public final class Recovery implements AutoCloseable {
         } catch (MorphogenException _) {
             return;
         }
+        running.filter(_ -> progress.hangs()).ifPresent(step -> {
+            step.outcome().complete(new Outcome.Failed("The fetch has made no progress for half an hour."));
+            step.thread().interrupt();
+        });
         running.map(Running::outcome).filter(CompletableFuture::isDone).ifPresent(outcome -> {
             policy = policy.after(outcome.join(), now);
             running = Optional.empty();
@@ -182,7 +186,7 @@ public final class Recovery implements AutoCloseable {
         now.staged()
                 .ifPresent(
                         stuck -> commands.abandonStaged(stuck.generation(), "It was stuck, and the party had a loss."));
-        String attempt = now.attempt(loss) + UUID.randomUUID();
+        String attempt = Situation.attemptFor(loss) + UUID.randomUUID();
         var _ = commands.publish(fetched.get(), new PublishOptions(true, false, PublishStrategy.PAUSE, attempt));
         progress.notice(
                 "Loading the party's snapshot '" + fetched.get().folder().getFileName() + "'.");

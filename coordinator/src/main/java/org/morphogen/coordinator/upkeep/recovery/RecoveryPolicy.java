@@ -187,10 +187,12 @@ public final class RecoveryPolicy {
         String lost = watch.loss().get().clause();
         if (!now.awaited().isEmpty()) {
             return watch.isStuck(now)
-                    ? List.of(problem(
-                            "",
-                            lost + ", and recovery has waited for half an hour. " + String.join(" ", now.awaited()),
-                            "Start or repair that node. If it is lost for good, remove its machine with --force, or drain it if it is no machine's."))
+                    ? List.of(
+                            problem(
+                                    "",
+                                    lost + ", and recovery has waited for half an hour. "
+                                            + String.join(" ", now.awaited()),
+                                    "Start or repair that node. If it is lost for good, remove its machine, or start an empty node with its id."))
                     : List.of();
         }
         // Each fetch brings a snapshot that is untried, so the ways may never run out.

@@ -1,6 +1,5 @@
 package org.morphogen.coordinator.upkeep.recovery;
 
-import com.google.common.collect.Sets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -8,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.following.epoch.StallReason;
-import org.morphogen.coordinator.generation.nodes.KeptRowsPolicy;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
 import org.morphogen.coordinator.generation.records.KeptRows;
@@ -57,13 +56,6 @@ public record Situation(
         return ATTEMPT + loss.name().toLowerCase(Locale.ROOT) + "-";
     }
 
-    /** Like {@link #attemptFor}, and marks a publication that is needless as soon as the served rows are all there. */
-    public String attempt(Loss loss) {
-        return loss == Loss.ROWS && served.filter(now -> !now.isWhole(nodes)).isPresent()
-                ? KeptRowsPolicy.FOR_MISSING_ROWS
-                : attemptFor(loss);
-    }
-
     /** Returns nothing while a publication makes progress, since that may be the remedy. */
     public Optional<Loss> loss() {
         if (recordsLost) {
@@ -105,9 +97,8 @@ public record Situation(
 
     /** Returns a sentence for each node that may yet bring rows. No recovery begins while there is one. */
     public List<String> awaited() {
-        // Nothing drains the node of a machine that is removed while only a kept generation names it.
-        Optional<PlacedGeneration> kept = last().flatMap(PlacedGeneration::kept).filter(_ -> members.isEmpty());
-        Stream<PlacedGeneration> placed = recordsLost ? Stream.empty() : served.or(() -> kept).stream();
+        Stream<PlacedGeneration> placed =
+                recordsLost ? Stream.empty() : served.or(() -> last().flatMap(PlacedGeneration::kept)).stream();
         return Stream.of(placed.flatMap(PlacedGeneration::nodeIds), members.stream(), nodes.keySet().stream())
                 .flatMap(ids -> ids)
                 .distinct()
@@ -133,9 +124,14 @@ public record Situation(
         };
     }
 
-    /** Draining a node that is away says that it will not come back. A member is also drained while it leaves in good order. */
+    /** Only the roster can say that a node will not come back: a drained one may just be restarting. */
     private Set<String> gone() {
-        return Sets.difference(drained, Sets.union(nodes.keySet(), members));
+        // A node can be drained only while it has a place in a generation that is not retired.
+        Stream<String> leaving = served.isPresent()
+                ? drained.stream()
+                : last().flatMap(PlacedGeneration::kept).stream().flatMap(PlacedGeneration::nodeIds);
+        return leaving.filter(id -> !members.isEmpty() && !members.contains(id) && !nodes.containsKey(id))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the generation that is served, or else the one that was served last. */
@@ -163,7 +159,7 @@ public record Situation(
 
     /** Returns the publication that was to replace lost rows, once those are back. */
     Optional<GenerationRecord> needless() {
-        return staged().filter(record -> record.attempt().startsWith(attemptFor(Loss.ROWS)) && isWell());
+        return staged().filter(record -> record.replacesLostRows() && isWell());
     }
 
     /** Returns the generation that was given up for a replacement which has not come, if all of it is on the nodes' disks. */

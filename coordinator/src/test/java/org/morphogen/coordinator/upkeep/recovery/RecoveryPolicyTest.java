@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,12 +59,12 @@ class RecoveryPolicyTest {
     private long rejoinSeconds;
     private StallReason stall = StallReason.NONE;
     private OptionalLong stuckAt = OptionalLong.empty();
-    private Set<String> members = Set.of();
     private boolean staged;
     private boolean recordsLost;
     private boolean leads = true;
     private boolean nodeAway;
     private boolean drained;
+    private Set<String> members = Set.of();
     private boolean nodeHasRows = true;
     private boolean clientDown;
     private boolean falsified;
@@ -134,7 +133,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void aNodeThatIsAwayIsAwaitedUntilItIsDrained() {
+    void aNodeThatIsAwayIsAwaitedUntilItHasLeftTheRoster() {
         stall = StallReason.ROWS_LOST;
         nodeAway = true;
         pass(86_400);
@@ -142,21 +141,12 @@ class RecoveryPolicyTest {
         assertThat(obstacles()).contains("Node n is away");
 
         drained = true;
-        pass(30);
-        assertThat(done).containsExactly("fetch " + OTHER, "publish " + OTHER);
-    }
-
-    /** A machine that leaves in good order is drained too. */
-    @Test
-    void aDrainedMemberThatIsAwayIsAwaitedUntilItIsGivenUp() {
+        pass(86_400);
         members = Set.of("n");
-        drained = true;
-        nodeAway = true;
-        stall = StallReason.ROWS_LOST;
         pass(86_400);
         assertThat(done).isEmpty();
 
-        members = Set.of();
+        members = Set.of("m");
         pass(30);
         assertThat(done).containsExactly("fetch " + OTHER, "publish " + OTHER);
     }
@@ -170,18 +160,6 @@ class RecoveryPolicyTest {
         assertThat(withMembers.apply(Set.of("m")).awaited()).isEmpty();
         assertThat(withMembers.apply(Set.of("m", "n")).awaited()).containsExactly("Node n is away.");
         assertThat(withMembers.apply(Set.of()).awaited()).containsExactly("Node n is away.");
-    }
-
-    @Test
-    void rowsThatTurnUpJustBeforeThePauseAreReturnedTo() {
-        String despiteWholeRows = now().attempt(Loss.ROWS);
-        node.getGenerationsBuilder(0).setChunksReady(0);
-        String forMissingRows = now().attempt(Loss.ROWS);
-        node.getGenerationsBuilder(0).setChunksReady(1);
-
-        assertThat(forMissingRows).startsWith(Situation.attemptFor(Loss.ROWS));
-        assertThat(turnedUpAfterPause(forMissingRows)).isPresent();
-        assertThat(turnedUpAfterPause(despiteWholeRows)).isEmpty();
     }
 
     @Test
@@ -203,22 +181,10 @@ class RecoveryPolicyTest {
         for (long number = 2; number <= 4; number++) {
             pass(1);
             assertThat(obstacles()).isEmpty();
-            failed.add(attempted(number, GenerationState.FAILED, Situation.attemptFor(Loss.ROWS), "No node has room."));
+            failed.add(new GenerationRecord(number, GenerationState.FAILED, "", Bytes32.ZERO, SERVED.base(), Optional.empty(), Situation.attemptFor(Loss.ROWS), "No node has room.", Optional.empty(), Optional.empty()));
         }
 
         assertThat(obstacles()).contains("Generation 4 could not be published: No node has room.");
-    }
-
-    private static GenerationRecord attempted(long number, GenerationState state, String attempt, String problem) {
-        return new GenerationRecord(
-                number, state, "", Bytes32.ZERO, SERVED.base(), Optional.empty(), attempt + UUID.randomUUID(), problem, Optional.empty(), Optional.empty());
-    }
-
-    private Optional<PlacedGeneration> turnedUpAfterPause(String attempt) {
-        Situation now = now();
-        GenerationRecord kept = SERVED.keeping(now.served().orElseThrow().toKeep(now.nodes()));
-        GenerationRecord staging = attempted(2, GenerationState.STAGING, attempt, "");
-        return new KeptRowsPolicy(List.of(kept, staging), Optional.empty(), List.of(), now.nodes(), true).turnedUp();
     }
 
     @Test
@@ -402,7 +368,9 @@ class RecoveryPolicyTest {
                 stuckAt,
                 members,
                 drained ? Set.of("n") : Set.of(),
-                nodeAway ? Map.of() : Map.of("n", node.build()),
+                Map.of(
+                        nodeAway ? "m" : "n",
+                        nodeAway ? node.clone().clearGenerations().build() : node.build()),
                 false);
     }
 

@@ -140,7 +140,7 @@ final class SimCoordinator {
             now.wholeKept().filter(_ -> now.served().isEmpty()).ifPresent(leader::returnTo);
         } else {
             leader.abandon("it is stuck");
-            leader.stage(fetched.get(), now.attempt(loss));
+            leader.stage(fetched.get(), Situation.attemptFor(loss));
         }
         return new Outcome.Done();
     }

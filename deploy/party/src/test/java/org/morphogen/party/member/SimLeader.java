@@ -208,8 +208,11 @@ final class SimLeader {
         }
         List<PlacedGeneration> earlier = records.superseded();
         Optional<PlacedGeneration> served = records.served();
-        if (served.isPresent() && !earlier.isEmpty()) {
-            boolean isWhole = served.get().isWhole(statuses(answering));
+        boolean isWhole = served.filter(now -> now.isWhole(statuses(answering))).isPresent();
+        boolean lacksRoom = !earlier.isEmpty() || !world.setup.memoryForTwo();
+        if (isWhole && lacksRoom && staging.replacesLostRows()) {
+            abandon("the lost rows have turned up");
+        } else if (served.isPresent() && !earlier.isEmpty()) {
             for (PlacedGeneration old : earlier) {
                 if (isWhole) {
                     retire(old.record());
@@ -217,7 +220,7 @@ final class SimLeader {
                     keep(old, KeptRows.until(old.block()));
                 }
             }
-        } else if (served.isPresent() && !world.setup.memoryForTwo()) {
+        } else if (served.isPresent() && lacksRoom) {
             keep(served.get(), served.get().toKeep(statuses(answering)));
         } else {
             AssignmentRecord assignment = SimRows.spread(staging.generation(), eligible, world.setup.replicas());

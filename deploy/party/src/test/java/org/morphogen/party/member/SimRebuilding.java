@@ -63,7 +63,8 @@ final class SimRebuilding {
         List<SimMachine> nodes = leader.answering();
         SimRecords records = leader.records;
         records.clear(newestHeld(nodes));
-        held(nodes)
+        nodes.stream()
+                .flatMap(machine -> machine.node.disk.values().stream())
                 .sorted(Comparator.comparingLong(rows -> rows.block))
                 .forEach(rows -> records.put(record(world, rows.generation, rows.snapshot, GenerationState.RETIRED)
                         .keeping(KeptRows.until(rows.block))));

@@ -92,13 +92,15 @@ final class SimSources {
                 .filter(_ -> loss == Loss.GENERATION)
                 .ifPresent(kept -> ways.add(
                         way("the kept rows", WayBack.Source.KEPT_ROWS, kept.block(), Optional.empty(), false)));
+        long stuckAt = now.stagedStuckAt().orElse(-1);
         Optional<Bytes32> lost = (loss == Loss.RECORDS ? world.lastView.map(PlacedGeneration::record) : now.last()).map(GenerationRecord::digest);
         ownSnapshots(machine, lost)
+                .filter(own -> own.block() > stuckAt)
                 .filter(own -> !loss.leavesRows() || own.block() > now.head())
                 .sorted(Comparator.comparingLong(own -> -own.block()))
                 .limit(3)
                 .forEach(own -> ways.add(copy(name(own), WayBack.Source.SNAPSHOT, own, false)));
-        backup.filter(copy -> !loss.leavesRows() && belongs(copy, lost))
+        backup.filter(copy -> !loss.leavesRows() && belongs(copy, lost) && copy.block() > stuckAt)
                 .ifPresent(copy -> ways.add(copy(BACKUP, WayBack.Source.BACKUP, copy, backupOutages > 0)));
         ways.add(
                 hasOtherParty
