@@ -62,7 +62,8 @@ public record KeptRowsPolicy(
     /** Whether a node that drops this generation is to keep its files. No retired or moved rows go while the served ones are not all there. */
     public boolean setsAside(long generation) {
         return generations.stream()
-                .filter(record -> record.generation() == generation && (record.state() == GenerationState.RETIRED || record.state() == GenerationState.SERVING))
+                .filter(record -> record.generation() == generation
+                        && (record.state() == GenerationState.RETIRED || record.state() == GenerationState.SERVING))
                 .anyMatch(record -> record.keepsFiles() || !serves(0));
     }
 
@@ -99,7 +100,9 @@ public record KeptRowsPolicy(
 
     private boolean isNeeded(long generation, String nodeId, NodeStatus node) {
         boolean isHeld = node.getGenerationsList().stream().anyMatch(held -> held.getGeneration() == generation);
-        boolean hasMoved = served.filter(now -> now.generation() == generation && now.nodeIds().noneMatch(nodeId::equals)).isPresent();
+        boolean hasMoved = served.filter(
+                        now -> now.generation() == generation && now.nodeIds().noneMatch(nodeId::equals))
+                .isPresent();
         return generations.stream()
                 .filter(record -> record.generation() == generation)
                 .anyMatch(record -> record.keepsFiles() || (!record.state().isFinal() && !isHeld && !hasMoved));

@@ -113,7 +113,8 @@ public final class RecoveryPolicy {
         return turn.running().orElse(null) instanceof Fetch fetch
                 && (watch.isWellFor(LossWatch.CONFIRMATION, now)
                         || watch.hasFollowedFor(LossWatch.CONFIRMATION, now)
-                        || ((fetch.loss() == Loss.RECORDS || now.recordsLost()) && now.chunksReady() > fetch.chunksReady()));
+                        || ((fetch.loss() == Loss.RECORDS || now.recordsLost())
+                                && now.chunksReady() > fetch.chunksReady()));
     }
 
     /** Whether the party has been well for so long that nothing which a recovery has fetched is needed any more. */

@@ -155,7 +155,17 @@ class RecoveryPolicyTest {
     void onlyMembersAreAwaitedForAKeptGeneration() {
         GenerationRecord kept = SERVED.keeping(now().served().orElseThrow().toKeep(Map.of()));
         Function<Set<String>, Situation> withMembers = ids -> new Situation(
-                0, true, false, List.of(kept), Optional.empty(), stall, stuckAt, ids, Set.of(), Map.of("m", node.build()), true);
+                0,
+                true,
+                false,
+                List.of(kept),
+                Optional.empty(),
+                stall,
+                stuckAt,
+                ids,
+                Set.of(),
+                Map.of("m", node.build()),
+                true);
 
         assertThat(withMembers.apply(Set.of("m")).awaited()).isEmpty();
         assertThat(withMembers.apply(Set.of("m", "n")).awaited()).containsExactly("Node n is away.");
@@ -164,9 +174,10 @@ class RecoveryPolicyTest {
 
     @Test
     void rowsThatHaveMovedAreKeptWhileTheirNewNodeLacksThem() {
-        NodeStatus left = NodeStatus.newBuilder().addSetAside(node.getGenerations(0)).build();
-        Supplier<KeptRowsPolicy> kept = () ->
-                new KeptRowsPolicy(List.of(SERVED), now().served(), List.of(), Map.of("n", node.build(), "left", left), true);
+        NodeStatus left =
+                NodeStatus.newBuilder().addSetAside(node.getGenerations(0)).build();
+        Supplier<KeptRowsPolicy> kept = () -> new KeptRowsPolicy(
+                List.of(SERVED), now().served(), List.of(), Map.of("n", node.build(), "left", left), true);
         assertThat(kept.get().setsAside(1)).isFalse();
         assertThat(kept.get().discards("left")).containsExactly(1L);
 
@@ -181,7 +192,17 @@ class RecoveryPolicyTest {
         for (long number = 2; number <= 4; number++) {
             pass(1);
             assertThat(obstacles()).isEmpty();
-            failed.add(new GenerationRecord(number, GenerationState.FAILED, "", Bytes32.ZERO, SERVED.base(), Optional.empty(), Situation.attemptFor(Loss.ROWS), "No node has room.", Optional.empty(), Optional.empty()));
+            failed.add(new GenerationRecord(
+                    number,
+                    GenerationState.FAILED,
+                    "",
+                    Bytes32.ZERO,
+                    SERVED.base(),
+                    Optional.empty(),
+                    Situation.attemptFor(Loss.ROWS),
+                    "No node has room.",
+                    Optional.empty(),
+                    Optional.empty()));
         }
 
         assertThat(obstacles()).contains("Generation 4 could not be published: No node has room.");
@@ -362,7 +383,9 @@ class RecoveryPolicyTest {
                 TimeUnit.SECONDS.toNanos(seconds),
                 leads,
                 recordsLost,
-                staged ? List.of(SERVED, generation(2, GenerationState.STAGING)) : Stream.concat(Stream.of(SERVED), failed.stream()).toList(),
+                staged
+                        ? List.of(SERVED, generation(2, GenerationState.STAGING))
+                        : Stream.concat(Stream.of(SERVED), failed.stream()).toList(),
                 Optional.of(new PlacedGeneration(SERVED, ASSIGNMENT, List.of(epoch))),
                 stall,
                 stuckAt,

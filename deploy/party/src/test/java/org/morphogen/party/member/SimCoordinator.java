@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.upkeep.recovery.Loss;
 import org.morphogen.coordinator.upkeep.recovery.RecoveryPolicy;
-import org.morphogen.coordinator.upkeep.recovery.RecoveryStep.Outcome;
 import org.morphogen.coordinator.upkeep.recovery.RecoveryStep;
+import org.morphogen.coordinator.upkeep.recovery.RecoveryStep.Outcome;
 import org.morphogen.coordinator.upkeep.recovery.Situation;
 import org.morphogen.coordinator.upkeep.recovery.WayBack;
 import org.morphogen.protocol.v1.Problem;
@@ -99,11 +99,15 @@ final class SimCoordinator {
         SimLeader leader = term().orElseThrow();
         return switch (step) {
             case RecoveryStep.Adopt _ ->
-                Optional.of(SimRebuilding.adopt(world, leader, now.recordsLost()) ? new Outcome.Done() : new Outcome.Undone());
+                Optional.of(
+                        SimRebuilding.adopt(world, leader, now.recordsLost())
+                                ? new Outcome.Done()
+                                : new Outcome.Undone());
             case RecoveryStep.Search search -> {
                 List<SimSources.Remedy> ways = world.sources.list(machine, search.loss(), now);
                 found = ways.stream().collect(Collectors.toMap(way -> way.way().name(), way -> way));
-                yield Optional.of(new Outcome.Found(ways.stream().map(SimSources.Remedy::way).toList()));
+                yield Optional.of(new Outcome.Found(
+                        ways.stream().map(SimSources.Remedy::way).toList()));
             }
             case RecoveryStep.Fetch fetch -> {
                 machine.tell("fetches from " + fetch.way() + ", for the loss of " + fetch.loss());

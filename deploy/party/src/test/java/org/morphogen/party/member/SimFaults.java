@@ -59,8 +59,8 @@ record SimFaults(Simulation simulation, SimWorld world) {
     }
 
     private void any() {
-        Runnable lateDisks = () -> someMachines()
-                .forEach(machine -> lateDisk(machine, someTime().plusSeconds(world.random.nextInt(300))));
+        Runnable lateDisks = () ->
+                someMachines().forEach(machine -> lateDisk(machine, someTime().plusSeconds(world.random.nextInt(300))));
         List<Runnable> events = List.of(
                 () -> someMachines().forEach(machine -> powerOff(machine, someTime())),
                 () -> crashAtStep(someMachine(), world.random.nextInt(1, 8), someTime()),

@@ -76,12 +76,16 @@ final class SimInvariants {
         if (last == null || !isSound) {
             return;
         }
-        boolean isReplaced =
-                world.lastView.filter(now -> now.block() >= last.block() && isWhole(now, false)).isPresent();
+        boolean isReplaced = world.lastView
+                .filter(now -> now.block() >= last.block() && isWhole(now, false))
+                .isPresent();
         boolean isForced = lacksRoom
                 && machine.node.held().stream().anyMatch(other -> verified.contains(other.generation))
                 && machine.node.aside().stream().noneMatch(other -> isWorse(other, rows));
-        boolean isMoved = world.lastView.filter(now -> now.generation() == last.generation()).isPresent() && isWhole(last, true);
+        boolean isMoved = world.lastView
+                        .filter(now -> now.generation() == last.generation())
+                        .isPresent()
+                && isWhole(last, true);
         require(isReplaced || isForced || isMoved, "Sound rows have been deleted.");
     }
 
@@ -143,7 +147,9 @@ final class SimInvariants {
                 && leader.records.all().stream()
                         .filter(GenerationRecord::keepsFiles)
                         .flatMap(record -> record.kept().stream())
-                        .anyMatch(kept -> kept.block() == world.reached && kept.assignment().isPresent() && !kept.incomplete());
+                        .anyMatch(kept -> kept.block() == world.reached
+                                && kept.assignment().isPresent()
+                                && !kept.incomplete());
         return block < world.reached
                 && !isPaused
                 && leader.answering().containsAll(world.remaining())
@@ -163,7 +169,9 @@ final class SimInvariants {
                 && recognized(last) == SimNode.ALL
                 && (!world.hasLostRecords
                         || records.placed(generation).isPresent()
-                        || Optional.ofNullable(records.generations.get(generation)).flatMap(PlacedGeneration::kept).isPresent()
+                        || Optional.ofNullable(records.generations.get(generation))
+                                .flatMap(PlacedGeneration::kept)
+                                .isPresent()
                         || (SimRebuilding.isNeeded(world, records, leader.answering())
                                 && SimRows.soundAt(leader.answering(), generation, last.block()) == SimNode.ALL));
     }
@@ -187,11 +195,11 @@ final class SimInvariants {
     }
 
     boolean servesAtHead() {
-        return leader().filter(leader -> leader.records.heads.getOrDefault(leader.records.serving, 0L)
-                                == world.chainHead()
-                        && leader.records.staging().isEmpty()
-                        && SimRows.soundAt(leader.answering(), leader.records.serving, world.chainHead())
-                                == SimNode.ALL)
+        return leader().filter(
+                        leader -> leader.records.heads.getOrDefault(leader.records.serving, 0L) == world.chainHead()
+                                && leader.records.staging().isEmpty()
+                                && SimRows.soundAt(leader.answering(), leader.records.serving, world.chainHead())
+                                        == SimNode.ALL)
                 .isPresent();
     }
 

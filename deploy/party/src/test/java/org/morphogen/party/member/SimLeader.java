@@ -77,7 +77,7 @@ final class SimLeader {
     static Optional<SimSources.Snapshot> source(SimWorld world, SimMachine asking, Bytes32 digest) {
         return world.machines.stream()
                 .filter(other -> other.coordinator.isPresent() && world.reaches(asking, other))
-                .flatMap(other -> Stream.ofNullable(other.library.get(digest)))
+                .flatMap(other -> Optional.ofNullable(other.library.get(digest)).stream())
                 .filter(SimSources.Snapshot::isSound)
                 .findFirst();
     }
@@ -140,8 +140,10 @@ final class SimLeader {
     }
 
     private void keep(PlacedGeneration old, KeptRows kept) {
-        write("keeps " + (kept.incomplete() ? "the incomplete" : "the") + " rows at block " + kept.block() + " of",
-                old.record(), () -> records.finish(old.record().keeping(kept)));
+        write(
+                "keeps " + (kept.incomplete() ? "the incomplete" : "the") + " rows at block " + kept.block() + " of",
+                old.record(),
+                () -> records.finish(old.record().keeping(kept)));
     }
 
     void returnTo(PlacedGeneration kept) {
@@ -176,7 +178,11 @@ final class SimLeader {
         } else if (head == null && records.serving != 0) {
             advances = isLoaded(assignment, answering, staging.base().block().number());
             if (advances) {
-                write("catches up", staging, () -> records.heads.put(generation, staging.base().block().number()));
+                write(
+                        "catches up",
+                        staging,
+                        () -> records.heads.put(
+                                generation, staging.base().block().number()));
             }
         } else {
             long block = head == null ? staging.base().block().number() : head;
@@ -203,7 +209,8 @@ final class SimLeader {
         }
         if (copy == null
                 || eligible.isEmpty()
-                || eligible.stream().anyMatch(other -> unwanted(other.node).findAny().isPresent())) {
+                || eligible.stream()
+                        .anyMatch(other -> unwanted(other.node).findAny().isPresent())) {
             return false;
         }
         List<PlacedGeneration> earlier = records.superseded();
@@ -259,8 +266,7 @@ final class SimLeader {
         }
         for (SimMachine other : answering) {
             SimNode node = other.node;
-            Stream<Runnable> drops =
-                    unwanted(node).map(held -> () -> node.drop(held, kept.setsAside(held.generation)));
+            Stream<Runnable> drops = unwanted(node).map(held -> () -> node.drop(held, kept.setsAside(held.generation)));
             Stream<Runnable> discards = kept.discards(node.id).stream().map(aside -> () -> node.discard(aside));
             Stream<Runnable> holds = records.assignments.values().stream()
                     .filter(assignment -> node.accepts()
@@ -268,7 +274,8 @@ final class SimLeader {
                             && node.held(assignment.generation())
                                     .filter(held -> held.version == assignment.version())
                                     .isEmpty())
-                    .map(assignment -> () -> node.hold(records.get(assignment.generation()), assignment, records.head(assignment.generation())));
+                    .map(assignment -> () -> node.hold(
+                            records.get(assignment.generation()), assignment, records.head(assignment.generation())));
             Stream.concat(Stream.concat(drops, holds), discards).findFirst().ifPresent(command -> {
                 machine.step();
                 other.run(() -> {
@@ -297,19 +304,22 @@ final class SimLeader {
     }
 
     private PartyStatus status() {
-        PartyStatus.Builder status =
-                PartyStatus.newBuilder().setLeaderId(Roster.coordinatorId(machine.entry)).setTerm(term);
+        PartyStatus.Builder status = PartyStatus.newBuilder()
+                .setLeaderId(Roster.coordinatorId(machine.entry))
+                .setTerm(term);
         List<SimMachine> answering = answering();
-        records.served().ifPresent(served -> served.assignment().shards().forEach(shard -> {
-            Shard.Builder view = status.getViewBuilder().getServingBuilder().addShardsBuilder();
-            for (ReplicaRecord replica : shard.replicas()) {
-                SimMachine holder = world.machine(replica.nodeId());
-                int sound = SimRows.soundAt(List.of(holder), served.generation(), served.block());
-                view.addReplicasBuilder()
-                        .setNodeId(replica.nodeId())
-                        .setReady(answering.contains(holder) && (sound >> shard.id() & 1) == 1);
-            }
-        }));
+        records.served()
+                .ifPresent(served -> served.assignment().shards().forEach(shard -> {
+                    Shard.Builder view =
+                            status.getViewBuilder().getServingBuilder().addShardsBuilder();
+                    for (ReplicaRecord replica : shard.replicas()) {
+                        SimMachine holder = world.machine(replica.nodeId());
+                        int sound = SimRows.soundAt(List.of(holder), served.generation(), served.block());
+                        view.addReplicasBuilder()
+                                .setNodeId(replica.nodeId())
+                                .setReady(answering.contains(holder) && (sound >> shard.id() & 1) == 1);
+                    }
+                }));
         return status.build();
     }
 

@@ -122,7 +122,8 @@ final class SimMember {
                 .setAppliedRemovals(appliedRemovals)
                 .setHasSnapshot(machine.coordinator.isPresent()
                         && world.lastView
-                                .filter(view -> machine.library.containsKey(view.record().digest()))
+                                .filter(view -> machine.library.containsKey(
+                                        view.record().digest()))
                                 .isPresent())
                 .build();
     }

@@ -46,8 +46,10 @@ final class SimOperator {
     /** Mends what CANNOT_HEAL names, where that is a machine that runs. */
     private void repair(SimLeader leader) {
         for (SimMachine machine : world.remaining()) {
-            // If the voters have lost their folders, a server that has kept its own is ahead of their epochs, and cannot follow.
-            if (machine.zooKeeper.epoch > leader.machine.zooKeeper.epoch && reports(leader, machine.node.id + " is away")) {
+            // If the voters have lost their folders, a server that has kept its own is ahead of their epochs, and
+            // cannot follow.
+            if (machine.zooKeeper.epoch > leader.machine.zooKeeper.epoch
+                    && reports(leader, machine.node.id + " is away")) {
                 machine.tell("has its ZooKeeper's folder deleted");
                 machine.zooKeeper.loseFolder();
             }
@@ -61,28 +63,29 @@ final class SimOperator {
     }
 
     private static boolean reports(SimLeader leader, String cause) {
-        return leader.coordinator.problems().stream().anyMatch(problem -> problem.getDescription().contains(cause));
+        return leader.coordinator.problems().stream()
+                .anyMatch(problem -> problem.getDescription().contains(cause));
     }
 
     void enrol() {
         commands.add(console -> {
-enrol(console);
-return true;
-});
+            enrol(console);
+            return true;
+        });
     }
 
     private void enrol(SimMachine console) {
-            if (world.remaining().size() < MAX_MACHINES) {
-                Member entry = Rosters.machine(world.machines.size() + 1);
-                // The new machine exists before the call, and repeats a call whose answer is lost.
-                Roster enrolled = Ensemble.changed(
-                        console.member.roster(), console.zooKeeper.records.roster, roster -> roster.enrol(entry));
-                SimMachine added = new SimMachine(world, entry, enrolled);
-                world.machines.add(added);
-                added.start();
-                added.tell("enrols");
-                console.run(() -> console.member.update(roster -> roster.enrol(entry)));
-            }
+        if (world.remaining().size() < MAX_MACHINES) {
+            Member entry = Rosters.machine(world.machines.size() + 1);
+            // The new machine exists before the call, and repeats a call whose answer is lost.
+            Roster enrolled = Ensemble.changed(
+                    console.member.roster(), console.zooKeeper.records.roster, roster -> roster.enrol(entry));
+            SimMachine added = new SimMachine(world, entry, enrolled);
+            world.machines.add(added);
+            added.start();
+            added.tell("enrols");
+            console.run(() -> console.member.update(roster -> roster.enrol(entry)));
+        }
     }
 
     /** Removes a machine, with {@code --force} if it is lost for good. */
@@ -93,7 +96,9 @@ return true;
             } catch (MorphogenException refusal) {
                 world.tell("The removal of " + machine + " is refused: " + refusal.getMessage());
                 // A lost machine that is the last one to stay can go only once another has been added.
-                if (machine.isGone && console.zooKeeper.records.roster.members().stream().noneMatch(entry -> entry.getState() == Member.State.ENROLLED)) {
+                if (machine.isGone
+                        && console.zooKeeper.records.roster.members().stream()
+                                .noneMatch(entry -> entry.getState() == Member.State.ENROLLED)) {
                     enrol(console);
                 }
                 return !machine.isGone;

@@ -46,12 +46,15 @@ final class SimRebuilding {
             leader.records.put(record(world, rows.generation, rows.snapshot, GenerationState.SERVING));
             leader.records.assignments.put(
                     rows.generation,
-                    SimRows.assignment(rows.generation, version, shard -> nodes.stream()
-                            .filter(machine -> machine.node
-                                    .held(rows.generation)
-                                    .filter(own -> (own.wanted >> shard & 1) == 1)
-                                    .isPresent())
-                            .toList()));
+                    SimRows.assignment(
+                            rows.generation,
+                            version,
+                            shard -> nodes.stream()
+                                    .filter(machine -> machine.node
+                                            .held(rows.generation)
+                                            .filter(own -> (own.wanted >> shard & 1) == 1)
+                                            .isPresent())
+                                    .toList()));
             leader.records.heads.put(rows.generation, rows.block);
             leader.records.serving = rows.generation;
             leader.resign("adopts generation " + rows.generation);

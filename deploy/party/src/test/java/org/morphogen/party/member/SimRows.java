@@ -51,9 +51,12 @@ final class SimRows {
     }
 
     static AssignmentRecord spread(long generation, List<SimMachine> nodes, int replicas) {
-        return assignment(generation, 1, shard -> IntStream.range(0, Math.min(replicas, nodes.size()))
-                .mapToObj(replica -> nodes.get((shard * replicas + replica) % nodes.size()))
-                .toList());
+        return assignment(
+                generation,
+                1,
+                shard -> IntStream.range(0, Math.min(replicas, nodes.size()))
+                        .mapToObj(replica -> nodes.get((shard * replicas + replica) % nodes.size()))
+                        .toList());
     }
 
     /** Returns the shards that these machines' nodes can answer at a block. */

@@ -93,7 +93,8 @@ final class SimSources {
                 .ifPresent(kept -> ways.add(
                         way("the kept rows", WayBack.Source.KEPT_ROWS, kept.block(), Optional.empty(), false)));
         long stuckAt = now.stagedStuckAt().orElse(-1);
-        Optional<Bytes32> lost = (loss == Loss.RECORDS ? world.lastView.map(PlacedGeneration::record) : now.last()).map(GenerationRecord::digest);
+        Optional<Bytes32> lost = (loss == Loss.RECORDS ? world.lastView.map(PlacedGeneration::record) : now.last())
+                .map(GenerationRecord::digest);
         ownSnapshots(machine, lost)
                 .filter(own -> own.block() > stuckAt)
                 .filter(own -> !loss.leavesRows() || own.block() > now.head())

@@ -1,6 +1,7 @@
 package org.morphogen.party.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ class SimulationTest {
             var _ = simulation.run();
             return Optional.empty();
         } catch (AssertionError | RuntimeException e) {
-            return Optional.of("-Dmorphogen.seed=" + seed + ": " + e + "\n" + String.join("\n", simulation.world.story()));
+            return Optional.of(
+                    "-Dmorphogen.seed=" + seed + ": " + e + "\n" + String.join("\n", simulation.world.story()));
         }
     }
 
