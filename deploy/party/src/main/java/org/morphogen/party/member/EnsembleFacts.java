@@ -32,7 +32,10 @@ record EnsembleFacts(long version, Optional<EnsembleLayout> layout, List<Long> e
             return roster.record().getEnsemble() % FOUNDERS == self.getNumber();
         }
         boolean isWhole = layout.isPresent() && epochs.size() == 2;
+        // A machine that is leaving may still vote, so the roster then does not tell the layout.
+        boolean isKnown = layout.isPresent() || roster.members().stream().noneMatch(Roster::isLeaving);
         return !isWhole
+                && isKnown
                 && layout.orElse(EnsembleLayout.wantedBy(roster)).voters().equals(Set.of(self.getNumber()));
     }
 

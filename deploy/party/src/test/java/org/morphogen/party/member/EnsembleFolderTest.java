@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.protocol.v1.Member;
 import org.morphogen.transport.Endpoint;
 
 class EnsembleFolderTest {
@@ -73,6 +74,16 @@ class EnsembleFolderTest {
         assertThat(folder.needsFounding(Rosters.of(2), machine(1))).isTrue();
         accept("10100100000007", Rosters.of(3));
         assertThat(folder.needsFounding(Rosters.of(2), machine(1))).isFalse();
+    }
+
+    @Test
+    void aMachineWithoutFilesFoundsNothingWhileALeavingOneMayStillVote() throws IOException {
+        Roster leaving = Rosters.of(2).edit(machine(1), entry -> entry.setState(Member.State.LEAVING));
+        EnsembleFolder folder = new EnsembleFolder(data);
+
+        assertThat(folder.needsFounding(leaving, machine(2))).isFalse();
+        assertThat(folder.needsFounding(leaving.without(machine(1)), machine(2)))
+                .isTrue();
     }
 
     private void accept(String version, Roster roster) throws IOException {
