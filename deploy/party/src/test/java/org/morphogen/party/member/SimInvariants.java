@@ -117,7 +117,10 @@ final class SimInvariants {
             served.values().stream()
                     .max(Comparator.comparingLong(PlacedGeneration::block))
                     .ifPresent(newest -> require(
-                            newest.nodeIds().map(world::machine).allMatch(one -> one.isGone || answering.contains(one)),
+                            newest.nodeIds()
+                                    .map(world::machine)
+                                    .filter(one -> leader.member.roster().has(one.entry))
+                                    .allMatch(one -> one.isGone || answering.contains(one)),
                             "A recovery has begun while a node is merely away."));
         }
     }

@@ -125,6 +125,8 @@ final class SimRows {
             for (SimMachine machine : answering) {
                 machine.node.held(generation).filter(_ -> machine.node.works()).ifPresent(rows -> {
                     rows.head = head;
+                    // A node that is ahead of the records goes back to their block.
+                    rows.block = Math.min(rows.block, head);
                     int sound = rows.soundAt(head) | (rows.wanted & available);
                     if (sound != rows.soundAt(head) && (rows.sound & ~sound) == 0) {
                         machine.node.receive(rows, sound);
