@@ -113,7 +113,8 @@ public final class RecoveryPolicy {
         return turn.running().orElse(null) instanceof Fetch fetch
                 && (watch.isWellFor(LossWatch.CONFIRMATION, now)
                         || watch.hasFollowedFor(LossWatch.CONFIRMATION, now)
-                        || (fetch.loss() == Loss.RECORDS && now.chunksReady() > fetch.chunksReady()));
+                        || ((fetch.loss() == Loss.RECORDS || now.recordsLost())
+                                && now.chunksReady() > fetch.chunksReady()));
     }
 
     /** Whether the party has been well for so long that nothing which a recovery has fetched is needed any more. */
@@ -195,7 +196,10 @@ public final class RecoveryPolicy {
                                     "Start or repair that node. If it is lost for good, remove its machine, or start an empty node with its id."))
                     : List.of();
         }
-        return turn.obstacles().entrySet().stream()
+        // Each fetch brings a snapshot that is untried, so the ways may never run out.
+        Map<String, String> obstacles = new TreeMap<>(turn.obstacles());
+        now.publicationProblem().filter(_ -> now.keepsFailing()).ifPresent(why -> obstacles.put("", why));
+        return obstacles.entrySet().stream()
                 .map(obstacle -> problem(
                         obstacle.getKey(),
                         lost + ", and the party cannot recover"

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +22,7 @@ import org.morphogen.coordinator.cluster.placement.ConsecutiveChunks;
 import org.morphogen.coordinator.cluster.placement.ReplicaRecord;
 import org.morphogen.coordinator.cluster.placement.ShardRecord;
 import org.morphogen.coordinator.following.epoch.StallReason;
+import org.morphogen.coordinator.generation.nodes.KeptRowsPolicy;
 import org.morphogen.coordinator.generation.records.EpochRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationState;
@@ -46,6 +50,7 @@ class RecoveryPolicyTest {
                     ConsecutiveChunks.of(List.of(new ChunkId("state", 0, 0))))));
 
     private final List<String> done = new ArrayList<>();
+    private final List<GenerationRecord> failed = new ArrayList<>();
     private final List<WayBack> ownWays = new ArrayList<>();
     private final NodeStatus.Builder node = NodeStatus.newBuilder().setState(NodeStatus.State.READY);
     private RecoveryPolicy policy = RecoveryPolicy.since(0);
@@ -147,6 +152,63 @@ class RecoveryPolicyTest {
     }
 
     @Test
+    void onlyMembersAreAwaitedForAKeptGeneration() {
+        GenerationRecord kept = SERVED.keeping(now().served().orElseThrow().toKeep(Map.of()));
+        Function<Set<String>, Situation> withMembers = ids -> new Situation(
+                0,
+                true,
+                false,
+                List.of(kept),
+                Optional.empty(),
+                stall,
+                stuckAt,
+                ids,
+                Set.of(),
+                Map.of("m", node.build()),
+                true);
+
+        assertThat(withMembers.apply(Set.of("m")).awaited()).isEmpty();
+        assertThat(withMembers.apply(Set.of("m", "n")).awaited()).containsExactly("Node n is away.");
+        assertThat(withMembers.apply(Set.of()).awaited()).containsExactly("Node n is away.");
+    }
+
+    @Test
+    void rowsThatHaveMovedAreKeptWhileTheirNewNodeLacksThem() {
+        NodeStatus left =
+                NodeStatus.newBuilder().addSetAside(node.getGenerations(0)).build();
+        Supplier<KeptRowsPolicy> kept = () -> new KeptRowsPolicy(
+                List.of(SERVED), now().served(), List.of(), Map.of("n", node.build(), "left", left), true);
+        assertThat(kept.get().setsAside(1)).isFalse();
+        assertThat(kept.get().discards("left")).containsExactly(1L);
+
+        node.getGenerationsBuilder(0).setChunksReady(0);
+        assertThat(kept.get().setsAside(1)).isTrue();
+        assertThat(kept.get().discards("left")).isEmpty();
+    }
+
+    @Test
+    void publicationsThatKeepFailingAreReportedThoughWaysAreLeft() {
+        stall = StallReason.ROWS_LOST;
+        for (long number = 2; number <= 4; number++) {
+            pass(1);
+            assertThat(obstacles()).isEmpty();
+            failed.add(new GenerationRecord(
+                    number,
+                    GenerationState.FAILED,
+                    "",
+                    Bytes32.ZERO,
+                    SERVED.base(),
+                    Optional.empty(),
+                    Situation.attemptFor(Loss.ROWS),
+                    "No node has room.",
+                    Optional.empty(),
+                    Optional.empty()));
+        }
+
+        assertThat(obstacles()).contains("Generation 4 could not be published: No node has room.");
+    }
+
+    @Test
     void anObstacleCostsNoAttemptAndFailuresBackOff() {
         stall = StallReason.ROWS_LOST;
         clientDown = true;
@@ -242,6 +304,20 @@ class RecoveryPolicyTest {
         assertThat(policy.cancels(now())).isTrue();
     }
 
+    @Test
+    void aFetchForRowsIsCancelledIfTheyTurnUpAfterTheRecordsWereLost() {
+        stall = StallReason.ROWS_LOST;
+        node.getGenerationsBuilder(0).setChunksReady(0);
+        while (!(policy.running().orElse(null) instanceof RecoveryStep.Fetch)) {
+            second();
+        }
+        recordsLost = true;
+        assertThat(policy.cancels(now())).isFalse();
+
+        node.getGenerationsBuilder(0).setChunksReady(1);
+        assertThat(policy.cancels(now())).isTrue();
+    }
+
     private void offer(String name, WayBack.Source source, int days) {
         ownWays.add(new WayBack(name, source.time(MAINNET, days * BLOCKS_A_DAY), Optional.empty()));
     }
@@ -307,7 +383,9 @@ class RecoveryPolicyTest {
                 TimeUnit.SECONDS.toNanos(seconds),
                 leads,
                 recordsLost,
-                staged ? List.of(SERVED, generation(2, GenerationState.STAGING)) : List.of(SERVED),
+                staged
+                        ? List.of(SERVED, generation(2, GenerationState.STAGING))
+                        : Stream.concat(Stream.of(SERVED), failed.stream()).toList(),
                 Optional.of(new PlacedGeneration(SERVED, ASSIGNMENT, List.of(epoch))),
                 stall,
                 stuckAt,
