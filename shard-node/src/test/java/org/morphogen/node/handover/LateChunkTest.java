@@ -93,7 +93,7 @@ class LateChunkTest {
         for (Path file : pair.receiverFiles(".rows")) {
             Files.delete(file);
         }
-        pair.server().misbehave(file -> file.endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
+        pair.server().misbehave(file -> file.endsWith(".rows") ? Fault.CUT : Fault.NONE);
         pair.startReceiver();
         pair.hold(2, pair.snapshot().chunkIds());
         pair.recover(pair.leader().donors(pair.donor().endpoint()));
