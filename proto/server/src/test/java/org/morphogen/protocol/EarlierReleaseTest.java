@@ -1,5 +1,6 @@
 package org.morphogen.protocol;
 
+import com.google.common.collect.Maps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -51,6 +52,9 @@ class EarlierReleaseTest {
                 EarlierReleaseTest.class.getResourceAsStream("/releases/" + release + ".protoset"))) {
             then = forms(FileDescriptorSet.parseFrom(in).getFileList());
         }
+
+        // Only a supervisor made this call, to its own machine's coordinator, which runs the same release.
+        then = Maps.filterKeys(then, name -> !name.matches(".*\\W(ListFallbacks|Fallback \\d|FallbackList \\d)"));
 
         assertThat(then).hasSizeGreaterThan(100);
         assertThat(forms(files())).containsAllEntriesOf(then);

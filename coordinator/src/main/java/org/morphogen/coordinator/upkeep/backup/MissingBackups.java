@@ -17,7 +17,7 @@ import org.morphogen.protocol.v1.Problem;
  */
 public final class MissingBackups {
     /** A network file system may show a new folder to other machines a minute late. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final String coordinatorId;
     private final BackupRecord.Shared shared;
@@ -58,7 +58,7 @@ public final class MissingBackups {
                 missing(next, whole, keep).isEmpty() ? Optional.empty() : missingSince.or(() -> Optional.of(now));
         boolean lacks = missingSince
                 .filter(since ->
-                        !now.isBefore(since.plus(PATIENCE)) || before.lacking().contains(coordinatorId))
+                        !now.isBefore(since.plus(TIMEOUT)) || before.lacking().contains(coordinatorId))
                 .isPresent();
         BackupRecord after = next.withLacking(coordinatorId, lacks);
         if (!after.equals(before)) {

@@ -173,7 +173,7 @@ public record Situation(
                 .map(record -> "Generation " + record.generation() + " could not be published: " + record.problem());
     }
 
-    /** Whether so many publications of a recovery have failed in a row that the cause is hardly their snapshots. */
+    /** Whether a recovery's publications keep failing, so that the cause is hardly their snapshots. */
     boolean keepsFailing() {
         return generations.reversed().stream()
                         .takeWhile(record -> record.state() == GenerationState.FAILED && isOwn(record))

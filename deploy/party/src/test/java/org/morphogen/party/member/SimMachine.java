@@ -58,7 +58,7 @@ final class SimMachine {
         zooKeeper.stop();
     }
 
-    /** Makes the machine crash after so many more writes or commands. */
+    /** Makes the machine crash after this number of further writes or commands. */
     void crashAfter(int steps) {
         stepsToCrash = steps;
     }

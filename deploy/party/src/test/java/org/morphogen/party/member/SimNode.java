@@ -33,7 +33,7 @@ final class SimNode {
     private static final long SHARD_BYTES = 4 * CHUNK_BYTES;
     private static final Duration PULL = Duration.ofSeconds(30);
 
-    /** For so many blocks after a snapshot, a node can load lost rows from it. */
+    /** The number of blocks after a snapshot during which a node can load lost rows from it. */
     private static final int WINDOW = 128;
 
     private static final List<ByteString> DIGESTS = IntStream.rangeClosed(0, ALL)

@@ -20,7 +20,7 @@ final class Simulation {
     private static final Duration LONGEST_TICK = Duration.ofMinutes(10);
 
     /** The party has this long to come back once the faults have ended. */
-    private static final Duration PATIENCE = Duration.ofHours(12);
+    private static final Duration TIMEOUT = Duration.ofHours(12);
 
     enum End {
         SERVES,
@@ -36,7 +36,7 @@ final class Simulation {
             new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingInt(Event::order));
     private int scheduled;
 
-    /** Sets up a party that serves at the chain's head, from a snapshot that is so many blocks old. */
+    /** Sets up a party that serves at the chain's head, from a snapshot of this age in blocks. */
     Simulation(SimWorld.Setup setup, long snapshotAge, SplittableRandom random) {
         this.world = new SimWorld(setup, random);
         this.operator = new SimOperator(world);
@@ -101,7 +101,7 @@ final class Simulation {
                 }
             }
             SimInvariants.require(
-                    !world.hasPassed(PATIENCE, lastEventNanos) || !events.isEmpty(),
+                    !world.hasPassed(TIMEOUT, lastEventNanos) || !events.isEmpty(),
                     "The faults have ended, but the party neither serves nor reports a true cause.");
             // While nothing happens, the clock takes ever longer steps.
             tickNanos = isQuiet ? Math.min(3 * tickNanos, LONGEST_TICK.toNanos()) : SHORTEST_TICK.toNanos();
