@@ -70,7 +70,8 @@ class MembersIT {
             for (String name : List.of(FIRST, SECOND, THIRD)) {
                 hosts.install(name, released);
             }
-            hosts.start(FIRST, firstCommand() + " --state " + hosts.chain.genesis).awaitOutput("waiting for the other party");
+            hosts.start(FIRST, firstCommand() + " --state " + hosts.chain.genesis)
+                    .awaitOutput("waiting for the other party");
             Steps steps = new Steps(hosts, hosts.startOtherPartyAndWallet(released), "");
             steps.wallet().awaitFresh();
             var _ = steps.wallet().takeFailures();
