@@ -181,7 +181,7 @@ public final class RoundControl implements AutoCloseable {
 
     private boolean fits(RoundRecord round, long tableBytes, List<String> nodes) {
         long others = store.all().stream()
-                .filter(other -> !other.id().equals(round.id()))
+                .filter(other -> !other.id().equals(round.id()) && !other.deleted())
                 .filter(other -> other.homes().stream().anyMatch(nodes::contains))
                 .mapToLong(other -> other.tableBytes(0))
                 .sum();

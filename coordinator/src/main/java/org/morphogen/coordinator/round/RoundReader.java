@@ -59,6 +59,9 @@ public record RoundReader(ZooKeeperMirror mirror, ClusterPaths paths, KnownNodes
                 .addAllLeftOut(round.leftOut())
                 .setEnds(round.ends());
         round.publications().forEach(publication -> message.addPublications(RoundReplicaClient.message(publication)));
+        recorded.publications().stream()
+                .filter(one -> recorded.lost().contains(one.publisher()))
+                .forEach(one -> message.addLost(RoundReplicaClient.message(one)));
         round.table().ifPresent(table -> message.setTable(info(table)));
         round.homes()
                 .forEach(home -> message.addHomes(RoundHome.newBuilder()

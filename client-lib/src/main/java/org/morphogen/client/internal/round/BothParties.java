@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.FailureText;
 import org.morphogen.failure.MorphogenException;
@@ -131,13 +130,12 @@ public final class BothParties {
      * Waits until both parties can answer for the round. A party 1 that stays behind is made what party 0 is, and a party 0 that
      * has lost publications gets party 1's.
      *
-     * @param isGenuine whether a publication comes from its publisher, as far as this client can tell
      * @throws MorphogenException DEADLINE_PASSED, naming who has not published; ROUND_UNKNOWN if the round has ended;
      *     PARTIES_DISAGREE if the parties got different bytes, or know the round by another name or plan
      */
-    ReadyRound await(Round known, Duration time, Predicate<RoundUpload> isGenuine) {
+    ReadyRound await(Round known, Duration time) {
         long end = System.nanoTime() + time.toNanos();
-        Round at0 = awaitMending(known, party0, end, () -> returnLost(known, isGenuine));
+        Round at0 = awaitMending(known, party0, end, () -> returnLost(known));
         return checked(at0, awaitMending(known, party1, end, () -> mend(known)));
     }
 
@@ -161,21 +159,21 @@ public final class BothParties {
         }
     }
 
-    /**
-     * Brings party 0 what only party 1 lists. Party 1 gets a genuine publication only after party 0 has taken it, so party 0 has
-     * lost it, and still accepts no other.
-     */
-    private void returnLost(Round known, Predicate<RoundUpload> isGenuine) {
+    /** Brings party 0 the publications that it has lost. It names their hashes, so party 1 cannot invent one. */
+    private void returnLost(Round known) {
         RoundId id = SameRound.id(known);
         ifPossible(() -> {
-            // Party 1 is read first, so that a publication which is just arriving does not look lost.
-            Round at1 = party1.await(id, any -> true, Duration.ofMillis(LEAST_PAUSE_MILLIS));
-            List<String> missing = missing(party0.find(id).orElseThrow(BothParties::gone));
-            SameRound.as(known, at1).getPublicationsList().stream()
-                    .filter(one -> missing.contains(one.getPublisher()))
-                    .map(one -> RoundUpload.of(one.getPublisher(), party1.publication(id, one.getSha256())))
-                    .filter(isGenuine)
-                    .forEach(lost -> party0.publish(id, lost));
+            for (RoundPublication lost :
+                    party0.find(id).orElseThrow(BothParties::gone).getLostList()) {
+                if (party1.find(id)
+                        .filter(at1 -> at1.getPublicationsList().contains(lost))
+                        .isPresent()) {
+                    RoundUpload found = RoundUpload.of(lost.getPublisher(), party1.publication(id, lost.getSha256()));
+                    if (ByteString.copyFrom(found.sha256().bytes()).equals(lost.getSha256())) {
+                        party0.publish(id, found);
+                    }
+                }
+            }
         });
     }
 

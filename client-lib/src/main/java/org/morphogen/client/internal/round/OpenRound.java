@@ -105,17 +105,12 @@ public final class OpenRound {
         return ("\0" + publisher).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Only those who have the secret can make a marker. */
-    private boolean hasMarker(RoundUpload publication) {
-        return publication.contains(seal().key(marker(publication.publisher())).record(new byte[0]));
-    }
-
     /** Waits until both parties can answer for the round. */
     public void await(Duration time) {
         if (reading.isPresent()) {
             return;
         }
-        BothParties.ReadyRound ready = parties.await(stated, time, this::hasMarker);
+        BothParties.ReadyRound ready = parties.await(stated, time);
         reading = Optional.of(new Reading(
                 new RoundLookups(ready, plan.rowBytes(), connections),
                 ready.at0().getPublicationsList().stream()

@@ -27,6 +27,7 @@ import org.morphogen.protocol.v1.RoundServiceGrpc.RoundServiceBlockingStub;
 import org.morphogen.protocol.v1.StartRoundRequest;
 import org.morphogen.protocol.v1.WatchRoundRequest;
 import org.morphogen.round.RoundId;
+import org.morphogen.round.RoundPlan;
 import org.morphogen.transport.RoundToken;
 import org.morphogen.transport.Upload;
 
@@ -97,6 +98,10 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
             ByteString records = ByteString.EMPTY;
             for (Iterator<PublicationPart> parts = rounds.publication(request); parts.hasNext(); ) {
                 records = records.concat(parts.next().getRecords());
+                if (records.size() > RoundPlan.MAX_PUBLICATION_BYTES) {
+                    throw FailureReason.PARTY_MISBEHAVES.because(
+                            "Party " + number() + " sends more than a publication can have.");
+                }
             }
             return records;
         });

@@ -17,16 +17,6 @@ record RoundUpload(String publisher, Bytes32 sha256, ByteString records) {
         return new RoundUpload(publisher, Sha256.of(records.toByteArray()), records);
     }
 
-    boolean contains(byte[] record) {
-        ByteString wanted = ByteString.copyFrom(record);
-        for (int end = record.length; end <= records.size(); end += record.length) {
-            if (records.substring(end - record.length, end).equals(wanted)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Returns the messages that bring the publication to a party. */
     Iterator<PublishPart> parts(RoundId round) {
         PublishPart start = PublishPart.newBuilder()

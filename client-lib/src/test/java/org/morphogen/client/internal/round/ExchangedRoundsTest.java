@@ -34,8 +34,7 @@ class ExchangedRoundsTest {
     void aRoundOfAReleasedWriterOpens() {
         Round round = released("step-3", 3);
 
-        assertThat(both.await(both.named("step-3"), TIME, _ -> true).at1().getId())
-                .isEqualTo(round.getId());
+        assertThat(both.await(both.named("step-3"), TIME).at1().getId()).isEqualTo(round.getId());
     }
 
     @Test
@@ -56,7 +55,7 @@ class ExchangedRoundsTest {
         party0.restate(three.getId(), round -> round.setName("step-4"));
         party0.restate(four.getId(), round -> round.setName("step-3"));
 
-        isRefused(() -> both.await(both.named("step-4"), TIME, _ -> true));
+        isRefused(() -> both.await(both.named("step-4"), TIME));
         isRefused(() -> both.start("step-4", PLAN));
         isRefused(() -> both.finish(both.named("step-4"), List.of()));
         isRefused(() -> both.delete(both.named("step-4")));
@@ -71,7 +70,7 @@ class ExchangedRoundsTest {
         party0.delete(id(four));
         party0.restate(three.getId(), round -> round.setName("step-4"));
 
-        isRefused(() -> both.await(both.named("step-4"), TIME, _ -> true));
+        isRefused(() -> both.await(both.named("step-4"), TIME));
         assertThat(party1.all()).extracting(Round::getId).containsExactly(four.getId());
     }
 
@@ -90,7 +89,7 @@ class ExchangedRoundsTest {
         party0.start("step-4", new RoundId(3, 3), STATED);
         party0.publish(new RoundId(3, 3), upload("3"));
 
-        isRefused(() -> both.await(both.named("step-4"), TIME, _ -> true));
+        isRefused(() -> both.await(both.named("step-4"), TIME));
         assertThat(party1.all()).extracting(Round::getId).containsExactly(four.getId());
     }
 
@@ -111,7 +110,7 @@ class ExchangedRoundsTest {
         party0.restate(
                 round.getId(), stated -> stated.setPlan(STATED.toBuilder().setValueBytes(4)));
 
-        isRefused(() -> both.await(both.named("step-3"), TIME, _ -> true));
+        isRefused(() -> both.await(both.named("step-3"), TIME));
     }
 
     @Test

@@ -40,7 +40,9 @@ class LostPublicationsTest {
         publish("a");
         publish("b");
         Round whole = party0.all().getFirst();
-        party0.restate(started.getId(), stated -> collecting(stated.removePublications(0)));
+        party0.restate(
+                started.getId(),
+                stated -> collecting(stated.addLost(stated.getPublications(0)).removePublications(0)));
         party1.restate(started.getId(), stated -> collecting(stated.removePublications(1)));
 
         round.await(TIME);
@@ -52,9 +54,9 @@ class LostPublicationsTest {
     @Test
     void whatPartyOneInventsIsNotTakenToPartyZero() {
         publish("a");
-        ByteString ofA = party1.publication(
-                round.id(), party1.all().getFirst().getPublications(0).getSha256());
-        party1.publish(round.id(), RoundUpload.of("b", ofA));
+        // Whoever has the secret can make a publication that looks like its publisher's.
+        publish("b");
+        party0.restate(started.getId(), stated -> collecting(stated.removePublications(1)));
 
         assertThatThrownBy(() -> round.await(TIME)).hasMessage("still waiting");
 

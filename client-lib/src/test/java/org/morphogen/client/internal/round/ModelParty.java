@@ -111,6 +111,10 @@ final class ModelParty implements RoundParty {
             all.sort(Comparator.comparingInt(
                     one -> round.getPlan().getPublishersList().indexOf(one.getPublisher())));
             return put(round.toBuilder()
+                    .clearLost()
+                    .addAllLost(round.getLostList().stream()
+                            .filter(one -> !all.contains(one))
+                            .toList())
                     .clearPublications()
                     .addAllPublications(all)
                     .build());

@@ -103,7 +103,7 @@ class RoundStoriesTest {
                     assertThat(EXPECTED).as(e.getMessage()).contains(e.reason());
                 }
             }
-            BothParties.ReadyRound ready = both.await(started, Duration.ofSeconds(20), _ -> true);
+            BothParties.ReadyRound ready = both.await(started, Duration.ofSeconds(20));
             assertThat(ready.at0().getTable()).isEqualTo(ready.at1().getTable());
             Map<String, ByteString> there = new HashMap<>();
             for (RoundPublication publication : ready.at0().getPublicationsList()) {
