@@ -192,6 +192,7 @@ final class Maintenance implements AutoCloseable {
                         new OwnCopies(folders, backupFetch(), nextBlock::problem),
                         rejoin,
                         cluster.view()::known,
+                        state::stagedWindow,
                         state.newestBlock(),
                         state.replicas()),
                 clock.nanos());

@@ -312,16 +312,18 @@ public record PartyStateReader(
                 generations,
                 served,
                 serving.map(head -> StallReason.withCode(head.stallCode())).orElse(StallReason.NONE),
-                staged()
-                        .flatMap(PublicationReport::window)
-                        .filter(window -> !window.stalled().isEmpty())
-                        .stream()
+                stagedWindow().filter(window -> !window.stalled().isEmpty()).stream()
                         .mapToLong(window -> window.head().block().number())
                         .findFirst(),
                 members.isEmpty() && recordsLost ? nodesOf(now.lastView()) : members,
                 drained(),
                 nodes,
                 hasPublished);
+    }
+
+    /** Returns the window of the generation that is being published, once it catches up. */
+    public Optional<WindowRecord> stagedWindow() {
+        return staged().flatMap(PublicationReport::window);
     }
 
     private static Set<String> nodesOf(Optional<ClusterView> view) {

@@ -2,6 +2,7 @@ package org.morphogen.coordinator.generation.publication;
 
 import java.util.List;
 import org.morphogen.coordinator.cluster.placement.SizedChunk;
+import org.morphogen.coordinator.following.epoch.StallReason;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.generation.records.GenerationStore;
@@ -32,7 +33,9 @@ record ServicePause(GenerationStore store, long generation, NodeChoice nodes, Ne
         }
         nodes.requireRoomAlone(now, chunks);
         PlacedGeneration served = store.served().flatMap(store::placed).orElseThrow();
-        if (store.staging().filter(GenerationRecord::replacesLostRows).isPresent() && served.isWhole(now.statuses())) {
+        if (store.staging().filter(GenerationRecord::replacesLostRows).isPresent()
+                && served.isWhole(now.statuses())
+                && !store.serving().orElseThrow().stallCode().equals(StallReason.ROWS_LOST.code())) {
             throw FailureReason.REQUEST_INVALID.because("The rows that it was to replace have turned up.");
         }
         if (!nextBlock.hasPassed(served.block())) {

@@ -300,7 +300,8 @@ public final class GenerationStore {
     public void stall(long generation, Stall stall) {
         String why = stall.explanation();
         windowRecord(generation)
-                .map(windowRecord -> new WindowRecord(generation, windowRecord.window(), why))
+                .map(windowRecord -> new WindowRecord(
+                        generation, windowRecord.window(), why, stall.reason().code()))
                 .filter(windowRecord -> !windowRecord.equals(windows.get(generation)))
                 .ifPresent(this::putWindow);
         serving.filter(now -> now.generation() == generation)

@@ -1,5 +1,8 @@
 package org.morphogen.coordinator.generation.records;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 
 /**
@@ -8,8 +11,15 @@ import java.util.List;
  *
  * @param window epochs that clients can query, oldest first; the last is the head
  * @param stalled why the generation is stuck at its head; empty while new blocks are applied to it
+ * @param stallCode the code of its reason; a stored record may lack it
  */
-public record WindowRecord(long generation, List<EpochRecord> window, String stalled) {
+public record WindowRecord(
+        long generation,
+        List<EpochRecord> window,
+        String stalled,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        String stallCode) {
     /** Number of characters of the explanation {@code stalled} that are stored; the rest is cut off. */
     static final int STALLED_CHARS_KEPT = 2000;
 
@@ -19,6 +29,10 @@ public record WindowRecord(long generation, List<EpochRecord> window, String sta
             throw new IllegalArgumentException("window: no epoch");
         }
         stalled = kept(stalled);
+    }
+
+    public WindowRecord(long generation, List<EpochRecord> window, String stalled) {
+        this(generation, window, stalled, "");
     }
 
     /** Cuts an explanation to the length that is stored in ZooKeeper. */

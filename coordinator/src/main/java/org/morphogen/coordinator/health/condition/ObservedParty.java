@@ -76,10 +76,12 @@ public record ObservedParty(
         return maintenance.supervision();
     }
 
-    /** Whether the leader replaces lost rows. Without records, only a roster tells it that no node is merely away. */
+    /** Whether the leader replaces lost rows. Without records, only a roster or the last view tells it that no node is merely away. */
     boolean recoversRows() {
         return supervision().recovers()
-                && (supervision().isSupervised() || recordsContradiction().isEmpty());
+                && (supervision().isSupervised()
+                        || recordsContradiction().isEmpty()
+                        || lastView.filter(ClusterView::hasServing).isPresent());
     }
 
     /** Returns how rows that no node has come back, as the end of a sentence. */

@@ -139,7 +139,7 @@ final class ShardCheck {
         }
         if (!away.isEmpty()) {
             return "Start or repair " + String.join(" or ", away)
-                    + ". If the rows are gone for good, start empty nodes and " + wayBack;
+                    + ". If the rows are gone for good, start empty nodes with the same ids, and " + wayBack;
         }
         if (areRowsLost() || party.lossWithoutNodes().isPresent()) {
             return (party.recoversRows() ? "The rows are lost: " : "The rows are lost, and waiting does not help: ")

@@ -198,7 +198,9 @@ public final class RecoveryPolicy {
         }
         // Each fetch brings a snapshot that is untried, so the ways may never run out.
         Map<String, String> obstacles = new TreeMap<>(turn.obstacles());
-        now.publicationProblem().filter(_ -> now.keepsFailing()).ifPresent(why -> obstacles.put("", why));
+        now.publicationProblem()
+                .filter(_ -> now.keepsFailing() && !attempts.byWay().isEmpty())
+                .ifPresent(why -> obstacles.put("", why));
         return obstacles.entrySet().stream()
                 .map(obstacle -> problem(
                         obstacle.getKey(),

@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.cluster.transfer.SnapshotLibrary;
+import org.morphogen.coordinator.following.epoch.StallReason;
+import org.morphogen.coordinator.generation.records.WindowRecord;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
@@ -18,12 +21,14 @@ import org.morphogen.snapshot.SnapshotDirectory;
  * Lists what can replace lost rows.
  *
  * @param lastView returns the last view that a leader has written, which outlasts ZooKeeper's records
+ * @param staged returns the window of the generation that is being published
  * @param newestBlock returns the newest block of the execution client, if that is known
  */
 public record WaysBack(
         OwnCopies own,
         Rejoin rejoin,
         Supplier<Optional<ClusterView>> lastView,
+        Supplier<Optional<WindowRecord>> staged,
         Supplier<OptionalLong> newestBlock,
         IntSupplier replicas) {
 
@@ -57,11 +62,20 @@ public record WaysBack(
                 .ifPresent(time -> ways.add(new Remedy(
                         new WayBack("the rows that its nodes have kept", time, Optional.empty()),
                         _ -> Optional.empty())));
-        ways.addAll(own.list(new OwnCopies.Need(
-                loss, first, now.hasPublished(), head, now.stagedStuckAt().orElse(-1), newest, bytes)));
+        ways.addAll(
+                own.list(new OwnCopies.Need(loss, first, now.hasPublished(), head, impassableBlock(), newest, bytes)));
         ways.add(rejoin.plan(
                 new Rejoin.Terms(loss, head, new RejoinRules(manifests), memoryBytes(now), view.getChainId()), bytes));
         return ways;
+    }
+
+    /** Returns the block at which a publication is stuck for a cause that every copy would meet; -1 without one. */
+    private long impassableBlock() {
+        return staged.get()
+                .filter(window -> Set.of(StallReason.NO_BLOCKS, StallReason.TOO_FULL, StallReason.TOO_LARGE)
+                        .contains(StallReason.withCode(window.stallCode())))
+                .map(window -> window.head().block().number())
+                .orElse(-1L);
     }
 
     /** An administrator's other snapshots count only if the lost generation's manifest is unknown. */

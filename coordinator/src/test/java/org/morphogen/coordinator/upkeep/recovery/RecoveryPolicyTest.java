@@ -189,6 +189,8 @@ class RecoveryPolicyTest {
     @Test
     void publicationsThatKeepFailingAreReportedThoughWaysAreLeft() {
         stall = StallReason.ROWS_LOST;
+        pass(30);
+        staged = false;
         for (long number = 2; number <= 4; number++) {
             pass(1);
             assertThat(obstacles()).isEmpty();
@@ -206,6 +208,12 @@ class RecoveryPolicyTest {
         }
 
         assertThat(obstacles()).contains("Generation 4 could not be published: No node has room.");
+
+        stall = StallReason.NONE;
+        pass(86_400);
+        stall = StallReason.NO_BLOCKS;
+        pass(1);
+        assertThat(obstacles()).as("at a later stall").isEmpty();
     }
 
     @Test
