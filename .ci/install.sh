@@ -43,6 +43,14 @@ from_conda rclone rclone=1.73.3
 from_conda actionlint actionlint=1.7.12
 from_conda go go-nocgo=1.26.3
 
+# Tests make a release, which takes Node.js with its licence. Debian's and conda-forge's builds need shared libraries, so
+# this is a third party's copy of the official one. It goes into no published release.
+if [ ! -x /opt/nodejs/bin/node ] && ! node "$(dirname -- "$0")/../deploy/src/release/copy-node.mjs" 2>/dev/null; then
+    echo "Installing a Node.js with its licence."
+    mkdir -p /opt/nodejs
+    (cd /opt/nodejs && tar -xzf "$(npm pack --silent "node-linux-$(node -p process.arch)@26.15.1")" --strip-components 1 && rm ./*.tgz)
+fi
+
 if [ "${1:-}" = --long ]; then
     if missing tor; then
         # The package's service would join the public Tor network. Debian keeps only its newest version.

@@ -51,7 +51,7 @@ done
 if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null || ! sh .ci/install.sh --long; then
     echo "Programs could not be installed, which needs root on Debian 12 and micromamba. Tests that lack one are skipped and named."
 fi
-PATH=$PATH:/opt/nvcc/bin
+PATH=/opt/nodejs/bin:$PATH:/opt/nvcc/bin
 
 if data=$(cd "${MORPHOGEN_TEST_DATA:-../shared/data}" 2>/dev/null && pwd); then
     export MORPHOGEN_TEST_DATA="$data"
