@@ -525,10 +525,7 @@ class ConditionWatchTest {
 
         loseRecordsAndNodes();
         assertThat(advice(Kind.RECORDS_LOST)).contains("rebuilds the records");
-        assertThat(allAdvice()).doesNotContain("publish", "Restore", "adopt");
-        assertThat(allAdvice().contains("restore"))
-                .as("without a roster or records, the leader replaces no rows")
-                .isEqualTo(adminSettings.isEmpty());
+        assertThat(allAdvice()).doesNotContain("publish", "Restore", "restore", "adopt");
     }
 
     @ParameterizedTest
