@@ -73,6 +73,9 @@ class MembersIT {
             hosts.start(FIRST, firstCommand() + " --state " + hosts.chain.genesis)
                     .awaitOutput("waiting for the other party");
             Steps steps = new Steps(hosts, hosts.startOtherPartyAndWallet(released), "");
+            // Adding a machine must publish nothing, which only a log without the first publication shows.
+            hosts.stop(FIRST);
+            hosts.startAgain(FIRST).awaitOutput("SERVING at block");
             steps.wallet().awaitFresh();
             var _ = steps.wallet().takeFailures();
             steps.add(SECOND, "It survives the loss of " + SECOND, FIRST, SECOND);
