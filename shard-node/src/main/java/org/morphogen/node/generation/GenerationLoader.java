@@ -99,7 +99,7 @@ final class GenerationLoader implements AutoCloseable {
         try (SnapshotSources sources = SnapshotSources.open(
                 assignment.snapshot(), assignment.sources(), settings.tls(), settings.executor())) {
             ManifestLoader manifest = new ManifestLoader(assignment, folder, sources);
-            retrying("manifest", () -> 0, () -> held.setManifest(manifest.run()));
+            retrying("manifest", () -> 0, () -> loadManifest(manifest));
             retrying("delta log", () -> 0, () -> openEpochs(sources));
             if (!closed) {
                 held.manifest().ifPresent(known -> loadChunks(known, sources));
@@ -109,6 +109,19 @@ final class GenerationLoader implements AutoCloseable {
             // Tries again to delete unneeded files, but only now: while chunks are being loaded, their unfinished files
             // look like leftovers of a crash.
             retrying(LEFTOVERS, () -> 0, () -> folder.keepOnly(held.assignment().chunks(), held.loaded()));
+        }
+    }
+
+    /** No chunk can be loaded without the manifest, so all count as lost while every coordinator refuses it. */
+    private void loadManifest(ManifestLoader manifest) {
+        try {
+            held.setManifest(manifest.run());
+            held.refused().clear();
+        } catch (MorphogenException e) {
+            if (SnapshotSources.isRefusal(e)) {
+                held.refused().addAll(held.assignment().chunks());
+            }
+            throw e;
         }
     }
 

@@ -126,6 +126,18 @@ class HeldGenerationsTest {
     }
 
     @Test
+    void withoutASoundManifestAllItsChunksAreLost() {
+        server.misbehave(_ -> Fault.CORRUPT);
+        node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
+        node.awaitProblem(1, "manifest");
+        assertThat(node.progress(1).wantsReplica()).isTrue();
+
+        server.misbehave(_ -> Fault.NONE);
+        node.awaitComplete(1);
+        assertThat(node.progress(1).wantsReplica()).isFalse();
+    }
+
+    @Test
     void pullsACorruptedChunkAgainAndNeverServesIt() throws IOException {
         ChunkId corrupted = new ChunkId("a", 2, 1);
         node.generations().hold(TERM, snapshot.assignment(0, 1, server.endpoint()));
