@@ -51,10 +51,18 @@ public record OwnChain(List<URI> clients) {
                 .advising("Start it, or let it finish.");
     }
 
-    /** Fails with SETTINGS_INVALID unless this client has the block, with its hash and its state root. */
+    /** Fails with SETTINGS_INVALID unless this client has the block, and with SNAPSHOT_INVALID if its state root is another. */
     public static void requireOnChain(String party, BlockInfo block, URI client) {
         try (StateLookup lookup = new StateLookup(client)) {
-            if (!lookup.block(block.number()).equals(Optional.of(block))) {
+            Optional<BlockInfo> own = lookup.block(block.number());
+            if (own.filter(known -> known.hash().equals(block.hash()) && !known.equals(block))
+                    .isPresent()) {
+                throw FailureReason.SNAPSHOT_INVALID
+                        .because("The snapshot from " + party + " is forged or damaged and will not be served: block "
+                                + block.number() + " has another state root.")
+                        .advising("Tell the other operator.");
+            }
+            if (!own.equals(Optional.of(block))) {
                 throw FailureReason.SETTINGS_INVALID
                         .because(party + " serves block " + block.number() + " with the hash " + block.hash()
                                 + ", which is not on your execution client's chain.")
