@@ -90,9 +90,9 @@ public record PartyRecords(
                 : holding.stream()
                         .filter(node -> node.cluster().isPresent())
                         .findFirst()
-                        .map(node -> "ZooKeeper has records of cluster %s, but node %s holds rows of cluster %s."
+                        .map(node -> "ZooKeeper %s, but node %s holds rows of cluster %s."
                                 .formatted(
-                                        cluster.id(),
+                                        generations.isEmpty() ? "is empty" : "has records of cluster " + cluster.id(),
                                         node.registration().nodeId(),
                                         node.cluster().orElseThrow()));
     }

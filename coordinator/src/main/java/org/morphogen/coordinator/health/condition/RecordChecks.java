@@ -21,7 +21,7 @@ final class RecordChecks {
     private static String lostAdvice(ObservedParty party) {
         Supervision supervision = party.supervision();
         String records = supervision.recovers()
-                ? "Unless they are another cluster's, the party rebuilds the records once all nodes run and have loaded their rows."
+                ? "The party rebuilds the records once all nodes run and have loaded their rows, unless ZooKeeper has another cluster's."
                 : "Restore ZooKeeper's data, or start all nodes and then run " + supervision.admin("adopt") + ".";
         return party.lossWithoutNodes().isPresent()
                 ? records + " If the nodes' rows are lost too, " + party.wayBack()
