@@ -285,7 +285,7 @@ class EarlierReleaseIT {
 
     /** Returns settings that end inside those of backups. */
     private String settings(PrunedExecutionClient ethereum) {
-        return "ethereumNode: %s\nrounds:\n  memory: 8MiB\nbackups:\n  to: %s\n"
+        return "recoverFrom: none\nethereumNode: %s\nrounds:\n  memory: 8MiB\nbackups:\n  to: %s\n"
                 .formatted(ethereum.url(), folder.resolve("backups"));
     }
 
