@@ -19,6 +19,7 @@ import org.morphogen.protocol.v1.RoundPlanMessage;
 import org.morphogen.protocol.v1.RoundPublication;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundPlan;
+import org.morphogen.round.RoundRecords;
 
 /**
  * Keeps the rounds of both parties alike. The parties do not talk. So a client does everything at party 0 first, and then makes
@@ -168,13 +169,22 @@ public final class BothParties {
                 if (party1.find(id)
                         .filter(at1 -> at1.getPublicationsList().contains(lost))
                         .isPresent()) {
-                    RoundUpload found = RoundUpload.of(lost.getPublisher(), party1.publication(id, lost.getSha256()));
+                    RoundUpload found = RoundUpload.of(
+                            lost.getPublisher(), party1.publication(id, lost.getSha256(), bytes(known, lost)));
                     if (ByteString.copyFrom(found.sha256().bytes()).equals(lost.getSha256())) {
                         party0.publish(id, found);
                     }
                 }
             }
         });
+    }
+
+    private static long bytes(Round round, RoundPublication publication) {
+        RoundPlanMessage plan = round.getPlan();
+        int rowBytes = new RoundPlan(
+                        plan.getPublishersList(), plan.getValueBytes(), Duration.ofSeconds(plan.getKeepSeconds()))
+                .rowBytes();
+        return (long) publication.getRecords() * (RoundRecords.HANDLE_BYTES + rowBytes);
     }
 
     private static boolean isBehindOrAway(MorphogenException e) {
@@ -191,7 +201,11 @@ public final class BothParties {
             // A reader deletes nothing: party 0 alone says that the other round of this name has ended.
             Round at1 = tryStartAtParty1(at0);
             if (at1.getId().equals(at0.getId())) {
-                copyContent(id, at0, SameRound.as(at0, at1), sha256 -> Optional.of(party0.publication(id, sha256)));
+                copyContent(
+                        id,
+                        at0,
+                        SameRound.as(at0, at1),
+                        sha256 -> Optional.of(party0.publication(id, sha256, RoundPlan.MAX_PUBLICATION_BYTES)));
             }
         });
     }

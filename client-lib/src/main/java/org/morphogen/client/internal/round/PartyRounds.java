@@ -27,7 +27,6 @@ import org.morphogen.protocol.v1.RoundServiceGrpc.RoundServiceBlockingStub;
 import org.morphogen.protocol.v1.StartRoundRequest;
 import org.morphogen.protocol.v1.WatchRoundRequest;
 import org.morphogen.round.RoundId;
-import org.morphogen.round.RoundPlan;
 import org.morphogen.transport.RoundToken;
 import org.morphogen.transport.Upload;
 
@@ -89,7 +88,7 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
     }
 
     @Override
-    public ByteString publication(RoundId id, ByteString sha256) {
+    public ByteString publication(RoundId id, ByteString sha256, long maxBytes) {
         PublicationRequest request = PublicationRequest.newBuilder()
                 .setId(ByteString.copyFrom(id.bytes()))
                 .setSha256(sha256)
@@ -98,9 +97,9 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
             ByteString records = ByteString.EMPTY;
             for (Iterator<PublicationPart> parts = rounds.publication(request); parts.hasNext(); ) {
                 records = records.concat(parts.next().getRecords());
-                if (records.size() > RoundPlan.MAX_PUBLICATION_BYTES) {
+                if (records.size() > maxBytes) {
                     throw FailureReason.PARTY_MISBEHAVES.because(
-                            "Party " + number() + " sends more than a publication can have.");
+                            "Party " + number() + " sends more than the publication has.");
                 }
             }
             return records;

@@ -26,8 +26,8 @@ interface RoundParty {
     /** Ends a round. */
     void delete(RoundId id);
 
-    /** Returns the records of a publication that the party has. */
-    ByteString publication(RoundId id, ByteString sha256);
+    /** Returns the records of a publication that the party has; fails with PARTY_MISBEHAVES beyond maxBytes. */
+    ByteString publication(RoundId id, ByteString sha256, long maxBytes);
 
     List<Round> all();
 

@@ -139,7 +139,7 @@ final class ModelParty implements RoundParty {
     }
 
     @Override
-    public ByteString publication(RoundId id, ByteString sha256) {
+    public ByteString publication(RoundId id, ByteString sha256, long maxBytes) {
         return call(() -> Objects.requireNonNull(records.get(sha256)));
     }
 
