@@ -47,7 +47,9 @@ mkdir "$out/natives"
 for jar in "$stage"/lib/*-linux-*.jar "$stage"/lib/shard-node-*.jar; do
     (cd "$out/natives" && "$JAVA_HOME/bin/jar" tf "$jar" | grep -E '(JCudaDriver|netty|morphogen).*\.so$' | xargs -r "$JAVA_HOME/bin/jar" xf "$jar")
 done
-find "$out/java/bin" "$out/java/lib" "$out/natives" \( -name '*.so' -o -name java -o -name node \) -exec ldd {} + 2>/dev/null |
+# The image's loader has no cache, so it needs Debian's libraries, even if this machine prefers a compiler's own.
+LD_LIBRARY_PATH=/lib/$(uname -m)-linux-gnu \
+    find "$out/java/bin" "$out/java/lib" "$out/natives" \( -name '*.so' -o -name java -o -name node \) -exec ldd {} + 2>/dev/null |
     sed -n 's|^[^/]*\(/.*\) (0x.*|\1|p' | grep -vF -e "$out" -e libcuda | sort -u | while read -r library; do
     mkdir -p "$base$(dirname "$library")"
     cp -L "$library" "$base$library"
