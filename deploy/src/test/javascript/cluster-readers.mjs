@@ -1,4 +1,4 @@
-// Reads one account again and again, and prints "READER BLOCK HASH BALANCE" or "READER failed REASON". PartitionsIT starts this.
+// Reads one account again and again, and prints "READER BLOCK HASH BALANCE" or "READER failed REASON". ClusterReaders starts this.
 //
 //   node cluster-readers.mjs CHECKOUT ADDRESS OTHER_PARTY READER=NAME...
 //

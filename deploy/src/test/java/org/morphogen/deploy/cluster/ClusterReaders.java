@@ -34,13 +34,15 @@ import org.morphogen.runtime.lifecycle.MonotonicClock;
 import org.morphogen.runtime.lifecycle.PeriodicTask;
 import org.morphogen.transport.TrustSettings;
 
-/** Clients in both languages that read a {@link ManualCluster} throughout: running ones with one name, and new ones with the list. */
+/** Clients in both languages that read a party throughout: running ones with one name, and new ones with the list. */
 final class ClusterReaders {
     private static final Duration PAUSE = Duration.ofSeconds(2);
     /** An answer that is more blocks old is stale. */
     private static final int MAX_LAG = 5;
 
-    private final ManualCluster cluster;
+    private final SimulatedMachine desk;
+    private final Path publicCa;
+    private final String otherParty;
     private final PaymentChain chain;
     private final Set<String> readers = new TreeSet<>();
     private final List<Path> logs = new ArrayList<>();
@@ -49,9 +51,18 @@ final class ClusterReaders {
 
     private ClosingStack withOneName = new ClosingStack(_ -> {});
 
-    ClusterReaders(ManualCluster cluster, PaymentChain chain) {
-        this.cluster = cluster;
+    /** The TypeScript clients run on {@code desk}, which must trust {@code publicCa}. */
+    ClusterReaders(SimulatedMachine desk, Path publicCa, String otherParty, PaymentChain chain) {
+        this.desk = desk;
+        this.publicCa = publicCa;
+        this.otherParty = otherParty;
         this.chain = chain;
+    }
+
+    /** Starts a client in each language. If the label ends with "new", each read connects anew. */
+    void start(String label, String name) throws IOException {
+        startJava("java-" + label, name);
+        startTypeScript(ManualCluster.CHECKOUT, List.of("ts-" + label + "=" + name));
     }
 
     /** Replaces those of an earlier call, which may all have moved to one coordinator. */
@@ -80,14 +91,14 @@ final class ClusterReaders {
 
     SimulatedMachine.Service startTypeScript(Path checkout, List<String> named) throws IOException {
         named.forEach(reader -> readers.add(reader.substring(0, reader.indexOf('='))));
-        SimulatedMachine.Service script = cluster.desk.serve(
+        SimulatedMachine.Service script = desk.serve(
                 "readers-" + logs.size(),
                 "node '%s/deploy/src/test/javascript/cluster-readers.mjs' '%s' %s %s %s"
                         .formatted(
                                 ManualCluster.CHECKOUT,
                                 checkout,
                                 PaymentChain.PAYEE,
-                                ManualCluster.OTHER_PARTY,
+                                otherParty,
                                 String.join(" ", named)));
         logs.add(script.log());
         return script;
@@ -96,7 +107,7 @@ final class ClusterReaders {
     private ClosingStack startJava(String reader, String name) {
         readers.add(reader);
         ClientSettings settings =
-                ClientSettings.of(party(name), party(ManualCluster.OTHER_PARTY)).withMaxAge(Duration.ZERO);
+                ClientSettings.of(party(name), party(otherParty)).withMaxAge(Duration.ZERO);
         ClosingStack parts = new ClosingStack(_ -> {});
         AtomicBoolean isClosing = new AtomicBoolean();
         Optional<MorphogenClient> lasting =
@@ -124,7 +135,7 @@ final class ClusterReaders {
     private PartySettings party(String name) {
         return new PartySettings(
                 PartySettings.named(name).coordinators(),
-                new TrustSettings(Optional.of(cluster.publicCa()), false, Optional.empty()),
+                new TrustSettings(Optional.of(publicCa), false, Optional.empty()),
                 Optional.empty());
     }
 

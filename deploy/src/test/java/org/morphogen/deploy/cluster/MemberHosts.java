@@ -112,6 +112,13 @@ final class MemberHosts {
         TestScript.write(folder.resolve(name + "/bin/morphogen"), "exec '" + checkout + "/morphogen' \"$@\"\n");
     }
 
+    /** Makes a machine for clients, none of which runs yet. */
+    ClusterReaders readers() throws Exception {
+        SimulatedMachine desk =
+                SimulatedMachine.create(folder.resolve("desk"), "192.0.2.2", "NODE_EXTRA_CA_CERTS=" + pebble.root());
+        return new ClusterReaders(desk, pebble.root(), OTHER, chain);
+    }
+
     SimulatedMachine machine(String name) {
         return Objects.requireNonNull(machines.get(name));
     }

@@ -216,7 +216,7 @@ class PartitionsIT {
             cluster.setUp(chain.genesis);
             var _ = PeriodicTask.start("blocks", MonotonicClock.SYSTEM, Duration.ofSeconds(3), chain::pay);
             cluster.startOtherParty(ManualCluster.list(443));
-            readers = new ClusterReaders(cluster, chain);
+            readers = new ClusterReaders(cluster.desk, cluster.publicCa(), ManualCluster.OTHER_PARTY, chain);
             readers.startWithTheList();
         }
 
