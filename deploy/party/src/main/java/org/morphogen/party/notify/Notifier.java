@@ -1,7 +1,11 @@
 package org.morphogen.party.notify;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.morphogen.runtime.disk.DurableFile;
 import org.morphogen.transport.Backoff;
-import org.shredzone.acme4j.toolbox.JSON;
 
 /** Decides when to call the operator. What it has sent is kept on disk, so that restarts repeat nothing. Thread-safe. */
 public final class Notifier {
@@ -32,6 +36,7 @@ public final class Notifier {
     private static final String DOWN = "down";
     private static final String RECOVERED = "recovered";
     private static final String WARNING = "warning";
+    private static final String NOTICE = "notice";
 
     /** An outage brings many codes as it heals. Only these say that it will not. */
     private static final Set<String> NEED_THE_OPERATOR = Set.of(
@@ -56,11 +61,34 @@ public final class Notifier {
         Optional<String> post(String json) throws InterruptedException;
     }
 
-    /** Whether the operator was last told of an outage, and when each event and reason was last sent. */
-    record Sent(boolean down, Map<String, Long> at) {
+    /**
+     * What the party's machines agree on.
+     *
+     * @param down whether the operator was last told of an outage
+     * @param at when each event and reason was last sent
+     * @param notices the texts of those that are still to be sent, by reason
+     */
+    record Sent(
+            boolean down,
+            Map<String, Long> at,
 
-        private long last() {
-            return at.values().stream().mapToLong(Long::longValue).max().orElse(0);
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+            Map<String, String> notices) {
+
+        Sent {
+            notices = new TreeMap<>(Maps.filterKeys(notices, reason -> !at.containsKey(reason)));
+        }
+
+        private long lastChange() {
+            return Math.max(at.getOrDefault(DOWN, 0L), at.getOrDefault(RECOVERED, 0L));
+        }
+
+        private Sent and(Sent other) {
+            Map<String, Long> times = new HashMap<>(at);
+            other.at.forEach((key, time) -> times.merge(key, time, Math::max));
+            Map<String, String> texts = new HashMap<>(other.notices);
+            texts.putAll(notices);
+            return new Sent(other.lastChange() > lastChange() ? other.down : down, times, texts);
         }
     }
 
@@ -78,7 +106,7 @@ public final class Notifier {
         try {
             return JSON.readValue(file.toFile(), Sent.class);
         } catch (IOException _) {
-            return new Sent(false, Map.of());
+            return new Sent(false, Map.of(), Map.of());
         }
     }
 
@@ -87,7 +115,12 @@ public final class Notifier {
         Set<String> present = Sets.union(Set.of(state), health.reasons());
         since.keySet().retainAll(present);
         present.forEach(key -> since.putIfAbsent(key, now()));
-        if (hasLasted(state) && (failures == 0 || hasPassed(RETRIES.after(failures), failedAt))) {
+        for (Map.Entry<String, String> notice : sent.notices().entrySet()) {
+            if (mayPost()) {
+                post(new Message(NOTICE, party, List.of(notice.getKey()), name(party) + ": " + notice.getValue()));
+            }
+        }
+        if (hasLasted(state) && mayPost()) {
             send(
                     party,
                     health,
@@ -95,21 +128,35 @@ public final class Notifier {
         }
     }
 
+    /**
+     * Has a notice sent without a grace period, once for the whole party. Any machine may call this, however often.
+     *
+     * @param reason never that of another notice, such as "MACHINE_ENROLLED:node-b"
+     * @param text a sentence that may leave the party's machines
+     */
+    public synchronized void announce(String reason, String text) {
+        add(new Sent(false, Map.of(), Map.of(reason, text)));
+    }
+
     /** Returns what has been sent, for the party's other machines. */
     public synchronized String sent() {
         return JSON.valueToTree(sent).toString();
     }
 
-    /** Takes what another machine knows to have been sent, if that is newer. */
+    /** Adds what another machine knows. */
     public synchronized void learn(String json) {
         try {
-            Sent other = JSON.readValue(json, Sent.class);
-            if (other.last() > sent.last()) {
-                sent = other;
-                var _ = store();
-            }
+            add(JSON.readValue(json, Sent.class));
         } catch (IOException _) {
             // A machine without a webhook says nothing.
+        }
+    }
+
+    private void add(Sent other) {
+        Sent both = sent.and(other);
+        if (!both.equals(sent)) {
+            sent = both;
+            var _ = store();
         }
     }
 
@@ -130,7 +177,7 @@ public final class Notifier {
         List<String> news = lasting.stream()
                 .filter(reason -> isDue(reason, BETWEEN_REPEATS))
                 .toList();
-        String name = "Morphogen party " + party;
+        String name = name(party);
         String details = " See its output for what to do.";
         if (health.isDown()) {
             boolean stuck = !Collections.disjoint(health.reasons(), NEED_THE_OPERATOR);
@@ -154,6 +201,14 @@ public final class Notifier {
         }
     }
 
+    private static String name(int party) {
+        return "Morphogen party " + party;
+    }
+
+    private boolean mayPost() {
+        return failures == 0 || hasPassed(RETRIES.after(failures), failedAt);
+    }
+
     private void post(Message message) throws InterruptedException {
         Optional<String> failure = receiver.post(JSON.valueToTree(message).toString());
         if (failure.isPresent()) {
@@ -166,7 +221,7 @@ public final class Notifier {
         Map<String, Long> at = new HashMap<>(sent.at());
         at.put(message.event(), now());
         message.reasons().forEach(reason -> at.put(reason, now()));
-        sent = new Sent(message.event().equals(DOWN), at);
+        sent = new Sent(message.event().equals(NOTICE) ? sent.down() : message.event().equals(DOWN), at, sent.notices());
         var _ = store();
     }
 

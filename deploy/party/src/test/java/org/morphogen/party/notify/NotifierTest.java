@@ -89,6 +89,40 @@ class NotifierTest {
     }
 
     @Test
+    void aNoticeIsSentAtOnceAndNeverAgain() throws InterruptedException {
+        for (int day = 0; day < 3; day++) {
+            notifier.announce("MACHINE_ENROLLED:node-b", "The machine b.example has enrolled.");
+            notifier.observe(1, WELL);
+            assertThat(posted)
+                    .map(json -> json.replace('"', '\''))
+                    .containsExactly("{'event':'notice','party':1,'reasons':['MACHINE_ENROLLED:node-b'],"
+                            + "'text':'Morphogen party 1: The machine b.example has enrolled.'}");
+            pass(WELL, 86_400);
+            start();
+        }
+        assertThat(notifier.sent()).as("release 0.8.0 refuses other fields").doesNotContain("notices");
+    }
+
+    @Test
+    void aNoticeOutlastsARefusalAndARestartAndReachesTheMachineThatNotifies() throws InterruptedException {
+        Notifier other = new Notifier(_ -> Optional.of("unused"), folder.resolve("other"), warnings::add, () -> now);
+        other.announce("MACHINE_ENROLLED:node-b", "It has enrolled.");
+        pass(DOWN, 60);
+        notifier.learn(other.sent());
+        refusal = Optional.of("it cannot be reached");
+        pass(DOWN, 10);
+        start();
+        refusal = Optional.empty();
+        pass(DOWN, 60);
+        notifier.learn(other.sent());
+        other.learn(notifier.sent());
+        pass(WELL, 60);
+
+        assertThat(posted).map(json -> json.split("\"")[3]).containsExactly("down", "notice", "notice", "recovered");
+        assertThat(other.sent()).doesNotContain("It has enrolled");
+    }
+
+    @Test
     void aWarningIsRepeatedDaily() throws InterruptedException {
         pass(WELL.with(PartyHealth.Code.DISK_FULL, true), 3 * 86_400);
         assertThat(posted).hasSize(3).allMatch(json -> json.contains("warning") && json.contains("DISK_FULL"));
